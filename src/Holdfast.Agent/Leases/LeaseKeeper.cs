@@ -27,6 +27,7 @@ internal sealed partial class LeaseKeeper(
     private RenewalLedger _ledger = RenewalLedger.Empty;
     private ClockReading? _resynced;
     private long _revision;
+    private long _foundAt; // The revision of the lease before this agent wrote it for the present incarnation.
     private string _bootId = "";
     private bool _stopping;
 
@@ -54,8 +55,14 @@ internal sealed partial class LeaseKeeper(
     /// <summary>Gets how long the last attempt to renew took, whatever came of it; null before the first.</summary>
     public TimeSpan? RenewalTook { get; private set; }
 
-    /// <summary>Raised after <see cref="Standing"/> became another incarnation, or none.</summary>
-    public event Action? IncarnationChanged;
+    /// <summary>
+    /// Whether this node may do to its machine what a view says: it holds its lease, and the view is newer than any that an agent before this one can have acted on.
+    /// </summary>
+    /// <remarks>
+    /// An old view loses every commit, but to end a process takes none; and what an agent followed while it stood by may be seconds behind. The lease was read
+    /// linearizably after the agent before had ended, so a view with a later write of it has everything that that one knew.
+    /// </remarks>
+    public bool MayActOn(ClusterView view) => Holds && view.Leases.TryGetValue(node, out var lease) && lease.Revision > _foundAt;
 
     /// <summary>Keeps the lease until cancelled; then it runs out, or was ended by <see cref="EndCleanAsync"/> before.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -77,7 +84,7 @@ internal sealed partial class LeaseKeeper(
                 Log.NoLease(logger, exception.Message);
             }
 
-            if (Standing.Incarnation != 0) Stand(new(0, null, "the incarnation is over"));
+            if (Standing.Incarnation != 0) Standing = new(0, null, "the incarnation is over");
             await time.PauseAsync(RetryDelay, cancellationToken);
         }
     }
@@ -112,7 +119,7 @@ internal sealed partial class LeaseKeeper(
         // Also the record of its own lease may be in a shape that this build would take for something else.
         while (feed.Outgrown is { } outgrown)
         {
-            Stand(Standing with { Reason = outgrown.Message });
+            Standing = Standing with { Reason = outgrown.Message };
             await time.PauseAsync(RetryDelay, cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();
         }
@@ -129,8 +136,8 @@ internal sealed partial class LeaseKeeper(
             // this agent counts from its own sending, whatever its predecessor had sent (leases rule 1).
             if (own is { } record && record.Value.Incarnation == held.Incarnation && record.Value.BootId == held.BootId && record.Value.State == LeaseState.Live)
             {
-                _revision = record.Revision;
-                Stand(new(held.Incarnation, held.Deadline.ToReading(), "taken up again after a restart of the agent"));
+                _foundAt = _revision = record.Revision;
+                Standing = new(held.Incarnation, held.Deadline.ToReading(), "taken up again after a restart of the agent");
                 return held.Incarnation;
             }
 
@@ -142,7 +149,7 @@ internal sealed partial class LeaseKeeper(
         if (own is { Value.State: LeaseState.Closing } closing && closing.Value.Incarnation == held.Incarnation) await MarkEndedAsync(held.Incarnation, cancellationToken);
         if (await IsEvictedAsync(cancellationToken))
         {
-            Stand(Standing with { Reason = "this node was evicted from the cluster" });
+            Standing = Standing with { Reason = "this node was evicted from the cluster" };
             await time.PauseAsync(TimeSpan.FromSeconds(5), cancellationToken);
             return null;
         }
@@ -150,8 +157,8 @@ internal sealed partial class LeaseKeeper(
         for (var state = feed.Current; feed.Trouble is not null; state = feed.Current) await feed.WaitForChangeAsync(state, RenewInterval, cancellationToken); // Who sees nothing shall be given nothing.
         var before = await WaitOutAsync(held.BootId, cancellationToken);
         var incarnation = await leash.MintAsync(before?.Value.Incarnation ?? 0, cancellationToken);
-        _revision = before?.Revision ?? 0;
-        Stand(new(incarnation, null, "registering"));
+        _foundAt = _revision = before?.Revision ?? 0;
+        Standing = new(incarnation, null, "registering");
         return incarnation;
     }
 
@@ -278,21 +285,15 @@ internal sealed partial class LeaseKeeper(
     private async Task AcknowledgeAsync(LeaseRecord record, long revision, CancellationToken cancellationToken)
     {
         _revision = revision;
+        _foundAt = Math.Min(_foundAt, revision); // A store that went back meanwhile might not come that far again for hours.
         _ledger = _ledger.Settled(record);
         _unseen.Enqueue((revision, clock.Now));
         if (record.Duration == Profile.LeaseDuration && record.Margin == Profile.Margin && KillTime != Profile.KillTime) await SetKillTimeAsync(Profile.KillTime, cancellationToken);
         if (_ledger.DeadlineAfter(record) is not { } deadline) return; // An unknown nonce extends nothing (leases rule 1).
         var armed = await leash.ArmAsync(record.Incarnation, deadline.ToLeash(), cancellationToken);
         var first = Standing.ArmedUntil is null;
-        var standing = new LeaseStanding(record.Incarnation, armed.ToReading(), first ? "registered" : Standing.Reason);
-        if (!first)
-        {
-            Standing = standing;
-            return;
-        }
-
-        Stand(standing);
-        journal.Add("lease.registered", $"Incarnation {record.Incarnation} of this node is registered; its lease lives {record.Duration.TotalMilliseconds:0} ms from each renewal.");
+        Standing = new(record.Incarnation, armed.ToReading(), first ? "registered" : Standing.Reason);
+        if (first) journal.Add("lease.registered", $"Incarnation {record.Incarnation} of this node is registered; its lease lives {record.Duration.TotalMilliseconds:0} ms from each renewal.");
     }
 
     /// <summary>Gets how long a loop may stand still before the node stops renewing: longer than a lease, since a busy machine is not a dead one.</summary>
@@ -338,13 +339,6 @@ internal sealed partial class LeaseKeeper(
         var own = await registry.FindAsync(RegistryKeys.Lease(node), RegistryJson.Default.LeaseRecord, cancellationToken);
         if (own is not { } record || record.Value.Incarnation != incarnation || record.Value.State == LeaseState.Ended) return;
         await registry.RenewLeaseAsync(record.Value with { State = LeaseState.Ended, EndedClean = true }, record.Revision, cancellationToken);
-    }
-
-    private void Stand(LeaseStanding standing)
-    {
-        var changed = standing.Incarnation != Standing.Incarnation || (standing.ArmedUntil is null) != (Standing.ArmedUntil is null);
-        Standing = standing;
-        if (changed) IncarnationChanged?.Invoke();
     }
 
     private static partial class Log // Event ids 2100-2199: the lease.

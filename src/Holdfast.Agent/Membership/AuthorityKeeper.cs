@@ -4,6 +4,7 @@ using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Trust;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store;
@@ -26,10 +27,10 @@ internal sealed class AuthorityKeeper(NodeRuntime runtime, EventJournal journal,
         while (!cancellationToken.IsCancellationRequested)
         {
             await time.PauseAsync(Period, cancellationToken);
-            if (runtime.Keys is not { } keys || !runtime.Keeper.Holds || cancellationToken.IsCancellationRequested) continue;
+            if (runtime.Keys is not { } keys || runtime.Feed.Current?.View is not { } view || !runtime.Keeper.MayActOn(view) || cancellationToken.IsCancellationRequested) continue;
             try
             {
-                await FollowAsync(keys, cancellationToken);
+                await FollowAsync(view, keys, cancellationToken);
                 _trouble = null;
             }
             catch (Exception exception) when (exception is HoldfastException or CryptographicException or IOException or UnauthorizedAccessException or LeashRefusedException)
@@ -44,9 +45,9 @@ internal sealed class AuthorityKeeper(NodeRuntime runtime, EventJournal journal,
         }
     }
 
-    private async Task FollowAsync(NodeKeys keys, CancellationToken cancellationToken)
+    private async Task FollowAsync(ClusterView view, NodeKeys keys, CancellationToken cancellationToken)
     {
-        if (runtime.Feed.Current?.View is not { Authority: { Value: var record } } view || !view.Nodes.TryGetValue(runtime.Node, out var own) || own.Value.Intent == NodeIntent.Evicted) return;
+        if (view.Authority is not { Value: var record } || !view.Nodes.TryGetValue(runtime.Node, out var own) || own.Value.Intent == NodeIntent.Evicted) return;
         if (keys.InstallAuthorities(record)) journal.Add("authority.trusted", $"Node {runtime.Node} trusts {(record.Trusted().Count() == 1 ? "the new certificate authority alone" : "both certificate authorities")} from now on.");
         if (SignerOf(keys) != record.Present.Fingerprint) await runtime.Certificates.RenewAsync(cancellationToken);
         var said = view.Trusts.GetValueOrDefault(runtime.Node);

@@ -144,15 +144,6 @@ internal sealed record RoleMachine
         Observing = spec.Maintenance is not null && isHeld is not null && spec.Resources.Any(r => isHeld(r.Name)),
     };
 
-    /// <summary>A role of which an agent before this one left something running here that shall only be ended.</summary>
-    public static RoleMachine Left(RoleSpec spec, Func<ResourceName, bool> isLeft) => new()
-    {
-        Spec = spec,
-        Cells = spec.Resources.ToImmutableSortedDictionary(r => r.Name, r => isLeft(r.Name)
-            ? new ResourceCell(r, OnlineState.Online, "left by the agent before", false)
-            : new ResourceCell(r, OnlineState.Offline, "not started", false)),
-    };
-
     /// <summary>The next state and what to do.</summary>
     public (RoleMachine Next, ImmutableArray<RoleAction> Actions) On(RoleInput input, ClockReading now)
     {
@@ -319,7 +310,7 @@ internal sealed record RoleMachine
         var next = this;
         var actions = ImmutableArray.CreateBuilder<RoleAction>();
         if (next.Observing && !next.Leaving) return next.TakeUpHeld();
-        if (next.GivenUp is null || next.Leaving) next = next.SpreadCycles();
+        if (next.GivenUp is null || next.Leaving) next = next.WithUnwantedHeld().SpreadCycles();
         foreach (var (name, cell) in next.Cells)
         {
             var up = next.ShouldBeUp(name, cell);
@@ -348,6 +339,10 @@ internal sealed record RoleMachine
         return (this with { Cells = Cells.SetItems(held.Select(c => KeyValuePair.Create(c.Key, c.Value with { State = OnlineState.Starting, Reason = "taken over from the agent before", Held = false }))) },
             [.. held.Select(c => new RoleAction.Start(c.Key))]);
     }
+
+    /// <summary>What an agent before this one left running and no start will take up is online, not offline: so it is stopped like anything else, in its turn.</summary>
+    private RoleMachine WithUnwantedHeld() => Cells.Where(c => c.Value is { Held: true, State: OnlineState.Offline } && (Leaving || !IsWanted(c.Key)))
+        .Aggregate(this, (next, c) => next.With(c.Key, c.Value with { State = OnlineState.Online, Reason = "left by the agent before", Held = false }));
 
     private bool ShouldBeUp(ResourceName name, ResourceCell cell) => !Leaving && GivenUp is null && !cell.Cycle && !cell.Abandoned && IsWanted(name);
 

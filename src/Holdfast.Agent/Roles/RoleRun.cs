@@ -57,7 +57,7 @@ internal sealed class RoleRun
         (_context, Epoch, _handedOver, _arrival) = (context, epoch, handedOver, arrival);
         _warrant = new Warrant(spec.Name.Value, incarnation, epoch.ToLeash());
         _held = [.. held];
-        _machine = leaving ? RoleMachine.Left(spec, name => _held.Exists(unit => unit.Unit == UnitOf(spec, name))) : RoleMachine.For(spec, name => _held.Exists(unit => unit.Unit == UnitOf(spec, name)));
+        _machine = RoleMachine.For(spec, name => _held.Exists(unit => unit.Unit == UnitOf(spec, name)));
         _watch = new ResourceWatch(context, _warrant, _inputs.Writer, () => _machine);
         _begun = context.Clock.Now;
         Status = Describe();
@@ -120,6 +120,7 @@ internal sealed class RoleRun
                 Tell(ready.Problem is null ? "resource.ready" : "resource.not-ready", ready.Resource, ready.Problem is null ? $"{ready.Resource} is ready again." : $"{ready.Resource} runs but is not ready: {ready.Problem}.");
             if (FailureIn(input, before, _machine) is var (resource, reason)) Tell("resource.failed", resource, $"{resource} failed: {reason}.");
             foreach (var action in actions) Carry(action);
+            if (_held.Count > 0 && _machine is { Observing: false, Leaving: false }) _ = EndUndeclaredAsync();
             Report();
             if (_machine is { Leaving: true, IsOffline: true })
             {
@@ -153,20 +154,26 @@ internal sealed class RoleRun
                     break;
                 }
 
-                var held = _held.FirstOrDefault(unit => unit.Unit == UnitOf(Spec, start.Resource) && unit.Kind == KindOf(spec));
-                if (held is not null) _held.Remove(held);
-                run.Watch = StartAsync(run, held);
+                run.Watch = StartAsync(run, TakeHeld(spec));
                 break;
             case RoleAction.Update update:
                 var changed = _machine.Cells[update.Resource].Spec;
                 if (_runs.TryGetValue(update.Resource, out var present) && Make(changed, out _) is { } resource) present.Update(changed, resource);
                 break;
             case RoleAction.Stop stop:
+                TakeHeld(_machine.Cells[stop.Resource].Spec); // No later start shall take it for running.
                 // Without a run it was an agent before this one that started it, or it is one that only a newer version can make.
                 if (_runs.GetValueOrDefault(stop.Resource) is { } running || (running = Create(_machine.Cells[stop.Resource].Spec, out _)) is not null) _ = StopAsync(stop.Resource, running);
                 else _inputs.Writer.TryWrite(new RoleInput.WentOffline(stop.Resource));
                 break;
         }
+    }
+
+    private HeldUnit? TakeHeld(ResourceSpec spec)
+    {
+        var held = _held.Find(unit => unit.Unit == UnitOf(Spec, spec.Name) && unit.Kind == KindOf(spec));
+        if (held is not null) _held.Remove(held);
+        return held;
     }
 
     private ResourceRun? Create(ResourceSpec spec, out string whyNot) =>
@@ -298,16 +305,30 @@ internal sealed class RoleRun
         }
     }
 
-    /// <summary>Ends what an earlier agent left of this role and no start here has adopted.</summary>
-    private async Task EndAsync(HeldUnit unit)
+    /// <summary>Ends what is left of resources that were taken out of the declaration before an earlier agent had stopped them.</summary>
+    private async Task EndUndeclaredAsync()
+    {
+        // What a resource has beside its own unit is named ROLE/RESOURCE.PART.
+        var undeclared = _held.FindAll(unit => _machine.Cells.Keys.All(name => UnitOf(Spec, name) != unit.Unit.Split('.')[0]));
+        _held.RemoveAll(undeclared.Contains);
+        foreach (var unit in undeclared.OrderBy(unit => unit.Kind))
+        {
+            _context.Journal.Add("role.stray", $"{unit.Unit} is not declared any more and is ended.", Spec.Name.Value, epoch: Epoch.ToString());
+            if (!await EndAsync(unit)) return; // A disk that is still mounted keeps its reservation.
+        }
+    }
+
+    /// <summary>Ends what an earlier agent left of this role and no start here has adopted; false when that is not verified.</summary>
+    private async Task<bool> EndAsync(HeldUnit unit)
     {
         try
         {
             await _context.Leash.EndAsync(unit, _abandoned.Token);
+            return true;
         }
         catch (Exception exception) when (exception is LeashRefusedException or OperationCanceledException)
         {
-            // Closing the epoch asks again, and is refused while anything is left.
+            return false; // Closing the epoch asks again, and is refused while anything is left.
         }
     }
 

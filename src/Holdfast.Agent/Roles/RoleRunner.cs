@@ -72,8 +72,10 @@ internal sealed partial class RoleRunner(
             progress.Beat("role runner");
             var state = feed.Current;
             var (nudge, pause) = (_nudge.Next, keeper.RenewInterval);
-            if (state is not null && keeper.Holds)
+            var acted = false;
+            if (state is not null && keeper.MayActOn(state.View))
             {
+                acted = true;
                 lock (_runs)
                 {
                     EndStrays(state.View, cancellationToken);
@@ -87,7 +89,8 @@ internal sealed partial class RoleRunner(
 
             try
             {
-                await feed.WaitForNewsAsync(state, pause, cancellationToken, nudge);
+                // What lets it act is a renewal, and that is no news.
+                await (acted ? feed.WaitForNewsAsync(state, pause, cancellationToken, nudge) : feed.WaitForChangeAsync(state, pause, cancellationToken, nudge));
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {

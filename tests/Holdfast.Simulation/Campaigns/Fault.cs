@@ -32,4 +32,5 @@ public enum Fault
     Condemned,
     OtherTiming,
     Clone,
+    StandbyBehind,
 }

@@ -60,6 +60,7 @@ internal sealed class Storm
     private async Task RunAsync()
     {
         await _cluster.StartAsync(Related([.. _roles.Select(RoleOf)]));
+        _cluster.ForbidNeedlessStops();
         var end = Length - Bound;
         var average = end.TotalMilliseconds / (FewestFaults * 1.6);
         while (_simulation.Time.Now < end || _faults < FewestFaults)
@@ -178,6 +179,17 @@ internal sealed class Storm
             case Fault.AgentKilled when node.Agent is not null && Take(node):
                 node.KillAgent();
                 return Free(node, () => node.Kernel.IsDead ? node.BootAsync() : node.StartAgentAsync());
+            case Fault.StandbyBehind when node.Agent is not null && Take(node):
+                // It has the lowest priority: on a busy machine it hears of nothing, and is still catching up when it is given control.
+                var behind = (await node.StartStandbyAsync()).Connection;
+                behind.StallWatches();
+                return Free(node, async () =>
+                {
+                    node.KillAgent();
+                    await (node.Kernel.IsDead ? node.BootAsync() : node.StartAgentAsync());
+                    await _simulation.Delay(_simulation.Between(1, _profile.LeaseDuration.TotalMilliseconds / 2));
+                    behind.ResumeWatches();
+                });
             case Fault.AgentPaused when node.Agent is { } agent && Take(node):
                 agent.Actor.Pause();
                 return Free(node, () => Do(agent.Actor.Resume));

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Agent.Leases;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
@@ -61,6 +62,17 @@ internal sealed class SimulatedCluster
     /// <param name="outliveLeases">Whether they go on after the lease of their node.</param>
     public void RunJobs(string folder, Func<TimeSpan> wallClockError, bool outliveLeases) =>
         (_world.JobFolder, _world.WallClockError, _world.JobsOutliveLeases) = (folder, wallClockError, outliveLeases);
+
+    /// <summary>
+    /// Ends the simulation when an agent stops a resource that it found running although its role is to stay. For scenarios in which no resource is declared anew; what depends on another
+    /// is left out, since it restarts with that.
+    /// </summary>
+    public void ForbidNeedlessStops() => _world.StopAsked = unit =>
+    {
+        if (unit is not { IsInherited: true, Runs: true, Warrant.Role: { } role } || !unit.Unit.EndsWith("/main", StringComparison.Ordinal)) return;
+        if (View().Placements.GetValueOrDefault(new(role)).Value is { Phase: PlacementPhase.Assigned } placement && placement.Epoch.ToLeash() == unit.Warrant.Epoch)
+            _simulation.Fail($"A new agent of {placement.Owner} stops {unit.Unit}, which it found running at the present epoch {placement.Epoch}.");
+    };
 
     public SimulatedStore Store { get; }
 

@@ -26,6 +26,7 @@ internal sealed class SimulatedAgent
     private readonly ProbeRunner _probes;
     private readonly Mistake _mistake;
     private readonly SecondKiller _secondKiller;
+    private readonly SimulatedStandby? _standby;
     private readonly bool _jobsOutliveLeases;
 
     public SimulatedAgent(SimulationRun simulation, NodeName node, IClusterStore store, SimulatedLeashConnection leash, INodeClock clock, TimingProfile profile, EventJournal journal, AgentSurroundings? surroundings = null)
@@ -33,9 +34,10 @@ internal sealed class SimulatedAgent
         surroundings ??= new();
         _jobsOutliveLeases = surroundings.JobsOutliveLeases;
         (_simulation, _leash, _probes, _mistake, Node) = (simulation, leash, new ProbeRunner(simulation.Time), surroundings.Mistake, node);
-        Actor = simulation.NewActor();
+        _standby = surroundings.Standby;
+        Actor = _standby?.Actor ?? simulation.NewActor();
         Registry = new ClusterRegistry(store);
-        Feed = new ClusterFeed(store, surroundings.FeedClock ?? clock, simulation.Time);
+        Feed = _standby?.Feed ?? new ClusterFeed(store, surroundings.FeedClock ?? clock, simulation.Time);
         Progress = new ProgressMonitor(_mistake == Mistake.RenewWithoutProgress ? new FixedClock(default) : clock);
         Keeper = new LeaseKeeper(node, Registry, Feed, leash, profile, clock, simulation.Time, Progress, journal, NullLogger<LeaseKeeper>.Instance);
         var planning = _mistake == Mistake.EndAtOnce ? new ClockAhead(clock, TimeSpan.FromHours(1)) : clock;
@@ -86,7 +88,7 @@ internal sealed class SimulatedAgent
     {
         Runner.Adopt((await _leash.GetStateAsync(CancellationToken.None)).Units);
         if (_mistake != Mistake.WentBackIgnored) Feed.StoreWentBack += reason => _ = Keeper.AbandonAsync(reason, CancellationToken.None);
-        Watch(Feed.RunAsync(CancellationToken.None));
+        Watch(_standby?.Following ?? Feed.RunAsync(CancellationToken.None));
         Watch(Keeper.RunAsync(CancellationToken.None));
         Watch(DispatchAsync());
         Watch(_secondKiller.RunAsync(CancellationToken.None));
@@ -166,6 +168,9 @@ internal sealed class SimulatedAgent
 internal sealed record AgentSurroundings
 {
     public Mistake Mistake { get; init; }
+
+    /// <summary>Gets what it was until it was given control; null when it starts only now.</summary>
+    public SimulatedStandby? Standby { get; init; }
 
     /// <summary>Gets the clock by which revisions are first seen; null for the machine's own.</summary>
     public INodeClock? FeedClock { get; init; }

@@ -78,6 +78,7 @@ internal sealed class SimulatedLeash
     {
         _events.Writer.TryComplete();
         _events = Channel.CreateUnbounded<LeashEvent>();
+        foreach (var unit in Running) unit.IsInherited = unit.Phase == UnitPhase.Held;
         return new SimulatedLeashConnection(_simulation, this, _events.Reader);
     }
 
@@ -107,7 +108,7 @@ internal sealed class SimulatedLeash
         return new LeashState
         {
             BootId = _mistake == Mistake.NoWaitOut ? "the same" : _kernel.BootId, Incarnation = _core.Incarnation, Expired = _core.Expired, Clean = _core.Clean || _mistake == Mistake.MintBeforeClean, Deadline = _core.Deadline, WorstSweep = _core.WorstSweep,
-            Units = [.. _core.Units.OfType<SimulatedUnit>().Where(unit => !unit.Gone).Select(unit => new HeldUnit(unit.Unit, unit.Kind, unit.Warrant.Role, unit.Warrant.Epoch, unit.Tag, unit.ProcessId))],
+            Units = [.. _core.Units.OfType<SimulatedUnit>().Where(unit => !unit.Gone).Select(unit => new HeldUnit(unit.Unit, unit.Kind, unit.Warrant.Role, unit.Warrant.Epoch, unit.Tag, unit.Phase == UnitPhase.Held ? unit.ProcessId : 0))],
         };
     }
 
@@ -177,6 +178,7 @@ internal sealed class SimulatedLeash
     public async Task EndAsync(string name, UnitKind kind, TimeSpan grace)
     {
         if (_core.Find(name, kind) is not SimulatedUnit unit) return;
+        if (!Expired) _world.StopAsked(unit);
         unit.Phase = UnitPhase.Ending;
         if (_mistake == Mistake.ReleaseBeforeStopped)
         {

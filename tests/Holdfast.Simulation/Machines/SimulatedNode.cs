@@ -7,6 +7,7 @@ using Holdfast.Simulation.Jobs;
 using Holdfast.Simulation.Mistakes;
 using Holdfast.Simulation.Stores;
 using Holdfast.Store;
+using Holdfast.Store.Registry;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Simulation.Machines;
@@ -18,6 +19,7 @@ internal sealed class SimulatedNode
     private readonly SimulatedWorld _world;
     private SimulatedKernel _kernel;
     private SimulatedDisk _disk = new();
+    private SimulatedStandby? _standby;
     private bool _isFirstLeash = true;
     private int _boots;
 
@@ -54,24 +56,19 @@ internal sealed class SimulatedNode
     /// <summary>Gets or sets how far a clock of the next boot may be off, as a multiple of what the profile assumes.</summary>
     public double ClockError { get; set; } = 1;
 
-    /// <summary>Starts an agent.</summary>
+    /// <summary>Starts an agent, or gives control to the one that stands by.</summary>
     public Task StartAgentAsync(bool withRunner = true, bool withPlanner = true)
     {
-        Agent = NewAgent(Leash.Connect());
+        (Agent, _standby) = (NewAgent(Leash.Connect()), null);
         return Agent.StartAsync(withRunner, withPlanner);
     }
 
-    /// <summary>An agent for this machine beside the one that it has.</summary>
-    public SimulatedAgent NewAgent(SimulatedLeashConnection leash)
+    /// <summary>Starts the agent that goes on when the present one is killed. Only faults ask for one: it costs every change of the store a second time.</summary>
+    public async Task<SimulatedStandby> StartStandbyAsync()
     {
-        var mistake = _world.Mistake;
-        IClusterStore store = mistake == Mistake.None ? Store : new MistakenStore(Store, mistake, Name, Profile, () => Leash.Incarnation);
-        var surroundings = new AgentSurroundings
-        {
-            JobsOutliveLeases = _world.JobsOutliveLeases, JobFolder = _world.JobFolder is { } folder ? Path.Combine(folder, Label) : null, JobTime = new SkewedTime(_simulation.Time, _world.WallClockError()),
-            Mistake = mistake, SweepWithoutLeash = SweepWithoutLeash, FeedClock = mistake == Mistake.CountFromDisconnect ? new ClockOfDisconnects(_simulation, Clock, Store) : null,
-        };
-        return new SimulatedAgent(_simulation, Name, store, leash, Clock, Profile, Journal, surroundings);
+        var (actor, connection) = (_simulation.NewActor(), NewStore());
+        var feed = new ClusterFeed(WithMistake(connection), Clock, _simulation.Time);
+        return _standby = new(actor, connection, feed, await actor.AskAsync(() => Task.FromResult(feed.RunAsync(CancellationToken.None))));
     }
 
     /// <summary>Kills the agent; the leash and what runs under it go on until the deadline.</summary>
@@ -82,7 +79,7 @@ internal sealed class SimulatedNode
         Agent.Kill();
         Agent = null;
         var before = Store;
-        Store = NewStore();
+        Store = _standby?.Connection ?? NewStore();
         Store.Faults = before.Faults;
         Store.Stale = before.Stale;
         if (before.IsCut) Store.Cut(before.CutOff);
@@ -93,8 +90,7 @@ internal sealed class SimulatedNode
     public void KillLeash()
     {
         _simulation.Note($"{Label}: the leash dies");
-        Leash.Die();
-        KillAgent();
+        EndLeash();
         var kernel = _kernel;
         foreach (var unit in kernel.Running.ToArray())
         {
@@ -176,6 +172,28 @@ internal sealed class SimulatedNode
         kernel.End(unit);
     }
 
+    private SimulatedAgent NewAgent(SimulatedLeashConnection leash)
+    {
+        var mistake = _world.Mistake;
+        var surroundings = new AgentSurroundings
+        {
+            JobsOutliveLeases = _world.JobsOutliveLeases, JobFolder = _world.JobFolder is { } folder ? Path.Combine(folder, Label) : null, JobTime = new SkewedTime(_simulation.Time, _world.WallClockError()),
+            Standby = _standby, Mistake = mistake, SweepWithoutLeash = SweepWithoutLeash, FeedClock = mistake == Mistake.CountFromDisconnect ? new ClockOfDisconnects(_simulation, Clock, Store) : null,
+        };
+        return new SimulatedAgent(_simulation, Name, WithMistake(Store), leash, Clock, Profile, Journal, surroundings);
+    }
+
+    private IClusterStore WithMistake(FaultyStore store) => _world.Mistake == Mistake.None ? store : new MistakenStore(store, _world.Mistake, Name, Profile, () => Leash.Incarnation);
+
+    /// <summary>Both agents die with their leash.</summary>
+    private void EndLeash()
+    {
+        Leash.Die();
+        _standby?.Actor.Kill();
+        _standby = null;
+        KillAgent();
+    }
+
     private FaultyStore NewStore() => new(_world.Store, _simulation, _world.Health);
 
     private SimulatedLeash NewLeash()
@@ -191,11 +209,7 @@ internal sealed class SimulatedNode
         var error = Profile.ClockRateError * ClockError;
         var clock = new SimulatedClock(_simulation.Time, 1 + ((_simulation.Random.Next(3) - 1) * error), 1 + ((_simulation.Random.Next(3) - 1) * error));
         var kernel = new SimulatedKernel(_simulation, $"{Label}/{++_boots}", clock, unit => _world.Happened(this, unit));
-        kernel.PoweredOff += () =>
-        {
-            Leash.Die();
-            KillAgent();
-        };
+        kernel.PoweredOff += EndLeash;
         return kernel;
     }
 

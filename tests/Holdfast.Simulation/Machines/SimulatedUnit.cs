@@ -13,4 +13,7 @@ internal sealed class SimulatedUnit(string unit, UnitKind kind, Warrant warrant,
 
     /// <summary>Gets or sets whether its effect is there.</summary>
     public bool Runs { get; set; }
+
+    /// <summary>Gets or sets whether it ran, and nobody had asked for its end, when the present agent took control.</summary>
+    public bool IsInherited { get; set; }
 }

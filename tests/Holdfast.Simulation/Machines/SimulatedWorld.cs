@@ -19,6 +19,9 @@ internal sealed record SimulatedWorld(SimulatedStore Store, StoreHealth Health, 
     /// <summary>Gets or sets by how much a wall clock is off, drawn anew for each agent.</summary>
     public Func<TimeSpan> WallClockError { get; set; } = () => TimeSpan.Zero;
 
+    /// <summary>Gets or sets who is told when an agent whose node has a lease asks for the end of a unit.</summary>
+    public Action<SimulatedUnit> StopAsked { get; set; } = _ => { };
+
     /// <summary>Gets or sets how many incarnations were ended by a leash.</summary>
     public int Expiries { get; set; }
 }

@@ -199,9 +199,10 @@ internal static class DirectedFaults
         var assigned = cluster.Store.State.View("store 1", "");
         await node.Agent!.Operations.MoveAsync(Role, B, CancellationToken.None);
         await simulation.Until(() => cluster.RunsOn("r1") == "b", TimeSpan.FromSeconds(2), "b has the role");
-        // The agent that released it dies; the next one is told first how things were before.
+        // The agent that released it dies; the next one is told first how things were before, beside a lease that makes it look new: only the leash knows better.
         node.KillAgent();
-        node.Store.Stale = assigned;
+        var lease = assigned.Records[RegistryKeys.Lease(A)];
+        node.Store.Stale = assigned with { Records = assigned.Records.SetItem(lease.Key, lease with { Revision = long.MaxValue }) };
         node.Store.StallWatches();
         await node.StartAgentAsync();
         await simulation.Delay(Profile.LeaseDuration / 2);
