@@ -13,6 +13,12 @@ namespace Holdfast.Leash.Recovery;
 /// </summary>
 internal static class Leftovers
 {
+    /// <summary>From one look to the next.</summary>
+    public const long PauseNanoseconds = 2_000_000;
+
+    /// <summary>How long disks have for their last step when the time is over: one that answers needs milliseconds.</summary>
+    private const long LastStepNanoseconds = 500_000_000;
+
     /// <summary>Sweeps until everything is verified gone. Returns what is left when the time is over; empty means clean.</summary>
     public static string[] Sweep(string runDirectory, bool infrastructure, TimeSpan limit)
     {
@@ -32,7 +38,7 @@ internal static class Leftovers
                 var left = SweepOnce(runDirectory, mark, infrastructure, netlink, revocations, dying, isLast);
                 if (left.Length == 0 || isLast) return left;
                 var now = BootClock.Now.BootNanoseconds;
-                pause.SleepUntil(now + 2_000_000);
+                pause.SleepUntil(now + PauseNanoseconds);
             }
         }
         finally
@@ -70,11 +76,13 @@ internal static class Leftovers
         var pass = new RevocationPass(netlink, Urgent: true, ProcessesOver: left.Count == 0, IsLast: isLast);
         foreach (var line in RevokeList.Read(runDirectory))
         {
-            if (!revocations.TryGetValue(line, out var revocation)) revocations[line] = revocation = Revocation.Parse(line);
-            if (revocation is not null && !revocation.Step(pass)) left.Add(Revocation.Describe(line));
+            if (!revocations.ContainsKey(line)) revocations[line] = DiskRevocation.IsFor(line) ? new DiskRevocation(line) : Revocation.Parse(line);
         }
 
-        return [.. left];
+        var open = revocations.Where(revocation => revocation.Value?.Step(pass) == false).ToList();
+        var until = BootClock.Now.BootNanoseconds + LastStepNanoseconds;
+        if (isLast) open.RemoveAll(revocation => revocation.Value is DiskRevocation disk && disk.Finish(until));
+        return [.. left, .. open.Select(revocation => Revocation.Describe(revocation.Key))];
     }
 
     /// <summary>Kills through a descriptor taken before the mark is read again, so that a reused process id is never hit. Adds who was there.</summary>

@@ -38,6 +38,33 @@ public sealed class HangingDiskTests
     }
 
     [RootFact]
+    public async Task After_a_killed_leash_a_disk_that_does_not_answer_holds_up_the_sweep_of_no_other()
+    {
+        await using var leash = await (await RunningLeash.StartIsolatedAsync()).ArmedAsync();
+        await using var hanging = await HangingDisk.CreateAsync(leash);
+        await using var dead = await LoopDisk.CreateAsync(leash, hanging.Folder);
+        await using var sound = await LoopDisk.CreateAsync(leash, name: "sound");
+        await dead.MountAsync();
+        await sound.MountAsync("orders/more");
+        await leash.KillAsync();
+        await hanging.HangAsync();
+
+        var sweep = leash.SweepAsync();
+        try
+        {
+            await RunningLeash.EventuallyAsync(() => !leash.ToolAsync("cat", "/proc/mounts").Result.Contains(sound.Target, StringComparison.Ordinal));
+            Assert.False(sweep.IsCompleted);
+        }
+        finally
+        {
+            await hanging.AnswerAsync();
+        }
+
+        await sweep;
+        Assert.False(await dead.IsMountedAsync());
+    }
+
+    [RootFact]
     public async Task A_log_on_a_disk_that_does_not_answer_delays_no_renewal_and_no_other_start_and_is_not_waited_for_at_the_deadline()
     {
         await using var leash = await (await RunningLeash.StartIsolatedAsync()).ArmedAsync();

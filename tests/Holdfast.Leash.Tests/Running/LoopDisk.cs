@@ -9,12 +9,13 @@ internal sealed class LoopDisk(RunningLeash leash, string device, string target)
 
     /// <param name="leash">Where it is made.</param>
     /// <param name="below">A folder for what it is made of; null is the leash's own.</param>
-    public static async Task<LoopDisk> CreateAsync(RunningLeash leash, string? below = null)
+    /// <param name="name">The name of the folder that it is mounted upon.</param>
+    public static async Task<LoopDisk> CreateAsync(RunningLeash leash, string? below = null, string name = "mounted here")
     {
         var image = Path.Combine(below ?? leash.MakeFile(""), "disk.img");
         await leash.ToolAsync("truncate", "-s", "32M", image);
         await leash.ToolAsync("mkfs.ext4", "-q", image);
-        return new(leash, (await leash.ToolAsync("losetup", "--find", "--show", image)).Trim(), leash.MakeFile("mounted here"));
+        return new(leash, (await leash.ToolAsync("losetup", "--find", "--show", image)).Trim(), leash.MakeFile(name));
     }
 
     public Task MountAsync(string unit = "orders/data", string? target = null) => leash.Client.MountAsync(new(unit, leash.Warrant(), Device, target ?? Target, "ext4", "noatime,errors=remount-ro", "tag"), default);
