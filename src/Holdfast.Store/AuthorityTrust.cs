@@ -20,6 +20,15 @@ public static class AuthorityTrust
         options.RemoteCertificateValidationCallback = (_, shown, _, errors) => shown is not null && accepts(shown, errors);
     }
 
+    /// <summary>The options of a server that asks for a certificate, and accepts a client by what is said of that, or of its having none, and by nothing else.</summary>
+    public static SslServerAuthenticationOptions Serve(SslStreamCertificateContext own, Func<X509Certificate?, bool> accepts) => new()
+    {
+        ServerCertificateContext = own,
+        ClientCertificateRequired = true,
+        CertificateChainPolicy = Policy([]),
+        RemoteCertificateValidationCallback = (_, shown, _, _) => accepts(shown),
+    };
+
     /// <summary>Whether one of these authorities signed a certificate, and it is valid now.</summary>
     public static bool IsGood(X509Certificate shown, X509Certificate2Collection authorities)
     {
@@ -30,7 +39,12 @@ public static class AuthorityTrust
 
     private static X509ChainPolicy Policy(X509Certificate2Collection authorities)
     {
-        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck }; // A node is revoked by its record: its fingerprint is no longer the one named there.
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck, // A node is revoked by its record: its fingerprint is no longer the one named there.
+            DisableCertificateDownloads = true, // A certificate may say where its issuer is to be had (RFC 5280, 4.2.2.1): any stranger could have a node ask any address, and wait for it.
+        };
         policy.CustomTrustStore.AddRange(authorities);
         return policy;
     }

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -314,14 +313,9 @@ public sealed class AgentHost : IAsyncDisposable
         var keys = runtime.Keys!;
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Parse(runtime.Identity.Address), runtime.Identity.ApiPort, listen => listen.UseHttps(new TlsHandshakeCallbackOptions
         {
-            OnConnection = _ => ValueTask.FromResult(new SslServerAuthenticationOptions
-            {
-                ServerCertificateContext = keys.CurrentCertificate(), // Each time: it may have been renewed.
-                ClientCertificateRequired = true,
-                // A joining node has no certificate yet; what it may ask is decided below. A certificate of another authority is refused here.
-                // One that access was granted to is known by its fingerprint, whoever signed it.
-                RemoteCertificateValidationCallback = (_, shown, _, _) => shown is null || AuthorityTrust.IsGood(shown, keys.Authorities()) || gate.IsKnown(shown),
-            }),
+            // The own certificate is asked for each time: it may have been renewed. A joining node has none yet; what it may ask is decided below.
+            // One of another authority is refused here, unless access was granted to it: then it is known by its fingerprint, whoever signed it.
+            OnConnection = _ => ValueTask.FromResult(AuthorityTrust.Serve(keys.CurrentCertificate(), shown => shown is null || AuthorityTrust.IsGood(shown, keys.Authorities()) || gate.IsKnown(shown))),
         })));
         var app = builder.Build();
         app.Use(Spans().ServeAsync);
