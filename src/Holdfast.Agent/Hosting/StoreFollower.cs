@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Trust;
+using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Store;
 using Holdfast.Store.Embedded;
@@ -28,7 +29,7 @@ internal sealed class StoreFollower : IAsyncDisposable
         {
             Keys = new NodeKeys(TrustFolder(options));
             EtcdOptions = OptionsFor(identity, Keys, identity.Voters);
-            Store = new EtcdClusterStore(EtcdOptions);
+            Store = new EtcdClusterStore(EtcdOptions) { LeaderChange = TimingProfile.Find(identity.Profile).LeaderChange };
         }
         else if (identity.Store == StoreKind.Postgres)
         {
@@ -82,6 +83,7 @@ internal sealed class StoreFollower : IAsyncDisposable
             var next = change(Identity);
             next.Save(stateDirectory); // First: what is not in the file is found to differ again.
             Identity = next;
+            if (Store is EtcdClusterStore etcd) etcd.LeaderChange = TimingProfile.Find(next.Profile).LeaderChange;
         }
     }
 

@@ -33,6 +33,9 @@ public sealed record TimingProfile
     /// </summary>
     public TimeSpan Margin => LeaseDuration * (2 * ClockRateError / (1 - ClockRateError)) + KillTime * (1 + ClockRateError);
 
+    /// <summary>Gets how long the store may take to answer when its leader is lost: an election, which etcd draws between one and two of its timeouts, and a slow commit.</summary>
+    public TimeSpan LeaderChange => EtcdElection * 2 + CommitTime;
+
     /// <summary>For clusters on one local network; failover in under a second. The default.</summary>
     public static TimingProfile Lan { get; } = new()
     {
@@ -95,8 +98,8 @@ public sealed record TimingProfile
         if (CommitTime <= TimeSpan.Zero) broken.Add("CommitTime must be measured and positive.");
         if (EtcdHeartbeat <= TimeSpan.Zero) broken.Add("EtcdHeartbeat must be positive.");
         if (EtcdElection < EtcdHeartbeat * 5) broken.Add($"EtcdElection is {EtcdElection.TotalMilliseconds} ms; etcd refuses less than five heartbeats ({(EtcdHeartbeat * 5).TotalMilliseconds} ms).");
-        // A lease must outlive one election of etcd (up to twice its timeout, since etcd randomises it) that starts just after a renewal was due.
-        var needed = RenewInterval + EtcdElection * 2 + CommitTime;
+        // A lease must outlive one election of etcd that starts just after a renewal was due.
+        var needed = RenewInterval + LeaderChange;
         if (LeaseDuration < needed) broken.Add($"LeaseDuration is {LeaseDuration.TotalMilliseconds} ms; it must outlive a renewal interval, an election and a slow commit ({needed.TotalMilliseconds} ms).");
         return broken;
     }

@@ -33,6 +33,9 @@ public sealed class EtcdClusterStore : IClusterStore
         _endpoints = new EtcdEndpoints(options);
     }
 
+    /// <summary>Gets or sets how long the members may be without a leader although a majority is there; a read waits at least so long. Zero by default.</summary>
+    public TimeSpan LeaderChange { get; set; }
+
     /// <summary>Uses these endpoints from now on, the preferred one first: the members changed.</summary>
     public void UseEndpoints(ImmutableArray<Uri> endpoints) => _endpoints.Use(endpoints);
 
@@ -66,7 +69,7 @@ public sealed class EtcdClusterStore : IClusterStore
     private async Task<RangeResponse> AskAsync(RangeRequest request, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(_options.ReadTimeout);
+        deadline.CancelAfter(LeaderChange > _options.ReadTimeout ? LeaderChange : _options.ReadTimeout);
         try
         {
             return await _endpoints.AskAsync(EtcdMethods.Range, request, deadline.Token);

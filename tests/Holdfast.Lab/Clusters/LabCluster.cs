@@ -133,5 +133,5 @@ public sealed class LabCluster
     }
 
     private static bool IsNothingDone(CommandResult result) =>
-        result.ExitCode == 5 && result.Output.Contains("Nothing was done", StringComparison.Ordinal) && result.Output.Contains("[store.unavailable]", StringComparison.Ordinal);
+        result.ExitCode == 5 && result.Output.Contains("Nothing was done", StringComparison.Ordinal) && result.Output.Contains("store.unavailable", StringComparison.Ordinal);
 }
