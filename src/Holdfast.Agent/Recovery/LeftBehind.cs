@@ -45,12 +45,13 @@ internal sealed class LeftBehind(NodeRuntime runtime, TimeProvider time)
     /// <summary>Goes on asking until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        using var kept = runtime.Keys is { } keys ? PeerClient.ForNode(keys, AskLimit) : null;
         while (!cancellationToken.IsCancellationRequested)
         {
             await time.PauseAsync(Period, cancellationToken);
             if (runtime.LeftBehind is not null || cancellationToken.IsCancellationRequested) continue;
-            if (runtime.Etcd is not null) await LookAsync(AskLimit, cancellationToken);
-            else if (runtime.Feed.Trouble is null) LockedOut = null;
+            if (runtime.Feed.Trouble is null && (runtime.Etcd is null || await AllAgreeAsync(kept!, cancellationToken))) LockedOut = null;
+            else if (runtime.Etcd is not null) await LookAsync(AskLimit, cancellationToken);
             else Hear(await AskAsync(runtime, AskLimit, cancellationToken));
         }
     }
@@ -60,7 +61,7 @@ internal sealed class LeftBehind(NodeRuntime runtime, TimeProvider time)
     public static async Task<(IReadOnlyList<(string Address, PeerStanding Standing)> Answers, string? ReplacedAt)> AskAsync(NodeRuntime runtime, TimeSpan limit, CancellationToken cancellationToken)
     {
         if (runtime.Keys is not { } keys) return ([], null);
-        var others = runtime.Identity.Voters.Where(address => address != runtime.Identity.Address).Distinct().ToList();
+        var others = OtherVoters(runtime);
         if (others.Count == 0) return ([], null);
         using var http = PeerClient.ForNode(keys, limit);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -96,6 +97,17 @@ internal sealed class LeftBehind(NodeRuntime runtime, TimeProvider time)
 
         return heard.Answers;
     }
+
+    /// <summary>Whether every other voter follows the same store, as it is nearly always. Asked over connections that are kept: a whole look costs two handshakes for each.</summary>
+    private async Task<bool> AllAgreeAsync(HttpClient kept, CancellationToken cancellationToken)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(AskLimit);
+        var answers = await Task.WhenAll(OtherVoters(runtime).Select(address => AskOneAsync(kept, runtime, address, deadline.Token)));
+        return answers.All(answer => answer is not null && answer.StoreId == Known(runtime).StoreId);
+    }
+
+    private static List<string> OtherVoters(NodeRuntime runtime) => [.. runtime.Identity.Voters.Where(address => address != runtime.Identity.Address).Distinct()];
 
     private void Hear((IReadOnlyList<(string Address, PeerStanding Standing)> Answers, string? ReplacedAt) heard)
     {
