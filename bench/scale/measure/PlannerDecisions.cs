@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
@@ -48,6 +49,15 @@ internal static class PlannerDecisions
         samples.AddRange(FirstStart());
         foreach (var kind in samples.GroupBy(sample => sample.What)) Console.WriteLine(Line(kind.Key, [.. kind.Select(sample => sample.Milliseconds).Order()]));
         Console.WriteLine(Line("all", [.. samples.Select(sample => sample.Milliseconds).Order()]));
+        Console.WriteLine(Line("can-i-reboot", [.. cluster.Nodes.Take(3).Select(node => AskAboutReboot(cluster, node)).Order()]));
+    }
+
+    /// <summary>The dearest question: it asks twice what the loss of every node would mean.</summary>
+    private static double AskAboutReboot(LargeCluster cluster, NodeName node)
+    {
+        var start = BootClock.OfThisThread;
+        WhatIf.Reboot(cluster.View, cluster.Seen, node);
+        return (BootClock.OfThisThread - start).TotalMilliseconds;
     }
 
     private static List<(string, double)> FirstStart()

@@ -29,7 +29,7 @@ public static class WhatIf
     public static WhatIfOutcome NodesLost(ClusterView view, Observations seen, params ImmutableArray<NodeName> lost)
     {
         foreach (var node in lost) RequireNode(view, node);
-        return Lost(view, seen, lost, confirmed: false);
+        return Lost(view, seen, lost);
     }
 
     /// <summary>
@@ -45,7 +45,7 @@ public static class WhatIf
 
         if (!StoreQuorum.Of(view, owner).Holds) return null;
         // Who takes it first; where spreading the load brings it later is another question.
-        return AtRest(Without(view, [owner], confirmed: true), AllHeard(view, seen)).Placements[role].Value.History
+        return AtRest(Without(view, [owner], confirmed: true), AllHeard(view, seen)).View.Placements[role].Value.History
             .LastOrDefault(decision => decision.Epoch > now.Value.Epoch && decision.Phase == PlacementPhase.Assigned)?.Owner;
     }
 
@@ -56,13 +56,13 @@ public static class WhatIf
         var record = RequireNode(view, node);
         var heard = AllHeard(view, seen);
         var draining = view with { Nodes = view.Nodes.SetItem(node, new(record with { Intent = NodeIntent.Draining }, view.Revision + 1)), Revision = view.Revision + 1 };
-        var drained = AtRest(draining, heard);
-        var away = OutcomeOf(view, AtRest(Without(drained, [node], confirmed: true), heard), heard, StoreQuorum.Of(view, node));
-        var stay = Planner.Plan(drained, heard).Waiting.Where(waiting => OwnerIn(drained, waiting.Key) == node).ToImmutableSortedDictionary();
+        var (drained, waiting) = AtRest(draining, heard);
+        var quorum = StoreQuorum.Of(view, node);
+        var stay = waiting.Where(role => OwnerIn(drained, role.Key) == node).ToImmutableSortedDictionary();
         var before = Uncovered(view, heard, []);
-        var after = away.Quorum.Holds ? Uncovered(drained, heard, [node]) : [];
+        var after = quorum.Holds ? Uncovered(drained, heard, [node]) : [];
         return new(
-            node, away.Quorum,
+            node, quorum,
             [.. drained.Placements.Where(p => OwnerIn(view, p.Key) == node && !p.Value.Value.IsFree && p.Value.Value.Owner != node).Select(p => (p.Key, p.Value.Value.Owner!.Value))],
             stay, [.. after.Except(before).Where(role => !stay.ContainsKey(role))], before);
     }
@@ -73,22 +73,29 @@ public static class WhatIf
     {
         var nodes = view.Nodes.Values.Where(node => node.Value is { Intent: not NodeIntent.Evicted, Kind: not NodeKind.Client } && view.IsThere(node.Value.Name)).Select(node => node.Value.Name).ToList();
         var sets = nodes.Select(one => (ImmutableArray<NodeName>)[one]).Concat(!pairs ? [] : nodes.SelectMany((one, index) => nodes.Skip(index + 1).Select(other => (ImmutableArray<NodeName>)[one, other])));
-        foreach (var lost in sets) yield return (lost, Lost(view, seen, lost, confirmed: false));
+        foreach (var lost in sets) yield return (lost, Lost(view, seen, lost));
     }
 
     /// <summary>Returns the roles of a loss that wait for nothing but an operator's word that the nodes are off; what only follows such a role waits for it too.</summary>
     public static ImmutableArray<RoleName> NeedWord(ClusterView view, Observations seen, ImmutableArray<NodeName> lost, WhatIfOutcome outcome) =>
         outcome.Waiting.Values.All(because => because.Rule != "unconfirmed-end") ? []
-            : Lost(view, seen, lost, confirmed: true, spread: false).Waiting is var still ? [.. outcome.Waiting.Keys.Where(role => !still.ContainsKey(role))] : [];
+            : WithoutPlace(view, AllHeard(view, seen), lost) is var still ? [.. outcome.Waiting.Keys.Where(role => !still.ContainsKey(role))] : [];
 
     private static NodeRecord RequireNode(ClusterView view, NodeName node) =>
         view.Nodes.TryGetValue(node, out var record) && record.Value.Intent != NodeIntent.Evicted ? record.Value
             : throw new HoldfastException(ErrorKind.NotFound, "node.not-found", $"There is no node '{node}'.", "'holdfast node list' shows the nodes.");
 
-    private static WhatIfOutcome Lost(ClusterView view, Observations seen, ImmutableArray<NodeName> lost, bool confirmed, bool spread = true)
+    private static WhatIfOutcome Lost(ClusterView view, Observations seen, ImmutableArray<NodeName> lost)
     {
         var (quorum, heard) = (StoreQuorum.Of(view, [.. lost]), AllHeard(view, seen));
-        return OutcomeOf(view, quorum.Holds ? AtRest(Without(view, lost, confirmed), heard, spread) : view, heard, quorum);
+        return OutcomeOf(view, quorum.Holds ? AtRest(Without(view, lost, confirmed: false), heard) : Stopped(view, quorum), quorum);
+    }
+
+    /// <summary>The roles that would wait although these nodes were known to be off.</summary>
+    private static ImmutableSortedDictionary<RoleName, Because> WithoutPlace(ClusterView view, Observations heard, ImmutableArray<NodeName> lost)
+    {
+        var quorum = StoreQuorum.Of(view, [.. lost]);
+        return (quorum.Holds ? AtRest(Without(view, lost, confirmed: true), heard, spread: false) : Stopped(view, quorum)).Waiting;
     }
 
     /// <summary>The roles that are where they shall be, and would not be if their owner were lost too.</summary>
@@ -97,35 +104,37 @@ public static class WhatIf
         var uncovered = ImmutableSortedSet.CreateBuilder<RoleName>();
         foreach (var owned in view.Placements.Values.Select(p => p.Value).Where(p => p is { IsFree: false, Owner: not null } && view.Roles.ContainsKey(p.Role)).GroupBy(p => p.Owner!.Value))
         {
-            // An operator's word is a second place that has to be asked for, not one that is missing.
-            var outcome = away.Contains(owned.Key) ? null : Lost(view, heard, [.. away, owned.Key], confirmed: true, spread: false);
-            uncovered.UnionWith(owned.Select(p => p.Role).Where(role => outcome?.Waiting.ContainsKey(role) == true));
+            if (away.Contains(owned.Key)) continue;
+            var waiting = WithoutPlace(view, heard, [.. away, owned.Key]); // An operator's word is a second place that has to be asked for, not one that is missing.
+            uncovered.UnionWith(owned.Select(p => p.Role).Where(waiting.ContainsKey));
         }
 
         return uncovered.ToImmutable();
     }
 
-    private static WhatIfOutcome OutcomeOf(ClusterView before, ClusterView after, Observations heard, StoreQuorum quorum) => new(
-        after.Placements.ToImmutableSortedDictionary(p => p.Key, p => p.Value.Value),
-        [.. after.Placements.Where(p => OwnerIn(before, p.Key) != OwnerIn(after, p.Key)).Select(p => p.Key)],
-        quorum.Holds ? Planner.Plan(after, heard).Waiting
-            : after.Roles.Values.Where(role => role.Value is { Desired: DesiredState.Online, Deleting: false }).ToImmutableSortedDictionary(role => role.Value.Name, _ => Because.Of("no-quorum", quorum.ToString())),
-        quorum);
+    private static WhatIfOutcome OutcomeOf(ClusterView before, Rest after, StoreQuorum quorum) => new(
+        after.View.Placements.ToImmutableSortedDictionary(p => p.Key, p => p.Value.Value),
+        [.. after.View.Placements.Where(p => OwnerIn(before, p.Key) != p.Value.Value.Owner).Select(p => p.Key)],
+        after.Waiting, quorum);
+
+    private static Rest Stopped(ClusterView view, StoreQuorum quorum) => new(
+        view, view.Roles.Values.Where(role => role.Value is { Desired: DesiredState.Online, Deleting: false }).ToImmutableSortedDictionary(role => role.Value.Name, _ => Because.Of("no-quorum", quorum.ToString())));
 
     /// <param name="after">What happened.</param>
     /// <param name="watching">What is seen of it.</param>
     /// <param name="spread">Until loads are spread too: each move of that is a round, and who only asks whether everything has a place need not wait for it.</param>
-    private static ClusterView AtRest(ClusterView after, Observations watching, bool spread = true)
+    private static Rest AtRest(ClusterView after, Observations watching, bool spread = true)
     {
-        for (var round = 0; round < MostRounds && Planner.Plan(after, watching).Steps is { IsEmpty: false } steps; round++)
+        for (var round = 0; ; round++)
         {
-            if (!spread && steps.All(step => step is PlanStep.Place { Next.Kind: ChangeKind.LoadSpread })) break;
-            after = steps.Aggregate(after, (v, step) => v.Apply(step, v.Revision + 1));
+            var plan = Planner.Plan(after, watching);
+            if (round == MostRounds || plan.Steps.All(step => !spread && step is PlanStep.Place { Next.Kind: ChangeKind.LoadSpread })) return new(after, plan.Waiting);
+            after = plan.Steps.Aggregate(after, (v, step) => v.Apply(step, v.Revision + 1));
             var judgement = LeaseJudgement.Of(after, watching);
-            after = after.Placements.Values.Aggregate(after, (v, placement) => OwnerDoesItsPart(v, judgement, placement.Value));
+            // Once every owner has done its part, only what was placed since has one to do.
+            var due = round == 0 ? after.Placements.Values.Select(placement => placement.Value) : plan.Steps.OfType<PlanStep.Place>().Select(place => place.Next);
+            after = due.Aggregate(after, (v, placement) => OwnerDoesItsPart(v, judgement, placement));
         }
-
-        return after;
     }
 
     private static NodeName? OwnerIn(ClusterView view, RoleName role) => view.Placements.TryGetValue(role, out var placement) ? placement.Value.Owner : null;
@@ -157,4 +166,7 @@ public static class WhatIf
         var status = new RoleStatus { Role = placement.Role, Node = owner, Epoch = placement.Epoch, State = OnlineState.Online, Reason = "what-if" };
         return view with { Statuses = view.Statuses.SetItem(placement.Role, new(status, revision)), Revision = revision };
     }
+
+    /// <summary>A cluster in which the planner wants nothing more, and the roles that wait there.</summary>
+    private sealed record Rest(ClusterView View, ImmutableSortedDictionary<RoleName, Because> Waiting);
 }
