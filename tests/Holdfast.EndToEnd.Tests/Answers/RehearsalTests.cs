@@ -8,7 +8,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Answers;
 
 /// <summary>A role is started for real on a node that does not own it, and nothing of that is seen outside or left behind.</summary>
-public sealed class RehearsalTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeNodesWithDisk>, IAsyncLifetime
+public sealed class RehearsalTests(ThreeNodesWithDiskAndStandbys lab) : IClassFixture<ThreeNodesWithDiskAndStandbys>, IAsyncLifetime
 {
     private const string Target = "/srv/orders";
 

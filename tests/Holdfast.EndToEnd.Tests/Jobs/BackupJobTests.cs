@@ -60,7 +60,7 @@ public sealed class BackupJobTests(ThreeNodesWithLargeDisk lab) : IClassFixture<
             """);
         await lab.OnlineAsync("nightly", owner, asked);
         await Cluster.CommandAsync(asked, "job", "run", "nightly");
-        await lab.UntilAsync(async () => SavedBytes(await Cluster.TryQueryAsync(asked, "job", "show", "nightly")) >= 40 * MiB, "the job has saved 40 MiB of the file");
+        await lab.UntilAsync(async () => SavedBytes(await asked.LookAsync("jobs/nightly")) >= 40 * MiB, "the job has saved 40 MiB of the file");
 
         var readFirst = long.Parse(await owner.ShellAsync(FreezeAndCount), CultureInfo.InvariantCulture);
         await owner.PowerOffAsync();
@@ -130,7 +130,7 @@ public sealed class BackupJobTests(ThreeNodesWithLargeDisk lab) : IClassFixture<
         await third.ShellAsync($"holdfast restore {vault} --target /opt/beats/back {run.Text("snapshot")}; cmp /srv/films/new/film /opt/beats/back/srv/films/new/film; rm -r /opt/beats/back /srv/films/new");
 
         Task ReadsAsync(long attempt, string job = "gentle") => lab.UntilAsync(
-            async () => await Cluster.TryQueryAsync(first, "job", "show", job) is { } detail && detail.TryGetProperty("progress", out var progress) && progress.ValueKind == JsonValueKind.Object && progress.Number("done") > 0
+            async () => await first.LookAsync($"jobs/{job}") is { } detail && detail.TryGetProperty("progress", out var progress) && progress.ValueKind == JsonValueKind.Object && progress.Number("done") > 0
                 && (await RunsAsync(first, job)) is [var row] && row.Number("attempts") == attempt, $"attempt {attempt} of {job} reads the disk");
     }
 
@@ -171,7 +171,7 @@ public sealed class BackupJobTests(ThreeNodesWithLargeDisk lab) : IClassFixture<
         await lab.UntilAsync(async () => (await RunsAsync(other, "follower")) is [var row] && row.Text("state") == "completed", "the run that waited for the disk is completed");
     }
 
-    private async Task<IReadOnlyList<JsonElement>> RunsAsync(Holdfast.Lab.Hosts.LabHost asked, string job = "nightly") => [.. (await Cluster.QueryAsync(asked, "job", "history", job)).EnumerateArray()];
+    private async Task<IReadOnlyList<JsonElement>> RunsAsync(Holdfast.Lab.Hosts.LabHost asked, string job = "nightly") => [.. (await Cluster.SeeAsync(asked, $"jobs/{job}")).GetProperty("runs").EnumerateArray()];
 
     private static long SavedBytes(JsonElement? detail)
     {

@@ -60,5 +60,5 @@ public sealed class ClientTests(ThreePatientNodesAndSpare lab) : IClassFixture<T
     /// <summary>Where the roles are that have nothing to do with the client machine, with their epochs.</summary>
     private async Task<string> PlacesAsync() => string.Join(", ", (await Cluster.RolesAsync(lab["a"])).Where(item => item.Text("name") != "home").Select(item => $"{item.Text("name")} {item.Text("owner")} {item.Text("epoch")}"));
 
-    private async Task<IReadOnlyList<JsonElement>> RunsAsync() => [.. (await Cluster.QueryAsync(lab["a"], "job", "history", "home")).EnumerateArray()];
+    private async Task<IReadOnlyList<JsonElement>> RunsAsync() => [.. (await Cluster.SeeAsync(lab["a"], "jobs/home")).GetProperty("runs").EnumerateArray()];
 }

@@ -133,7 +133,7 @@ internal sealed class JobBlows(ThreeNodes lab, Random choices, ITestOutputHelper
     {
         foreach (var host in Cluster.Hosts.Where(host => host.IsOn))
         {
-            if (await Cluster.TryQueryAsync(host, "job", "history", job) is { } answer) return answer;
+            if (await host.LookAsync($"jobs/{job}") is { } detail) return detail.GetProperty("runs");
         }
 
         return null;

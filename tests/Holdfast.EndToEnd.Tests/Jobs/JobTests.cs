@@ -8,7 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Jobs;
 
 /// <summary>A job, its worker under the leash, and what takes both away.</summary>
 [Collection(SharedByServices.Name)]
-public sealed class JobTests(ThreePatientNodes lab) : IAsyncLifetime
+public sealed class JobTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;
 
@@ -107,12 +107,12 @@ public sealed class JobTests(ThreePatientNodes lab) : IAsyncLifetime
         {{more}}
         """);
 
-    private async Task<JsonElement> JobAsync(LabHost asked, string name) => (await Cluster.QueryAsync(asked, "job", "show", name)).GetProperty("job");
+    private async Task<JsonElement> JobAsync(LabHost asked, string name) => (await Cluster.SeeAsync(asked, $"jobs/{name}")).GetProperty("job");
 
     private async Task<JsonElement?> LastAsync(LabHost asked, string name) => (await JobAsync(asked, name)).GetProperty("last") is { ValueKind: JsonValueKind.Object } last ? last : null;
 
-    private async Task<int> CheckpointAsync(LabHost asked, string name) =>
-        (await Cluster.TryQueryAsync(asked, "job", "show", name))?.Text("checkpoint").Trim('"') is { Length: > 0 } number ? int.Parse(number, System.Globalization.CultureInfo.InvariantCulture) : 0;
+    private static async Task<int> CheckpointAsync(LabHost asked, string name) =>
+        (await asked.LookAsync($"jobs/{name}"))?.Text("checkpoint").Trim('"') is { Length: > 0 } number ? int.Parse(number, System.Globalization.CultureInfo.InvariantCulture) : 0;
 
     private List<(string Node, int Number)> Counted(string name) => [.. lab.Lines(name).Select(line => line.Split(' ')).Select(words => (words[0], int.Parse(words[1], System.Globalization.CultureInfo.InvariantCulture)))];
 }

@@ -8,7 +8,8 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Labs;
 
 /// <summary>The lab of one test class: hosts with the product on them, some of them a cluster, and a folder that all hosts share.</summary>
-public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bool lastIsWitness = false, string profile = "lan", bool serviceManager = false, bool nextBuild = false) : IAsyncLifetime
+/// <remarks>Standby agents cost an eighth of what a lab does. Those labs have them whose tests end agents, or change what a standby follows: members, keys, the store.</remarks>
+public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bool lastIsWitness = false, string profile = "lan", bool serviceManager = false, bool nextBuild = false, bool standbyAgents = false) : IAsyncLifetime
 {
     /// <summary>How long anything may take: far beyond what it takes on a busy machine.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
@@ -30,8 +31,8 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
     /// <summary>Gets or sets the virtual address of the management service, from <see cref="PrepareAsync"/>; null for a cluster without one.</summary>
     protected string? Management { get; set; }
 
-    /// <summary>Gets what runs the product on a host.</summary>
-    protected virtual IReadOnlyList<string> ProductCommand { get; } = new LabOptions().ProductCommand;
+    /// <summary>Gets the variables that the product runs with, each as NAME=VALUE.</summary>
+    protected virtual IReadOnlyList<string> Variables => [];
 
     /// <summary>Gets what the hosts' addresses begin with.</summary>
     protected virtual string Subnet => new LabOptions().Subnet;
@@ -54,7 +55,7 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
             ProductFolder = Repository.Product,
             NextProductFolder = nextBuild ? Repository.NextProduct : null,
             ServiceManager = serviceManager,
-            ProductCommand = ProductCommand,
+            ProductCommand = ["env", .. Variables, "holdfast-leash", .. standbyAgents ? (string[])[] : ["--no-standby-agent"], "--", "holdfast", "agent"],
             Subnet = Subnet,
             Folders = new Dictionary<string, string>
             {

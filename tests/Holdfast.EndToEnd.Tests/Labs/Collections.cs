@@ -17,7 +17,7 @@ public sealed class SharedByRoles : ICollectionFixture<ThreePatientNodes>
 
 /// <summary>So do tests of what roles and jobs run.</summary>
 [CollectionDefinition(Name)]
-public sealed class SharedByServices : ICollectionFixture<ThreePatientNodes>
+public sealed class SharedByServices : ICollectionFixture<ThreeNodesWithStandbys>
 {
     /// <summary>Its name.</summary>
     public const string Name = "services";

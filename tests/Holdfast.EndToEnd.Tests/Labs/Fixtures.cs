@@ -6,10 +6,13 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Labs;
 
 /// <summary>Three members, a, b and c.</summary>
-public sealed class ThreeNodes() : ClusterFixture(["a", "b", "c"]);
+public sealed class ThreeNodes() : ClusterFixture(["a", "b", "c"], standbyAgents: true);
 
 /// <summary>Three members, a, b and c, with leases of seconds: nothing moves because the machine is busy.</summary>
 public sealed class ThreePatientNodes() : ClusterFixture(["a", "b", "c"], profile: "wan");
+
+/// <summary>The same, each with an agent that stands by.</summary>
+public sealed class ThreeNodesWithStandbys() : ClusterFixture(["a", "b", "c"], profile: "wan", standbyAgents: true);
 
 /// <summary>Three members with leases of seconds that have addresses of IPv6 only.</summary>
 public sealed class ThreeNodesOfVersion6() : ClusterFixture(["a", "b", "c"], profile: "wan")
@@ -24,8 +27,7 @@ public sealed class ThreeNodesWithOwnClocks() : ClusterFixture(["a", "b", "c"], 
     private TimeSpan _ahead;
 
     /// <inheritdoc/>
-    protected override IReadOnlyList<string> ProductCommand { get; } =
-        ["env", .. WallClock.Environment.Select(variable => $"{variable.Key}={variable.Value}"), .. new Holdfast.Lab.LabOptions().ProductCommand];
+    protected override IReadOnlyList<string> Variables => [.. WallClock.Environment.Select(variable => $"{variable.Key}={variable.Value}")];
 
     /// <summary>Lets so much time pass on the wall clock of every member, which sees it within a second.</summary>
     internal async Task PassAsync(TimeSpan time)
@@ -39,16 +41,23 @@ public sealed class ThreeNodesWithOwnClocks() : ClusterFixture(["a", "b", "c"], 
 }
 
 /// <summary>Three members with leases of seconds, and a host d that belongs to no cluster.</summary>
-public sealed class ThreePatientNodesAndSpare() : ClusterFixture(["a", "b", "c"], spares: ["d"], profile: "wan");
+public sealed class ThreePatientNodesAndSpare() : ClusterFixture(["a", "b", "c"], spares: ["d"], profile: "wan", standbyAgents: true);
 
 /// <summary>Two members with leases of seconds, a and b, and a host c that belongs to no cluster.</summary>
-public sealed class TwoNodesAndSpare() : ClusterFixture(["a", "b"], spares: ["c"], profile: "wan");
+public sealed class TwoNodesAndSpare() : ClusterFixture(["a", "b"], spares: ["c"], profile: "wan", standbyAgents: true);
 
 /// <summary>Two members with leases of seconds, a and b, and a witness w.</summary>
 public sealed class TwoNodesAndWitness() : ClusterFixture(["a", "b", "w"], lastIsWitness: true, profile: "wan");
 
 /// <summary>Three members with leases of seconds, and a disk that all of them reach as <c>/dev/shared/orders</c>.</summary>
 public sealed class ThreeNodesWithDisk() : ClusterFixture(["a", "b", "c"], profile: "wan")
+{
+    /// <inheritdoc/>
+    protected override async Task PrepareAsync() => await Lab.AddSharedDiskAsync("orders", 128 << 20);
+}
+
+/// <summary>The same, each with an agent that stands by.</summary>
+public sealed class ThreeNodesWithDiskAndStandbys() : ClusterFixture(["a", "b", "c"], profile: "wan", standbyAgents: true)
 {
     /// <inheritdoc/>
     protected override async Task PrepareAsync() => await Lab.AddSharedDiskAsync("orders", 128 << 20);
@@ -62,7 +71,7 @@ public sealed class ThreeNodesWithLargeDisk() : ClusterFixture(["a", "b", "c"], 
 }
 
 /// <summary>Two members with leases of seconds, and a host with the database that is their store; a second one can become its standby.</summary>
-public sealed class TwoNodesAndDatabase() : ClusterFixture(["a", "b"], profile: "wan")
+public sealed class TwoNodesAndDatabase() : ClusterFixture(["a", "b"], profile: "wan", standbyAgents: true)
 {
     internal LabDatabase Database { get; private set; } = null!;
 
@@ -85,7 +94,7 @@ public sealed class ThreeManagedNodes() : ClusterFixture(["a", "b", "c"], spares
     public const string Address = "10.77.0.200";
 
     /// <inheritdoc/>
-    protected override IReadOnlyList<string> ProductCommand { get; } = ["env", $"OTEL_EXPORTER_OTLP_ENDPOINT=http://10.77.0.250:{LabSpans.Port}", "OTEL_BSP_SCHEDULE_DELAY=200", .. new Holdfast.Lab.LabOptions().ProductCommand];
+    protected override IReadOnlyList<string> Variables => [$"OTEL_EXPORTER_OTLP_ENDPOINT=http://10.77.0.250:{LabSpans.Port}", "OTEL_BSP_SCHEDULE_DELAY=200"];
 
     private LabDatabase _database = null!;
 
@@ -140,13 +149,13 @@ public sealed class ThreeManagedNodes() : ClusterFixture(["a", "b", "c"], spares
 }
 
 /// <summary>A cluster of one member, a, and hosts c and d that belong to none.</summary>
-public sealed class OneNodeAndSpares() : ClusterFixture(["a"], spares: ["c", "d"], profile: "wan");
+public sealed class OneNodeAndSpares() : ClusterFixture(["a"], spares: ["c", "d"], profile: "wan", standbyAgents: true);
 
 /// <summary>Three members with leases of seconds, on hosts that a real systemd runs.</summary>
 public sealed class ThreeNodesWithSystemd() : ClusterFixture(["a", "b", "c"], profile: "wan", serviceManager: true);
 
 /// <summary>Three members with leases of seconds and a host d that belongs to no cluster, each with two builds of the product to choose from; and a disk that all of them reach as <c>/dev/shared/ledger</c>.</summary>
-public sealed class ThreeNodesAndNextBuild() : ClusterFixture(["a", "b", "c"], spares: ["d"], profile: "wan", nextBuild: true)
+public sealed class ThreeNodesAndNextBuild() : ClusterFixture(["a", "b", "c"], spares: ["d"], profile: "wan", nextBuild: true, standbyAgents: true)
 {
     /// <inheritdoc/>
     protected override async Task PrepareAsync() => await Lab.AddSharedDiskAsync("ledger", 128 << 20);

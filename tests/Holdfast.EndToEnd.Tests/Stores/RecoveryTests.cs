@@ -6,7 +6,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Stores;
 
 /// <summary>The majority of the voters is gone for good: the last one goes on, and the others cannot go on beside it.</summary>
-public sealed class RecoveryTests(ThreePatientNodes lab) : IClassFixture<ThreePatientNodes>, IAsyncLifetime
+public sealed class RecoveryTests(ThreeNodesWithStandbys lab) : IClassFixture<ThreeNodesWithStandbys>, IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;
 

@@ -7,7 +7,7 @@ namespace Holdfast.EndToEnd.Tests.Types;
 
 /// <summary>Configuration that follows a role, and what is said of a service that runs but is not ready.</summary>
 [Collection(SharedByServices.Name)]
-public sealed class FilesTests(ThreePatientNodes lab) : IAsyncLifetime
+public sealed class FilesTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
 {
     private const string Path = "/etc/orders.conf";
 

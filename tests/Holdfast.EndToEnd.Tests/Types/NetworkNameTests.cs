@@ -8,7 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Types;
 
 /// <summary>A name for a role: in Debian's BIND by dynamic update, in the hosts files of the nodes, and as the computer name of its processes.</summary>
 [Collection(SharedByServices.Name)]
-public sealed class NetworkNameTests(ThreePatientNodes lab) : IAsyncLifetime
+public sealed class NetworkNameTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
 {
     private const string Address = "10.77.0.185";
 
