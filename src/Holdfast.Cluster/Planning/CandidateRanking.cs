@@ -26,7 +26,7 @@ internal static class CandidateRanking
             Failures = FailureBudget.On(recent, standing.Node),
             Preference = PreferenceOf(role.Spec, standing.Node),
             Unmet = relations.Unmet(role.Spec, standing.Node),
-            Load = loads.Without(role.Name, standing.Node),
+            Load = loads.Without(role, standing.Node),
         }).ToArray();
         Array.Sort(contenders);
         return ImmutableCollectionsMarshal.AsImmutableArray(contenders);

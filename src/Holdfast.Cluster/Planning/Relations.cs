@@ -51,13 +51,13 @@ internal sealed class Relations
 
     /// <summary>Returns a role that one must go with and that is nowhere; null when there is none.</summary>
     public RoleName? FindNowhere(RoleSpec role) =>
-        role.Affinity.FirstOrDefault(other => other.Required && Matters(role, other) && _loads.WhereIs(other.Role) is null)?.Role;
+        role.Affinity.FirstOrDefault(other => other.Required && Matters(role, other) && WhereIs(other.Role) is null)?.Role;
 
     private string? WhyApartFrom(RoleSpec role, NodeName node)
     {
         foreach (var other in role.Affinity.Where(other => other.Required && Matters(role, other)))
         {
-            if (_loads.WhereIs(other.Role) is not { } where) return $"cannot take it before {other.Role}, which it goes with, has a node";
+            if (WhereIs(other.Role) is not { } where) return $"cannot take it before {other.Role}, which it goes with, has a node";
             if (where != node) return $"is not where {other.Role} is, which it goes with ({where})";
         }
 
@@ -65,18 +65,20 @@ internal sealed class Relations
     }
 
     private int UnmetOn(RoleSpec role, NodeName node) =>
-        role.Affinity.Count(other => !other.Required && Matters(role, other) && _loads.WhereIs(other.Role) is { } where && where != node)
-        + _apart[role.Name].Count(other => !other.Required && (MayRunOn(other.Role, node) || _loads.WhereIs(other.Role) == node));
+        role.Affinity.Count(other => !other.Required && Matters(role, other) && WhereIs(other.Role) is { } where && where != node)
+        + _apart[role.Name].Count(other => !other.Required && (MayRunOn(other.Role, node) || WhereIs(other.Role) == node));
 
     private string? WhyLeave(RoleSpec role, NodeName owner)
     {
         foreach (var other in role.Affinity.Where(other => other.Required && Matters(role, other)))
         {
-            if (_loads.WhereIs(other.Role) is { } where && where != owner) return $"it goes with {other.Role}, which is on {where}";
+            if (WhereIs(other.Role) is { } where && where != owner) return $"it goes with {other.Role}, which is on {where}";
         }
 
         return _apart[role.Name].FirstOrDefault(other => other.Required && Yields(role, other.Role) && MayRunOn(other.Role, owner)) is { } near ? $"it is kept apart from {near.Role}, which is there too" : null;
     }
+
+    private NodeName? WhereIs(RoleName role) => _roles.TryGetValue(role, out var found) ? _loads.WhereIs(found) : null;
 
     private bool WantsNothing(RoleSpec role) => role.Affinity.IsEmpty && !_apart.Contains(role.Name);
 

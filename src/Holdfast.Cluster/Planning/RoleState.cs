@@ -72,7 +72,8 @@ internal sealed record RoleState(RoleSpec Spec, long SpecRevision, Versioned<Pla
                 ? Read(view, spec, revision) : Read(view, Gone(view, placement.Value.Role), specRevision: 0));
         }
 
-        return states.OrderBy(role => role.Spec.StartTier).ThenByDescending(role => role.Spec.Priority); // Of equals, as they were: by name.
+        // Of equals, as they were: by name. There are few ranks for many roles, so only the ranks are sorted.
+        return states.GroupBy(role => (role.Spec.StartTier, role.Spec.Priority)).OrderBy(rank => rank.Key.StartTier).ThenByDescending(rank => rank.Key.Priority).SelectMany(rank => rank);
     }
 
     /// <summary>What is not declared any more shall be offline; what is declared in another way is still in its maintenance.</summary>

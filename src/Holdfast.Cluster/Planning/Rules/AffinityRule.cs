@@ -23,6 +23,6 @@ internal static class AffinityRule
         }
 
         draft.Place(role, placement.Releasing(ChangeKind.Affinity, next.Node), Because.Of("affinity", $"{role.Name} leaves {owner} for {next.Node}, because {why}.", $"{next}"));
-        draft.Loads.Put(role.Spec, next.Node);
+        draft.Loads.Put(role, next.Node);
     }
 }

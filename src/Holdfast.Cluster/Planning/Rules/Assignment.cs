@@ -31,7 +31,7 @@ internal static class Assignment
         var lease = draft.Judgement[chosen.Node].Lease!.Value.Value;
         var because = Because.Of(RuleOf(kind), Sentence(role, chosen.Node, kind), [.. Facts(lostOwner), .. CandidateRanking.Evidence(candidates)]);
         draft.Place(role, role.Placement.Value.AssignedTo(lease, draft.Settings.Generation, kind), because, lostOwner);
-        draft.Loads.Put(role.Spec, chosen.Node);
+        draft.Loads.Put(role, chosen.Node);
     }
 
     // Its node is down, or given nothing: that is no news of the role.

@@ -27,7 +27,7 @@ internal static class FailbackRule
 
         draft.Place(role, placement.Releasing(ChangeKind.Failback, better.Node),
             Because.Of("failback", $"{role.Name} goes back to {better.Node}, a more preferred owner than {owner}.", $"{better}"));
-        draft.Loads.Put(role.Spec, better.Node);
+        draft.Loads.Put(role, better.Node);
         return true;
     }
 

@@ -15,7 +15,7 @@ internal static class NodeHealthRule
 
         draft.Place(role, placement.Releasing(ChangeKind.NodeUnhealthy, next.Node),
             Because.Of("node-unhealthy", $"{role.Name} leaves {owner} for {next.Node} while it can, because {owner} {problem}.", $"{next}"));
-        draft.Loads.Put(role.Spec, next.Node);
+        draft.Loads.Put(role, next.Node);
         return true;
     }
 }

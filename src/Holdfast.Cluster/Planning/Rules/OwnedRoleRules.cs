@@ -42,7 +42,7 @@ internal static class OwnedRoleRules
         var because = Because.Of("resource-failure", $"{role.Name} does not work on {owner}: {status.Reason}",
             $"failure {recent.Length} within {role.Spec.Failovers.Period.Spoken()}, {role.Spec.Failovers.Count} allowed");
         draft.Place(role, placement.Releasing(ChangeKind.ResourceFailure) with { Failures = recent }, because);
-        draft.Loads.Remove(role.Name);
+        draft.Loads.Remove(role);
         return true;
     }
 
@@ -67,7 +67,7 @@ internal static class OwnedRoleRules
             if (role.Spec.IsJobOnly() && draft.Relations.FindNowhere(role.Spec) is { } nowhere)
             {
                 draft.Place(role, placement.Releasing(kind), Because.Of(rule, $"{role.Name} leaves {owner}, because {why}, and waits for {nowhere}, which it goes with."));
-                draft.Loads.Remove(role.Name);
+                draft.Loads.Remove(role);
                 return;
             }
 
@@ -76,6 +76,6 @@ internal static class OwnedRoleRules
         }
 
         draft.Place(role, placement.Releasing(kind), Because.Of(rule, $"{role.Name} leaves {owner}, because {why}.", $"{next}"));
-        draft.Loads.Remove(role.Name);
+        draft.Loads.Remove(role);
     }
 }
