@@ -58,9 +58,9 @@ public sealed class HangingDiskTests
         finally
         {
             await hanging.AnswerAsync();
+            await sweep;
         }
 
-        await sweep;
         Assert.False(await dead.IsMountedAsync());
     }
 
