@@ -57,6 +57,7 @@ public sealed class LabDatabase(LabHost host)
             END
             chown postgres {Data}/server.*; chmod 600 {Data}/server.key
             sed -i '1i hostssl holdfast holdfast all scram-sha-256\nhost all holdfast all reject' {Data}/pg_hba.conf
+            sync --file-system {Data}
             """);
         foreach (var sql in (string[])["alter system set ssl = on", "select pg_reload_conf()", $"create user holdfast password '{password}'", "create database holdfast owner holdfast"]) await QueryAsync(sql);
         return certificate.ExportCertificatePem();
