@@ -14,6 +14,9 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
     /// <summary>How long anything may take: far beyond what it takes on a busy machine.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
+    /// <summary>Nothing in a lab has a certificate of these, and each of hundreds of agents would read them all before its first handshake.</summary>
+    private static readonly string[] NoPublicAuthorities = ["SSL_CERT_FILE=/nonexistent", "SSL_CERT_DIR=/nonexistent"];
+
     private readonly List<LabHost> _spares = [];
 
     /// <summary>Gets the lab.</summary>
@@ -55,7 +58,7 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
             ProductFolder = Repository.Product,
             NextProductFolder = nextBuild ? Repository.NextProduct : null,
             ServiceManager = serviceManager,
-            ProductCommand = ["env", .. Variables, "holdfast-leash", .. standbyAgents ? (string[])[] : ["--no-standby-agent"], "--", "holdfast", "agent"],
+            ProductCommand = ["env", .. NoPublicAuthorities, .. Variables, "holdfast-leash", .. standbyAgents ? (string[])[] : ["--no-standby-agent"], "--", "holdfast", "agent"],
             Subnet = Subnet,
             Folders = new Dictionary<string, string>
             {

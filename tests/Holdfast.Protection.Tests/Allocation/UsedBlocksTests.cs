@@ -29,7 +29,7 @@ public sealed class UsedBlocksTests : IDisposable
             LoopVolume.Run("sync", "-f", volume.Mount);
             File.Delete(Path.Combine(volume.Mount, "gone"));
             for (var i = 0; i < 200; i++) File.WriteAllText(Path.Combine(volume.Mount, $"file{i}"), new string('x', i * 100));
-            LoopVolume.Run("umount", volume.Mount);
+            volume.Unmount();
             File.Copy(volume.Image, Image);
         }
 

@@ -49,6 +49,13 @@ internal sealed class LoopVolume : IDisposable
         }
     }
 
+    /// <summary>Unmounts, and waits until the file system has ended: it lives on in every mount namespace that was made meanwhile, as other tests do for a moment.</summary>
+    public void Unmount()
+    {
+        Run("umount", Mount);
+        Run("timeout", "60", "sh", "-c", "while losetup --associated \"$0\" | grep -q .; do sleep 0.05; done", Image);
+    }
+
     public static LoopVolume Xfs() => Make("400", "mkfs.xfs", "-q", "-m", "reflink=1");
 
     public static LoopVolume Btrfs() => Make("200", "mkfs.btrfs", "-q");

@@ -64,7 +64,7 @@ public sealed class DeviceBackupTests : IDisposable
     [Fact]
     public async Task An_image_is_restored_to_a_device_and_a_device_that_is_too_small_is_refused()
     {
-        LoopVolume.Run("umount", _volume.Mount);
+        _volume.Unmount();
         var loop = LoopVolume.Run("losetup", "--find", "--show", _volume.Image).Trim();
         try
         {
