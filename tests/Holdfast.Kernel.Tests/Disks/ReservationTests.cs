@@ -40,8 +40,11 @@ public sealed class ReservationTests(VirtualMachine machine)
     {
         await present.Own(epoch: 2).OnlineAsync(null, default);
 
-        var refusal = await Assert.ThrowsAsync<LeashRefusedException>(() => late.Own(epoch: 1).OnlineAsync(null, default));
+        // The claim on the disk tells it; and when it had read that before it stood still, the reservation does.
+        var failure = await Assert.ThrowsAsync<HoldfastException>(() => late.Own(epoch: 1).OnlineAsync(null, default));
+        var refusal = await Assert.ThrowsAsync<LeashRefusedException>(() => late.Leash.Client.ReserveAsync(new("orders/data", late.Leash.Warrant("orders", epoch: 1), late.Device), default));
 
+        Assert.Equal("resource.disk-epoch", failure.Code);
         Assert.Equal("leash.epoch-closed", refusal.Code);
         Assert.Equal("refused", await late.WriteAsync());
         Assert.Equal("written", await present.WriteAsync());

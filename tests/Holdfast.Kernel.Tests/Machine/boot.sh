@@ -31,7 +31,8 @@ chmod +x "$work/files/init"
 (cd "$work/files" && find . | cpio --quiet -o -H newc) >"$work/initramfs"
 
 acceleration=tcg,thread=multi
-if [ -w /dev/kvm ]; then acceleration=kvm; fi
+# Some virtual machines have the device without the processor's support; an ordinary kernel never starts on that.
+if [ -w /dev/kvm ] && grep -qwE 'vmx|svm' /proc/cpuinfo; then acceleration=kvm; fi
 mkfifo "$work/asked"
 # One processor: of two emulated ones, each waits in vain for the other whenever that has to wait for this machine's.
 qemu-system-x86_64 -accel "$acceleration" -cpu max -m 2G -nodefaults -display none -no-reboot \
