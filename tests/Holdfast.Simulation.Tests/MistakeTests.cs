@@ -9,6 +9,9 @@ public sealed class MistakeTests
 {
     private const int MostSeeds = 600;
 
+    /// <summary>Where the search begins for mistakes that take long to notice from seed 1 on. It only saves time: when seeds get other stories, it goes on from there.</summary>
+    private static readonly Dictionary<Mistake, long> FirstSeed = new() { [Mistake.LeaseFromReply] = 341 };
+
     public static TheoryData<Mistake> MetByStorms => [.. Enum.GetValues<Mistake>().Where(mistake => mistake != Mistake.None && (mistake == Mistake.SuspendUnnoticed || !DirectedFaults.All.Contains(mistake)))];
 
     public static TheoryData<Mistake> Directed => [.. DirectedFaults.All];
@@ -17,7 +20,7 @@ public sealed class MistakeTests
     [MemberData(nameof(MetByStorms))]
     public void A_rule_that_is_not_kept_is_noticed_by_some_storm(Mistake mistake)
     {
-        var result = Campaign.Run(1, MostSeeds, mistake);
+        var result = Campaign.Run(FirstSeed.GetValueOrDefault(mistake, 1), MostSeeds, mistake);
 
         Assert.True(result.FailingSeed is not null, $"{MostSeeds} storms did not notice {mistake}");
     }
