@@ -2,8 +2,6 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 
 namespace Holdfast.Store.Tests;
 
@@ -15,7 +13,7 @@ public sealed class AuthorityTrustTests
         using TcpListener bait = new(IPAddress.Loopback, 0), node = new(IPAddress.Loopback, 0);
         bait.Start();
         node.Start();
-        using var certificate = WithIssuerAt($"http://{bait.LocalEndpoint}/issuer.crt");
+        using var certificate = StrangersCertificate.WithIssuerAt($"http://{bait.LocalEndpoint}/issuer.crt");
         var shown = SslStreamCertificateContext.Create(certificate, null, offline: true); // By both sides: neither may follow it.
         var asking = new SslClientAuthenticationOptions { TargetHost = "node", ClientCertificateContext = shown };
         AuthorityTrust.Judge(asking, (_, _) => true);
@@ -27,15 +25,5 @@ public sealed class AuthorityTrustTests
 
         await Assert.ThrowsAsync<AuthenticationException>(() => handshake);
         Assert.False(bait.Pending());
-    }
-
-    private static X509Certificate2 WithIssuerAt(string address)
-    {
-        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256), issuer = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=stranger", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(ocspUris: null, caIssuersUris: [address]));
-        var now = TimeProvider.System.GetUtcNow();
-        using var signed = request.Create(new X500DistinguishedName("CN=nobody"), X509SignatureGenerator.CreateForECDsa(issuer), now.AddDays(-1), now.AddDays(1), [1]);
-        return signed.CopyWithPrivateKey(key);
     }
 }

@@ -1,10 +1,11 @@
 using System.Globalization;
-using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Roles;
 using Holdfast.Leash.Protocol;
+using Holdfast.Store;
 
 namespace Holdfast.Agent.Probes;
 
@@ -17,7 +18,7 @@ public sealed class ProbeRunner(TimeProvider time) : IDisposable
         AllowAutoRedirect = false, // A redirect is an answer: the service works.
         UseCookies = false,
         PooledConnectionLifetime = TimeSpan.Zero, // A kept connection would go on working when no new client gets in.
-        SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true }, // Asked by address; nothing secret is sent.
+        SslOptions = AnyCertificate(),
     })
     {
         Timeout = System.Threading.Timeout.InfiniteTimeSpan,
@@ -50,6 +51,14 @@ public sealed class ProbeRunner(TimeProvider time) : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _http.Dispose();
+
+    /// <summary>A service is asked by its address, and nothing secret is sent.</summary>
+    private static SslClientAuthenticationOptions AnyCertificate()
+    {
+        var options = new SslClientAuthenticationOptions();
+        AuthorityTrust.Judge(options, (_, _) => true);
+        return options;
+    }
 
     private static async Task<string?> AskTcpAsync(string target, CancellationToken cancellationToken)
     {

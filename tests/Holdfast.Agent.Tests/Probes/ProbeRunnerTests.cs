@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 using Holdfast.Agent.Probes;
 using Holdfast.Agent.Tests.Resources;
 using Holdfast.Cluster.Roles;
 using Holdfast.Leash.Protocol;
+using Holdfast.Store.Tests;
 
 namespace Holdfast.Agent.Tests.Probes;
 
@@ -40,7 +42,7 @@ public sealed class ProbeRunnerTests : IDisposable
 
     [Theory]
     [InlineData("200 OK", null)]
-    [InlineData("302 Found\r\nLocation: http://192.0.2.1/", null)]
+    [InlineData("302 Found\r\nLocation: http://127.0.0.1:1/", null)]
     [InlineData("404 Not Found", "status 404")]
     [InlineData("503 Service Unavailable", "status 503")]
     public async Task An_http_probe_passes_from_200_to_399_and_follows_nothing(string answer, string? complaint)
@@ -53,6 +55,21 @@ public sealed class ProbeRunnerTests : IDisposable
 
         Assert.Equal(complaint is null ? null : $"http {url}: {complaint}", outcome.Reason);
         Assert.StartsWith("GET /health HTTP/1.1", await serving, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_https_probe_takes_any_certificate_and_asks_no_address_that_it_names()
+    {
+        using TcpListener listener = Listen(), bait = Listen();
+        using var certificate = StrangersCertificate.WithIssuerAt($"http://{bait.LocalEndpoint}/issuer.crt");
+        var asking = AskAsync(ProbeKind.Http, $"https://{listener.LocalEndpoint}/");
+
+        await using var service = new SslStream((await listener.AcceptTcpClientAsync()).GetStream());
+        await service.AuthenticateAsServerAsync(new SslServerAuthenticationOptions { ServerCertificateContext = SslStreamCertificateContext.Create(certificate, null, offline: true) });
+        await AnswerAsync(service, "HTTP/1.1 204 No Content\r\n\r\n");
+
+        Assert.True((await asking).Passed);
+        Assert.False(bait.Pending());
     }
 
     [Fact]
@@ -116,7 +133,11 @@ public sealed class ProbeRunnerTests : IDisposable
     private static async Task<string> ServeOnceAsync(TcpListener listener, string answer)
     {
         using var client = await listener.AcceptTcpClientAsync();
-        var stream = client.GetStream();
+        return await AnswerAsync(client.GetStream(), answer);
+    }
+
+    private static async Task<string> AnswerAsync(Stream stream, string answer)
+    {
         var request = new byte[4096];
         var length = await stream.ReadAsync(request);
         await stream.WriteAsync(Encoding.ASCII.GetBytes(answer));
