@@ -5,9 +5,15 @@ public readonly record struct RoleName : IComparable<RoleName>
 {
     private const char At = '@';
 
+    private readonly int _hash; // One plan looks names up tens of thousands of times.
+
     /// <summary>Creates the name.</summary>
     /// <exception cref="HoldfastException">Code <c>name.invalid</c>.</exception>
-    public RoleName(string value) => Value = IsInstanceName(value) ? value : EntityName.Require(value, "role");
+    public RoleName(string value)
+    {
+        Value = IsInstanceName(value) ? value : EntityName.Require(value, "role");
+        _hash = value.GetHashCode(StringComparison.Ordinal);
+    }
 
     /// <summary>Whether a text is the name of a role, or of an instance of one.</summary>
     public static bool IsValid(string? value) => IsInstanceName(value) || EntityName.IsValid(value);
@@ -26,6 +32,12 @@ public readonly record struct RoleName : IComparable<RoleName>
 
     /// <inheritdoc/>
     public int CompareTo(RoleName other) => string.CompareOrdinal(Value, other.Value);
+
+    /// <inheritdoc/>
+    public bool Equals(RoleName other) => _hash == other._hash && Value == other.Value;
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => _hash;
 
     /// <inheritdoc/>
     public override string ToString() => Value;

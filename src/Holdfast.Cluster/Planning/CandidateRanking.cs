@@ -17,6 +17,7 @@ internal static class CandidateRanking
     public static ImmutableArray<Contender> Rank(RoleState role, LeaseJudgement judgement, LoadMap loads, Relations relations, DateTimeOffset wall)
     {
         var recent = FailureBudget.Recent(role.Spec, role.Placement.Value, wall);
+        var present = loads.WhereIs(role);
         var named = role.Spec.PossibleOwners.Concat(role.Spec.PreferredOwners).Where(node => !judgement.Knows(node)).Distinct().Select(node => judgement[node]);
         var contenders = judgement.All.Concat(named).Select(standing => new Contender
         {
@@ -26,9 +27,9 @@ internal static class CandidateRanking
             Failures = FailureBudget.On(recent, standing.Node),
             Preference = PreferenceOf(role.Spec, standing.Node),
             Unmet = relations.Unmet(role.Spec, standing.Node),
-            Load = loads.Without(role, standing.Node),
+            Load = loads.On(standing.Node) - (standing.Node == present ? role.Weight : 0),
         }).ToArray();
-        Array.Sort(contenders);
+        Array.Sort(contenders, (one, other) => one.CompareTo(other));
         return ImmutableCollectionsMarshal.AsImmutableArray(contenders);
     }
 

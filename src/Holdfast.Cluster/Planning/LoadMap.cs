@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 
@@ -12,15 +14,12 @@ internal sealed class LoadMap
 
     private LoadMap(LeaseJudgement judgement) => _judgement = judgement;
 
-    public static LoadMap Of(IReadOnlyCollection<RoleState> roles, LeaseJudgement judgement)
+    public static LoadMap Of(ImmutableArray<RoleState> roles, LeaseJudgement judgement)
     {
         var map = new LoadMap(judgement);
-        foreach (var role in roles) map.Count(Where(role, judgement), WeightOf(role.Spec));
+        foreach (var role in roles) map.Count(Where(role, judgement), role.Weight);
         return map;
     }
-
-    /// <summary>Returns a node's load, leaving out one role: what it would carry without it.</summary>
-    public long Without(RoleState role, NodeName node) => On(node) - (WhereIs(role) == node ? WeightOf(role.Spec) : 0);
 
     /// <summary>Returns a node's load.</summary>
     public long On(NodeName node) => _loads.GetValueOrDefault(node);
@@ -28,8 +27,8 @@ internal sealed class LoadMap
     /// <summary>Counts a role on a node, or on none, and no longer where it was.</summary>
     public void Put(RoleState role, NodeName? node)
     {
-        Count(WhereIs(role), -WeightOf(role.Spec));
-        Count(node, WeightOf(role.Spec));
+        Count(WhereIs(role), -role.Weight);
+        Count(node, role.Weight);
         _planned[role.Name] = node;
     }
 
@@ -38,11 +37,9 @@ internal sealed class LoadMap
 
     public void Remove(RoleState role) => Put(role, null);
 
-    public static long WeightOf(RoleSpec spec) => Math.Max(0, spec.Weight);
-
     private void Count(NodeName? where, long weight)
     {
-        if (where is { } node) _loads[node] = On(node) + weight;
+        if (where is { } node) CollectionsMarshal.GetValueRefOrAddDefault(_loads, node, out _) += weight;
     }
 
     private static NodeName? Where(RoleState role, LeaseJudgement judgement) => (role.IsWantedOnline, role.Placement.Value) switch

@@ -21,9 +21,9 @@ internal sealed class NameWalk<T>
     {
         while (_more)
         {
-            var order = _records.Current.Key.CompareTo(name);
+            var (key, record) = _records.Current;
+            var order = key == name ? 0 : key.CompareTo(name);
             if (order > 0) break;
-            var record = _records.Current.Value;
             _more = _records.MoveNext();
             if (order == 0) return record;
             _passed.Add(record);

@@ -22,7 +22,7 @@ internal sealed class PlanDraft
         Wall = seen.Wall;
         Judgement = LeaseJudgement.Of(view, seen);
         Declared = [.. view.Roles.Values];
-        Roles = [.. RoleState.InOrder(view, Declared)];
+        Roles = RoleState.InOrder(view, Declared);
         Loads = LoadMap.Of(Roles, Judgement);
         Relations = new Relations(Roles, Judgement, Loads);
     }

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 
@@ -9,45 +11,48 @@ namespace Holdfast.Cluster.Planning;
 /// </summary>
 internal sealed class Relations
 {
-    private static readonly ILookup<RoleName, Affinity> Nobody = Enumerable.Empty<Affinity>().ToLookup(other => other.Role);
-    private readonly Dictionary<RoleName, RoleState> _roles; // That want something of others, or others of them.
+    private readonly Dictionary<RoleName, Related> _related = []; // That want something of others, or others of them.
+    private readonly Dictionary<RoleName, NodeName> _assigned = [];
     private readonly LeaseJudgement _judgement;
     private readonly LoadMap _loads;
-    private readonly ILookup<RoleName, Affinity> _apart;
-    private readonly HashSet<RoleName> _followed;
-    private readonly Dictionary<RoleName, NodeName> _assigned = [];
 
-    public Relations(IReadOnlyList<RoleState> roles, LeaseJudgement judgement, LoadMap loads)
+    public Relations(ImmutableArray<RoleState> roles, LeaseJudgement judgement, LoadMap loads)
     {
         (_judgement, _loads) = (judgement, loads);
-        var declaring = roles.Where(role => !role.Spec.Affinity.IsEmpty || !role.Spec.AntiAffinity.IsEmpty).ToList();
-        if (declaring.Count == 0)
+        var declaring = roles.Where(role => role.DeclaresRelations).ToList();
+        _related.EnsureCapacity(2 * declaring.Count);
+        foreach (var role in declaring)
         {
-            (_roles, _apart, _followed) = ([], Nobody, []); // As in most clusters.
-            return;
+            var own = Note(role.Name);
+            foreach (var other in role.Spec.Affinity) Note(other.Role).IsFollowed |= other.Required;
+            foreach (var other in role.Spec.AntiAffinity)
+            {
+                if (other.Role == role.Name) continue;
+                own.Apart.Add(other);
+                Note(other.Role).Apart.Add(other with { Role = role.Name });
+            }
         }
 
-        var named = declaring.SelectMany(role => role.Spec.Affinity.Concat(role.Spec.AntiAffinity)).Select(other => other.Role).Concat(declaring.Select(role => role.Name)).ToHashSet();
-        _roles = roles.Where(role => named.Contains(role.Name)).ToDictionary(role => role.Name);
-        var declared = declaring.SelectMany(role => role.Spec.AntiAffinity.Where(other => other.Role != role.Name), (role, other) => (One: role.Name, Other: other)).ToList();
-        _apart = declared.Concat(declared.Select(pair => (One: pair.Other.Role, Other: pair.Other with { Role = pair.One }))).ToLookup(pair => pair.One, pair => pair.Other);
-        _followed = [.. declaring.SelectMany(role => role.Spec.Affinity).Where(other => other.Required).Select(other => other.Role)];
+        foreach (var role in roles)
+        {
+            if (_related.TryGetValue(role.Name, out var related)) related.Role = role;
+        }
     }
 
     /// <summary>Counts a role on a node from here on: this plan gives it to it.</summary>
     public void Assigned(RoleName role, NodeName node) => _assigned[role] = node;
 
     /// <summary>Whether others must follow a role, or it must follow others: then its load is not its own alone.</summary>
-    public bool IsTied(RoleSpec role) => _followed.Contains(role.Name) || role.Affinity.Any(other => other.Required);
+    public bool IsTied(RoleSpec role) => _related.GetValueOrDefault(role.Name) is { IsFollowed: true } || role.Affinity.Any(other => other.Required);
 
     /// <summary>Returns why a node cannot be given a role, as the end of a sentence that starts with the node's name; null when it can.</summary>
-    public string? WhyNot(RoleSpec role, NodeName node) => WantsNothing(role) ? null : WhyApartFrom(role, node);
+    public string? WhyNot(RoleSpec role, NodeName node) => RequiresNothing(role) ? null : WhyApartFrom(role, node);
 
     /// <summary>Returns how many wishes a node would leave unmet.</summary>
     public int Unmet(RoleSpec role, NodeName node) => WantsNothing(role) ? 0 : UnmetOn(role, node);
 
     /// <summary>Returns why a role cannot stay where it is, as the end of a sentence; null when it can. Of two that must part, the one of lower priority goes, or else the later name.</summary>
-    public string? WhyMisplaced(RoleSpec role, NodeName owner) => WantsNothing(role) ? null : WhyLeave(role, owner);
+    public string? WhyMisplaced(RoleSpec role, NodeName owner) => RequiresNothing(role) ? null : WhyLeave(role, owner);
 
     /// <summary>Returns a role that one must go with and that is nowhere; null when there is none.</summary>
     public RoleName? FindNowhere(RoleSpec role) =>
@@ -61,12 +66,12 @@ internal sealed class Relations
             if (where != node) return $"is not where {other.Role} is, which it goes with ({where})";
         }
 
-        return _apart[role.Name].FirstOrDefault(other => other.Required && MayRunOn(other.Role, node)) is { } near ? $"runs {near.Role}, which it is kept apart from" : null;
+        return ApartFrom(role).FirstOrDefault(other => other.Required && MayRunOn(other.Role, node)) is { } near ? $"runs {near.Role}, which it is kept apart from" : null;
     }
 
     private int UnmetOn(RoleSpec role, NodeName node) =>
         role.Affinity.Count(other => !other.Required && Matters(role, other) && WhereIs(other.Role) is { } where && where != node)
-        + _apart[role.Name].Count(other => !other.Required && (MayRunOn(other.Role, node) || WhereIs(other.Role) == node));
+        + ApartFrom(role).Count(other => !other.Required && (MayRunOn(other.Role, node) || WhereIs(other.Role) == node));
 
     private string? WhyLeave(RoleSpec role, NodeName owner)
     {
@@ -75,20 +80,40 @@ internal sealed class Relations
             if (WhereIs(other.Role) is { } where && where != owner) return $"it goes with {other.Role}, which is on {where}";
         }
 
-        return _apart[role.Name].FirstOrDefault(other => other.Required && Yields(role, other.Role) && MayRunOn(other.Role, owner)) is { } near ? $"it is kept apart from {near.Role}, which is there too" : null;
+        return ApartFrom(role).FirstOrDefault(other => other.Required && Yields(role, other.Role) && MayRunOn(other.Role, owner)) is { } near ? $"it is kept apart from {near.Role}, which is there too" : null;
     }
 
-    private NodeName? WhereIs(RoleName role) => _roles.TryGetValue(role, out var found) ? _loads.WhereIs(found) : null;
+    private NodeName? WhereIs(RoleName role) => Find(role) is { } found ? _loads.WhereIs(found) : null;
 
-    private bool WantsNothing(RoleSpec role) => role.Affinity.IsEmpty && !_apart.Contains(role.Name);
+    private bool WantsNothing(RoleSpec role) => role.Affinity.IsEmpty && !_related.ContainsKey(role.Name);
 
-    private bool Matters(RoleSpec role, Affinity other) => other.Role != role.Name && _roles.ContainsKey(other.Role); // One that is gone says nothing.
+    private bool RequiresNothing(RoleSpec role) => role.Affinity.IsEmpty && !(_related.TryGetValue(role.Name, out var related) && related.Apart.Exists(other => other.Required));
+
+    private Related Note(RoleName role) => CollectionsMarshal.GetValueRefOrAddDefault(_related, role, out _) ??= new();
+
+    private RoleState? Find(RoleName role) => _related.TryGetValue(role, out var related) ? related.Role : null;
+
+    private List<Affinity> ApartFrom(RoleSpec role) => _related.TryGetValue(role.Name, out var related) ? related.Apart : [];
+
+    private bool Matters(RoleSpec role, Affinity other) => other.Role != role.Name && Find(other.Role) is not null; // One that is gone says nothing.
 
     private bool Yields(RoleSpec role, RoleName other) =>
-        !_roles.TryGetValue(other, out var found) || role.Priority < found.Spec.Priority || (role.Priority == found.Spec.Priority && role.Name.CompareTo(other) > 0);
+        Find(other) is not { } found || role.Priority < found.Spec.Priority || (role.Priority == found.Spec.Priority && role.Name.CompareTo(other) > 0);
 
     /// <summary>Whether something of a role may run on a node: also while it is leaving it.</summary>
     private bool MayRunOn(RoleName role, NodeName node) =>
         (_assigned.TryGetValue(role, out var given) && given == node)
-        || (_roles.TryGetValue(role, out var found) && found.Placement.Value is { IsFree: false } placement && placement.Owner == node && _judgement.FateOfOwner(placement) is null);
+        || (Find(role) is { } found && found.Placement.Value is { IsFree: false } placement && placement.Owner == node && _judgement.FateOfOwner(placement) is null);
+
+    private sealed class Related
+    {
+        /// <summary>Gets or sets the role; null when it is only named, and gone.</summary>
+        public RoleState? Role { get; set; }
+
+        /// <summary>Gets what it is kept apart from, whoever declared that.</summary>
+        public List<Affinity> Apart { get; } = [];
+
+        /// <summary>Gets or sets whether another role must be where it is.</summary>
+        public bool IsFollowed { get; set; }
+    }
 }

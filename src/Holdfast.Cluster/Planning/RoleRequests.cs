@@ -15,7 +15,7 @@ internal static class RoleRequests
 
     public static ImmutableArray<Contender> Candidates(ClusterView view, Observations seen, RoleState role, LeaseJudgement judgement)
     {
-        var roles = RoleState.InOrder(view).ToList();
+        var roles = RoleState.InOrder(view);
         var loads = LoadMap.Of(roles, judgement);
         return CandidateRanking.Rank(role, judgement, loads, new Relations(roles, judgement, loads), seen.Wall);
     }

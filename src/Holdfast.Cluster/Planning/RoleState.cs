@@ -7,16 +7,23 @@ using Holdfast.Cluster.Roles;
 namespace Holdfast.Cluster.Planning;
 
 /// <summary>A role with everything recorded about it.</summary>
+/// <remarks>What is asked of every role is read once, when it is made: the records of thousands lie all over the memory, and each further visit waits for it.</remarks>
 /// <param name="Spec">What was declared.</param>
 /// <param name="SpecRevision">Its revision; 0 when the role is gone and only a placement is left.</param>
 /// <param name="Placement">Where it is; at revision 0 when it was never recorded.</param>
 /// <param name="Status">What the present owner said of the present epoch, if anything: all else is about the past.</param>
 internal sealed record RoleState(RoleSpec Spec, long SpecRevision, Versioned<Placement> Placement, RoleStatus? Status)
 {
-    public RoleName Name => Spec.Name;
+    public RoleName Name { get; } = Spec.Name;
+
+    /// <summary>Gets whether it wants to be with other roles, or apart from them.</summary>
+    public bool DeclaresRelations { get; } = !Spec.Affinity.IsEmpty || !Spec.AntiAffinity.IsEmpty;
+
+    /// <summary>Gets what it counts for in the load of a node; at least 0.</summary>
+    public long Weight { get; } = Math.Max(0, Spec.Weight);
 
     /// <summary>Gets whether it is one node's instance of a role that runs everywhere.</summary>
-    public bool IsInstance => Name.Node is not null;
+    public bool IsInstance { get; } = Spec.Name.Node is not null;
 
     /// <summary>Gets whether it is a client machine's own.</summary>
     public bool IsOfClient { get; private init; }
@@ -24,15 +31,15 @@ internal sealed record RoleState(RoleSpec Spec, long SpecRevision, Versioned<Pla
     /// <summary>Gets whether it belongs to one node: it cannot go elsewhere, and comes and goes with that.</summary>
     public bool IsBound => IsInstance || IsOfClient;
 
-    public bool IsWantedOnline => Spec is { Desired: DesiredState.Online, Deleting: false };
+    public bool IsWantedOnline { get; } = Spec is { Desired: DesiredState.Online, Deleting: false };
 
     /// <summary>Gets whether, were its owner lost without being seen to finish, somebody has to say that it is off (leases rule 15).</summary>
     public bool NeedsConfirmedEnd => Spec.NeedsConfirmedEnd && Status is not { IsReserved: true };
 
-    public bool IsOnline => Status is { State: OnlineState.Online, GivenUp: false };
+    public bool IsOnline { get; } = Status is { State: OnlineState.Online, GivenUp: false };
 
     /// <summary>Gets whether its owner has come to a result, good or bad, so that later start tiers need not wait for it.</summary>
-    public bool HasResult => Status is { State: OnlineState.Online or OnlineState.Failed } or { GivenUp: true };
+    public bool HasResult { get; } = Status is { State: OnlineState.Online or OnlineState.Failed } or { GivenUp: true };
 
     public static bool TryRead(ClusterView view, RoleName name, [NotNullWhen(true)] out RoleState? state)
     {
@@ -41,15 +48,15 @@ internal sealed record RoleState(RoleSpec Spec, long SpecRevision, Versioned<Pla
     }
 
     /// <summary>Every role, and every placement left over without its role, in the order in which they are served.</summary>
-    public static IEnumerable<RoleState> InOrder(ClusterView view) => InOrder(view, [.. view.Roles.Values]);
+    public static ImmutableArray<RoleState> InOrder(ClusterView view) => InOrder(view, [.. view.Roles.Values]);
 
     /// <param name="view">The view.</param>
     /// <param name="declared">Its roles, by name.</param>
-    public static IEnumerable<RoleState> InOrder(ClusterView view, ImmutableArray<Versioned<RoleSpec>> declared)
+    public static ImmutableArray<RoleState> InOrder(ClusterView view, ImmutableArray<Versioned<RoleSpec>> declared)
     {
         // All three are in the order of names: read side by side, since looking up thousands of names one by one is what a plan would spend its time on.
         var (placements, statuses) = (new NameWalk<Placement>(view.Placements), new NameWalk<RoleStatus>(view.Statuses));
-        var states = new List<RoleState>(declared.Length);
+        var states = new ServingOrder();
         var instances = new HashSet<RoleName>();
         foreach (var spec in declared)
         {
@@ -72,8 +79,7 @@ internal sealed record RoleState(RoleSpec Spec, long SpecRevision, Versioned<Pla
                 ? Read(view, spec, revision) : Read(view, Gone(view, placement.Value.Role), specRevision: 0));
         }
 
-        // Of equals, as they were: by name. There are few ranks for many roles, so only the ranks are sorted.
-        return states.GroupBy(role => (role.Spec.StartTier, role.Spec.Priority)).OrderBy(rank => rank.Key.StartTier).ThenByDescending(rank => rank.Key.Priority).SelectMany(rank => rank);
+        return states.ToImmutable();
     }
 
     /// <summary>What is not declared any more shall be offline; what is declared in another way is still in its maintenance.</summary>

@@ -1,4 +1,4 @@
-using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cluster.Planning.Rules;
@@ -18,7 +18,7 @@ internal static class LoadSpreadRule
         if (Best(draft) is not { } best) return;
 
         var because = Because.Of("load-spread", $"{best.Role.Name} moves from {best.Role.Placement.Value.Owner} to {best.To.Node}, which carries less.",
-            $"load {best.LoadHere} against {best.LoadThere}; {best.Role.Name} counts for {LoadMap.WeightOf(best.Role.Spec)}");
+            $"load {best.LoadHere} against {best.LoadThere}; {best.Role.Name} counts for {best.Role.Weight}");
         draft.Place(best.Role, best.Role.Placement.Value.Releasing(ChangeKind.LoadSpread, best.To.Node), because);
     }
 
@@ -36,10 +36,15 @@ internal static class LoadSpreadRule
         // rest not at all.
         var emptiest = standby.Min(node => draft.Loads.On(node.Node));
         Move? best = null;
-        foreach (var (role, promise) in draft.Roles.Where(role => MaySpread(draft, role)).Select(role => (role, Promise: Promise(draft, role, emptiest)))
-            .Where(asked => asked.Promise > 0).OrderByDescending(asked => asked.Promise).ThenBy(asked => asked.role.Name))
+        var promising = new PriorityQueue<RoleState, (long Loss, RoleName Name)>();
+        foreach (var role in draft.Roles)
         {
-            if (best is not null && (promise < best.Gain || (promise == best.Gain && role.Name.CompareTo(best.Role.Name) > 0))) break;
+            if (role.Spec is { PreferredOwners.IsEmpty: true, Failback.Policy: FailbackPolicy.AtOnce } && Promise(draft, role, emptiest) is > 0 and var promise) promising.Enqueue(role, (-promise, role.Name));
+        }
+
+        while (promising.TryDequeue(out var role, out var atBest) && (best is null || atBest.CompareTo((-best.Gain, best.Role.Name)) < 0))
+        {
+            if (!MaySpread(draft, role)) continue;
             var move = Moves(draft, role).OrderByDescending(move => move.Gain).ThenBy(move => move.To.Node).FirstOrDefault();
             if (move is not null && (best is null || move.Gain > best.Gain || (move.Gain == best.Gain && role.Name.CompareTo(best.Role.Name) < 0))) best = move;
         }
@@ -49,20 +54,20 @@ internal static class LoadSpreadRule
 
     private static long Promise(PlanDraft draft, RoleState role, long emptiest)
     {
-        var (here, weight) = (draft.Loads.On(role.Placement.Value.Owner!.Value), LoadMap.WeightOf(role.Spec));
+        if (role.Placement.Value.Owner is not { } owner) return 0;
+        var (here, weight) = (draft.Loads.On(owner), role.Weight);
         return here - emptiest < SmallestDifference ? 0 : weight * (here - emptiest - weight);
     }
 
     private static bool MaySpread(PlanDraft draft, RoleState role) =>
-        role.Spec is { PreferredOwners.IsEmpty: true, Failback.Policy: FailbackPolicy.AtOnce }
-        && role is { IsBound: false, IsWantedOnline: true, IsOnline: true, Placement.Value: { Phase: PlacementPhase.Assigned, Owner: { } owner } placement }
+        role is { IsBound: false, IsWantedOnline: true, IsOnline: true, Placement.Value: { Phase: PlacementPhase.Assigned, Owner: { } owner } placement }
         && draft.Judgement.FateOfOwner(placement) is null && draft.MaintenanceOf(role) is null && draft.View.WhyFrozen(role.Name) is null && !draft.Relations.IsTied(role.Spec)
         && FailbackRule.CanMoveFreely(draft, role, placement, owner);
 
     private static IEnumerable<Move> Moves(PlanDraft draft, RoleState role)
     {
         var placement = role.Placement.Value;
-        var weight = LoadMap.WeightOf(role.Spec);
+        var weight = role.Weight;
         var here = draft.Loads.On(placement.Owner!.Value);
         var recent = FailureBudget.Recent(role.Spec, placement, draft.Wall);
         return from candidate in draft.Candidates(role)
