@@ -8,8 +8,15 @@ internal sealed class JobResource(ResourceContext context) : IResource
 {
     public TimeSpan? CheckInterval => null;
 
-    public Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken) =>
-        (context.Jobs ?? throw ResourceFailure.Of("no-jobs", $"{context.Unit} is a job, which cannot run here.")).TakeUpAsync(context, held, cancellationToken);
+    private IJobDesk Desk => context.Jobs ?? throw ResourceFailure.Of("no-jobs", $"{context.Unit} is a job, which cannot run here.");
+
+    public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken)
+    {
+        await Desk.TakeUpAsync(context, held, cancellationToken);
+        return true; // What is held is a worker, and the job does not end with that.
+    }
+
+    public Task OnlineAsync(CancellationToken cancellationToken) => Desk.TakeUpAsync(context, held: null, cancellationToken);
 
     public Task OfflineAsync(CancellationToken cancellationToken) => context.Jobs is { } desk ? desk.PutDownAsync(context, cancellationToken) : Task.CompletedTask;
 

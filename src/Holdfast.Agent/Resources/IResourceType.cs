@@ -108,6 +108,9 @@ public sealed record ResourceContext
 
     /// <summary>Gets the unit's name at the leash.</summary>
     public string Unit => $"{Role.Name}/{Resource.Name}";
+
+    /// <summary>Whether what the leash holds was started for this placement, by the declaration that a tag stands for.</summary>
+    public bool Started(HeldUnit held, string tag) => held.Tag == tag && held.Epoch == Warrant.Epoch;
 }
 
 /// <summary>
@@ -116,12 +119,13 @@ public sealed record ResourceContext
 /// </summary>
 public interface IResource
 {
-    /// <summary>
-    /// Makes the effect: the process runs, the address is there, the file system is mounted. Probes are the runner's.
-    /// When <paramref name="held"/> is given, the leash already holds this unit (the agent was restarted): adopt it if its tag is this resource's, else stop it first.
-    /// </summary>
+    /// <summary>Goes on with what the leash holds of it from an agent before this one, instead of <see cref="OnlineAsync"/>.</summary>
+    /// <returns>False when that is not what is declared, or does not work. It is left as it is then: when it may be restarted, and after what, is the role runner's.</returns>
+    Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken);
+
+    /// <summary>Makes the effect: the process runs, the address is there, the file system is mounted. Probes are the runner's.</summary>
     /// <exception cref="HoldfastException">It cannot be brought online here; code <c>resource.*</c>.</exception>
-    Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken);
+    Task OnlineAsync(CancellationToken cancellationToken);
 
     /// <summary>Waits, once <see cref="OnlineAsync"/> is done, until it does its work by the type's own sign; the runner's probes come after. A main process that ends meanwhile is noticed.</summary>
     Task UntilReadyAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -15,7 +15,7 @@ internal sealed record CountedRestart(ClockReading At, ResourceName? Of);
 /// <summary>What the runner shall do next.</summary>
 internal abstract record RoleAction
 {
-    /// <summary>Bring a resource online, probes included; answer with <see cref="RoleInput.CameOnline"/> or <see cref="RoleInput.Failed"/>.</summary>
+    /// <summary>Bring a resource online, probes included; answer with <see cref="RoleInput.CameOnline"/>, <see cref="RoleInput.NotAdopted"/> or <see cref="RoleInput.Failed"/>.</summary>
     internal sealed record Start(ResourceName Resource) : RoleAction;
 
     /// <summary>Take a resource offline, cancelling a start or watch of it; answer with <see cref="RoleInput.WentOffline"/>.</summary>
@@ -35,6 +35,9 @@ internal abstract record RoleInput
 
     /// <summary>It failed to start, or its probes failed.</summary>
     internal sealed record Failed(ResourceName Resource, string Reason) : RoleInput;
+
+    /// <summary>What the agent before left of it cannot be gone on with: it must restart, which is not counted.</summary>
+    internal sealed record NotAdopted(ResourceName Resource) : RoleInput;
 
     /// <summary>It runs as this process now, whether or not it is ready.</summary>
     internal sealed record Launched(ResourceName Resource, int ProcessId) : RoleInput;
@@ -156,6 +159,8 @@ internal sealed record RoleMachine
                 ? With(ready.Resource, cell with { Reason = ready.Problem is { } problem ? $"running, but not ready: {problem}" : Well, IsReady = ready.Problem is null }) : this,
             RoleInput.WentOffline went => Cells.TryGetValue(went.Resource, out var cell) ? AfterOffline(went.Resource, cell) : this,
             RoleInput.Failed failed => AfterFailure(failed, now),
+            RoleInput.NotAdopted left => Cells.TryGetValue(left.Resource, out var cell) && cell.State == OnlineState.Starting
+                ? With(left.Resource, cell with { State = OnlineState.Failed, Reason = "a new agent did not find it as it is declared, and a restart is pending", Cycle = true }) : this,
             RoleInput.Launched launched => AfterLaunch(launched, now),
             RoleInput.Exited exited => AfterExit(exited, now),
             RoleInput.Noticed noticed => Cells.TryGetValue(noticed.Resource, out var cell) && Observing ? With(noticed.Resource, cell with { Problem = noticed.Problem }) : this,
@@ -310,11 +315,11 @@ internal sealed record RoleMachine
         var next = this;
         var actions = ImmutableArray.CreateBuilder<RoleAction>();
         if (next.Observing && !next.Leaving) return next.TakeUpHeld();
-        if (next.GivenUp is null || next.Leaving) next = next.WithUnwantedHeld().SpreadCycles();
+        if (next.GivenUp is null || next.Leaving) next = next.WithHeldThatMustStop().SpreadCycles();
         foreach (var (name, cell) in next.Cells)
         {
             var up = next.ShouldBeUp(name, cell);
-            var dependents = next.Cells.Where(c => c.Value.Spec.DependsOn.Contains(name));
+            var dependents = next.Cells.Where(c => next.Beneath(c.Value).Contains(name));
             switch (cell.State)
             {
                 case OnlineState.Offline when up && cell.Spec.DependsOn.All(d => next.Cells.TryGetValue(d, out var on) && on.State == OnlineState.Online && !on.Cycle):
@@ -340,9 +345,9 @@ internal sealed record RoleMachine
             [.. held.Select(c => new RoleAction.Start(c.Key))]);
     }
 
-    /// <summary>What an agent before this one left running and no start will take up is online, not offline: so it is stopped like anything else, in its turn.</summary>
-    private RoleMachine WithUnwantedHeld() => Cells.Where(c => c.Value is { Held: true, State: OnlineState.Offline } && (Leaving || !IsWanted(c.Key)))
-        .Aggregate(this, (next, c) => next.With(c.Key, c.Value with { State = OnlineState.Online, Reason = "left by the agent before", Held = false }));
+    /// <summary>What an agent before this one left running and no start will take up is online, not offline: so it is stopped like anything else, in its turn. Also when it is wanted again by then: nobody watches it.</summary>
+    private RoleMachine WithHeldThatMustStop() => Cells.Where(c => c.Value is { Held: true, State: OnlineState.Offline } && (Leaving || !IsWanted(c.Key) || Beneath(c.Value).Exists(IsGoingDown)))
+        .Aggregate(this, (next, c) => next.With(c.Key, c.Value with { State = OnlineState.Online, Reason = "left by the agent before", Held = false, Cycle = true }));
 
     private bool ShouldBeUp(ResourceName name, ResourceCell cell) => !Leaving && GivenUp is null && !cell.Cycle && !cell.Abandoned && IsWanted(name);
 
@@ -354,18 +359,26 @@ internal sealed record RoleMachine
     private RoleMachine SpreadCycles()
     {
         var cells = Cells;
-        for (var changed = true; changed;)
+        foreach (var (name, cell) in Cells)
         {
-            changed = false;
-            foreach (var (name, cell) in cells)
-            {
-                if (cell.Cycle || cell.State is OnlineState.Offline or OnlineState.Stopping) continue;
-                if (cell.Spec.DependsOn.FirstOrDefault(d => !cells.TryGetValue(d, out var on) || on.Cycle || on.State is OnlineState.Stopping or OnlineState.Failed) is not { Value: not null } cause) continue;
-                cells = cells.SetItem(name, cell with { Cycle = true, Reason = $"{cause} has to restart first" });
-                changed = true;
-            }
+            if (cell.Cycle || cell.State is OnlineState.Offline or OnlineState.Stopping) continue;
+            if (Beneath(cell).Find(IsGoingDown) is { Value: not null } cause) cells = cells.SetItem(name, cell with { Cycle = true, Reason = $"{cause} has to restart first" });
         }
 
         return this with { Cells = cells };
+    }
+
+    private bool IsGoingDown(ResourceName name) => !Cells.TryGetValue(name, out var cell) || cell.Cycle || cell.State is OnlineState.Stopping or OnlineState.Failed;
+
+    /// <summary>Everything that a resource stands on, the nearest first. Also through what is offline: the leash holds nothing of some types, so a new agent finds gaps between what runs.</summary>
+    private List<ResourceName> Beneath(ResourceCell cell)
+    {
+        List<ResourceName> found = [.. cell.Spec.DependsOn];
+        for (var next = 0; next < found.Count; next++)
+        {
+            if (Cells.TryGetValue(found[next], out var below)) found.AddRange([.. below.Spec.DependsOn.Except(found)]);
+        }
+
+        return found;
     }
 }

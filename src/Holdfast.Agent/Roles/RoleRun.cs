@@ -219,7 +219,16 @@ internal sealed class RoleRun
                 try
                 {
                     var resource = run.Resource;
-                    await resource.OnlineAsync(held, linked.Token);
+                    if (held is null)
+                    {
+                        await resource.OnlineAsync(linked.Token);
+                    }
+                    else if (!await resource.TryAdoptAsync(held, linked.Token))
+                    {
+                        _inputs.Writer.TryWrite(new RoleInput.NotAdopted(name));
+                        return;
+                    }
+
                     if (resource.ProcessId != 0) _inputs.Writer.TryWrite(new RoleInput.Launched(name, resource.ProcessId));
                     await resource.UntilReadyAsync(linked.Token);
                     await _watch.UntilReadyAsync(run, linked.Token);

@@ -88,7 +88,7 @@ public sealed class AddressTests
         await using var leash = new FakeLeash();
         var resource = TestRole.Create(TestRole.Context(TestRole.Of("{ type: ip-address, address: 10.77.0.100/24, duplicate-check: 0s }"), leash));
 
-        await NetworkPair.InsideAsync(network.Here, () => resource.OnlineAsync(null, CancellationToken.None)).Unwrap();
+        await NetworkPair.InsideAsync(network.Here, () => resource.OnlineAsync(CancellationToken.None)).Unwrap();
         var request = Assert.IsType<AddressRequest>(Assert.Single(leash.Calls));
         Assert.Equal(("orders/it", "cable0", "10.77.0.100/24"), (request.Unit, request.Interface, request.Address));
 

@@ -17,7 +17,7 @@ public sealed class DiskResourceTests
         await using var leash = new FakeLeash { IsReal = true };
         var resource = Create(disk, leash, epoch: 7);
 
-        await resource.OnlineAsync(null, CancellationToken.None);
+        await resource.OnlineAsync(CancellationToken.None);
 
         Assert.Equal(new DiskClaim("orders", new RoleEpoch(1, 7), "a", ClaimState.Claimed), Claim(disk));
         Assert.Null(await resource.CheckAsync(CancellationToken.None));
@@ -38,16 +38,16 @@ public sealed class DiskResourceTests
     {
         await using var disk = await DiskImage.CreateAsync();
         await using var newer = new FakeLeash { IsReal = true };
-        await Create(disk, newer, epoch: 8, node: "b").OnlineAsync(null, CancellationToken.None);
+        await Create(disk, newer, epoch: 8, node: "b").OnlineAsync(CancellationToken.None);
         await newer.UnmountAsync("orders/it", CancellationToken.None); // Lost: its claim stays.
         await using var late = new FakeLeash { IsReal = true };
 
-        var refusal = await Assert.ThrowsAsync<HoldfastException>(() => Create(disk, late, epoch: 7).OnlineAsync(null, CancellationToken.None));
+        var refusal = await Assert.ThrowsAsync<HoldfastException>(() => Create(disk, late, epoch: 7).OnlineAsync(CancellationToken.None));
 
         Assert.Equal("resource.disk-epoch", refusal.Code);
         Assert.Empty(late.Held);
         Assert.Equal("b", Claim(disk).Node);
-        await Create(disk, late, epoch: 9).OnlineAsync(null, CancellationToken.None);
+        await Create(disk, late, epoch: 9).OnlineAsync(CancellationToken.None);
         Assert.Equal(("a", 9), (Claim(disk).Node, Claim(disk).Epoch.Number));
     }
 
@@ -56,13 +56,13 @@ public sealed class DiskResourceTests
     {
         await using var disk = await DiskImage.CreateAsync();
         await using var leash = new FakeLeash { IsReal = true };
-        await Create(disk, leash, epoch: 50).OnlineAsync(null, CancellationToken.None);
+        await Create(disk, leash, epoch: 50).OnlineAsync(CancellationToken.None);
         await Create(disk, leash, epoch: 50).OfflineAsync(CancellationToken.None);
-        var refusal = await Assert.ThrowsAsync<HoldfastException>(() => Create(disk, leash, epoch: 1).OnlineAsync(null, CancellationToken.None));
+        var refusal = await Assert.ThrowsAsync<HoldfastException>(() => Create(disk, leash, epoch: 1).OnlineAsync(CancellationToken.None));
 
         await DiskImage.RequireAsync("sh", "-c", refusal.Hint!.Split(": ")[1]);
 
-        await Create(disk, leash, epoch: 1).OnlineAsync(null, CancellationToken.None);
+        await Create(disk, leash, epoch: 1).OnlineAsync(CancellationToken.None);
         Assert.Equal(1, Claim(disk).Epoch.Number);
     }
 
@@ -73,7 +73,7 @@ public sealed class DiskResourceTests
         await using var leash = new FakeLeash { IsReal = true };
         var peers = new FakePeers { Holder = (new NodeName("c"), "/srv/there") };
 
-        var refusal = await Assert.ThrowsAsync<HoldfastException>(() => Create(disk, leash, peers: peers).OnlineAsync(null, CancellationToken.None));
+        var refusal = await Assert.ThrowsAsync<HoldfastException>(() => Create(disk, leash, peers: peers).OnlineAsync(CancellationToken.None));
 
         Assert.Equal("resource.disk-mounted-elsewhere", refusal.Code);
         Assert.Contains("/srv/there of node c", refusal.Message, StringComparison.Ordinal);
@@ -88,7 +88,7 @@ public sealed class DiskResourceTests
         await DiskImage.RequireAsync("mount", disk.Device, disk.Target);
         await using var leash = new FakeLeash { IsReal = true };
 
-        var refusal = await Assert.ThrowsAsync<HoldfastException>(() => Create(disk, leash).OnlineAsync(null, CancellationToken.None));
+        var refusal = await Assert.ThrowsAsync<HoldfastException>(() => Create(disk, leash).OnlineAsync(CancellationToken.None));
         var problems = await TestRole.CheckOnNodeAsync(RoleOn(disk));
 
         Assert.Equal("resource.disk-mounted-elsewhere", refusal.Code);
@@ -103,7 +103,7 @@ public sealed class DiskResourceTests
         await DiskImage.RequireAsync("sh", "-c", $"printf 'GRUB' | dd of={disk.Device} bs=512 seek=1 conv=notrunc,fsync status=none");
         await using var leash = new FakeLeash { IsReal = true };
 
-        await Create(disk, leash).OnlineAsync(null, CancellationToken.None);
+        await Create(disk, leash).OnlineAsync(CancellationToken.None);
 
         Assert.True(disk.ReadClaimArea().AsSpan().StartsWith("GRUB"u8));
         Assert.Contains(leash.Held, unit => unit.Kind == UnitKind.Mount);
@@ -114,11 +114,11 @@ public sealed class DiskResourceTests
     {
         await using var disk = await DiskImage.CreateAsync();
         await using var leash = new FakeLeash { IsReal = true };
-        await Create(disk, leash, epoch: 9).OnlineAsync(null, CancellationToken.None);
+        await Create(disk, leash, epoch: 9).OnlineAsync(CancellationToken.None);
         await Create(disk, leash, epoch: 9).OfflineAsync(CancellationToken.None);
         await DiskImage.RequireAsync("sh", "-c", $"printf 'x' | dd of={disk.Device} bs=1 seek=600 conv=notrunc,fsync status=none");
 
-        await Create(disk, leash, epoch: 3).OnlineAsync(null, CancellationToken.None);
+        await Create(disk, leash, epoch: 3).OnlineAsync(CancellationToken.None);
 
         Assert.Equal(3, Claim(disk).Epoch.Number);
     }
@@ -134,7 +134,7 @@ public sealed class DiskResourceTests
         if (isDamaged) await DiskImage.RequireAsync("debugfs", "-w", "-R", "set_super_value state 2", disk.Device);
         await using var leash = new FakeLeash { IsReal = true };
 
-        await Create(disk, leash, properties: $", fsck: {when}").OnlineAsync(null, CancellationToken.None);
+        await Create(disk, leash, properties: $", fsck: {when}").OnlineAsync(CancellationToken.None);
 
         Assert.Equal(checks, leash.Runs.Count(run => run.Command[0].EndsWith("e2fsck", StringComparison.Ordinal)));
         Assert.Equal(isDamaged && when == "never", DiskHeader.Read(disk.Device).HasErrors);
@@ -147,7 +147,7 @@ public sealed class DiskResourceTests
         await using var leash = new FakeLeash { IsReal = true };
         var resource = Create(disk, leash);
 
-        await resource.OnlineAsync(null, CancellationToken.None);
+        await resource.OnlineAsync(CancellationToken.None);
         Assert.NotNull(BlockDevices.LoopOf(disk.Image));
         Assert.Null(await resource.CheckAsync(CancellationToken.None));
         await resource.OfflineAsync(CancellationToken.None);
@@ -163,10 +163,10 @@ public sealed class DiskResourceTests
         var uuid = DiskHeader.Read(disk.Device).Uuid;
         await using var leash = new FakeLeash { IsReal = true };
         var context = TestRole.Context(TestRole.Of($"{{ type: disk, device: UUID={uuid}, target: '{disk.Target}' }}"), leash);
-        await TestRole.Create(context).OnlineAsync(null, CancellationToken.None);
+        await TestRole.Create(context).OnlineAsync(CancellationToken.None);
         leash.Calls.Clear();
 
-        await TestRole.Create(context).OnlineAsync(leash.Held.Single(), CancellationToken.None);
+        Assert.True(await TestRole.Create(context).TryAdoptAsync(leash.Held.Single(), CancellationToken.None));
 
         Assert.Empty(leash.Calls);
         Assert.Equal(disk.Device, BlockDevices.PathOf(MountTable.At(disk.Target)!.DeviceNumber));
@@ -178,7 +178,7 @@ public sealed class DiskResourceTests
         await using var disk = await DiskImage.CreateAsync();
         await using var leash = new FakeLeash { IsReal = true };
         var resource = Create(disk, leash);
-        await resource.OnlineAsync(null, CancellationToken.None);
+        await resource.OnlineAsync(CancellationToken.None);
 
         await DiskImage.RequireAsync("mount", "-o", "remount,ro", disk.Target);
 
@@ -191,7 +191,7 @@ public sealed class DiskResourceTests
         await using var disk = await DiskImage.CreateAsync();
         await using var leash = new FakeLeash { IsReal = true, Refusal = new LeashRefusedException("leash.expired", "the lease is over") };
 
-        await Assert.ThrowsAsync<LeashRefusedException>(() => Create(disk, leash).OnlineAsync(null, CancellationToken.None));
+        await Assert.ThrowsAsync<LeashRefusedException>(() => Create(disk, leash).OnlineAsync(CancellationToken.None));
 
         Assert.All(disk.ReadClaimArea(), part => Assert.Equal(0, part));
         Assert.Null(MountTable.At(disk.Target));

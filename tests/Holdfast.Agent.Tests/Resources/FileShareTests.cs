@@ -40,7 +40,7 @@ public sealed class FileShareTests
         await using var leash = new FakeLeash();
         var role = Role("one: { type: file-share, protocol: smb, path: /srv/files, depends-on: [disk, address, name] }\ntwo: { type: file-share, protocol: smb, path: /srv/files, port: '4450', depends-on: [disk, address] }");
 
-        foreach (var share in role.Resources[^2..]) await TestRole.Create(TestRole.Context(role, leash) with { Resource = share }).OnlineAsync(null, CancellationToken.None);
+        foreach (var share in role.Resources[^2..]) await TestRole.Create(TestRole.Context(role, leash) with { Resource = share }).OnlineAsync(CancellationToken.None);
 
         Assert.Equal(["files", "orders"], leash.Calls.OfType<StartRequest>().Select(start => start.HostName));
     }

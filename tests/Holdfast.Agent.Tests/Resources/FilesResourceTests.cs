@@ -17,7 +17,7 @@ public sealed class FilesResourceTests : IDisposable
         var path = Path.Combine(_folder, "app.conf");
         var role = TestRole.Of($"{{ type: files, owner: {Environment.UserName}, mode: '0640', files: {{ {path}: \"a 'quoted' $line\\nand $(another)\\n\" }} }}");
 
-        await TestRole.Create(TestRole.Context(role, leash)).OnlineAsync(null, CancellationToken.None);
+        await TestRole.Create(TestRole.Context(role, leash)).OnlineAsync(CancellationToken.None);
 
         Assert.Equal("a 'quoted' $line\nand $(another)\n", await File.ReadAllTextAsync(path));
         Assert.Equal((UnixFileMode)0b110_100_000, File.GetUnixFileMode(path));
@@ -32,7 +32,7 @@ public sealed class FilesResourceTests : IDisposable
         await using var leash = new FakeLeash { IsReal = true };
         var role = TestRole.Of($"{{ type: files, owner: {Environment.UserName}, files: {{ {_folder}/nowhere/app.conf: x }} }}");
 
-        var failure = await Assert.ThrowsAsync<HoldfastException>(() => TestRole.Create(TestRole.Context(role, leash)).OnlineAsync(null, CancellationToken.None));
+        var failure = await Assert.ThrowsAsync<HoldfastException>(() => TestRole.Create(TestRole.Context(role, leash)).OnlineAsync(CancellationToken.None));
 
         Assert.Equal("resource.files-failed", failure.Code);
         Assert.Contains($"{_folder}/nowhere/app.conf could not be written on node a", failure.Message, StringComparison.Ordinal);

@@ -33,7 +33,7 @@ public sealed class NetworkNameTests
         var context = TestRole.Context(role, leash) with { Resource = Find(role, "name") };
         var resource = TestRole.Create(context);
 
-        await resource.OnlineAsync(null, CancellationToken.None);
+        await resource.OnlineAsync(CancellationToken.None);
         Assert.Single(leash.Runs);
         Assert.Equal("/etc/ddns.key", leash.Runs.Single().Command[4]);
 
@@ -51,8 +51,8 @@ public sealed class NetworkNameTests
         var role = Role(Resources);
         await using var leash = new FakeLeash();
 
-        await TestRole.Create(TestRole.Context(role, leash) with { Resource = Find(role, "app") }).OnlineAsync(null, CancellationToken.None);
-        await TestRole.Create(TestRole.Context(role, leash) with { Resource = Find(role, "between") }).OnlineAsync(null, CancellationToken.None);
+        await TestRole.Create(TestRole.Context(role, leash) with { Resource = Find(role, "app") }).OnlineAsync(CancellationToken.None);
+        await TestRole.Create(TestRole.Context(role, leash) with { Resource = Find(role, "between") }).OnlineAsync(CancellationToken.None);
 
         Assert.Equal("files", leash.Calls.OfType<StartRequest>().Single().HostName);
         Assert.Null(leash.Runs.Single().HostName);

@@ -105,7 +105,7 @@ public sealed class OcfResourceTests
         await using var leash = new FakeLeash { OnRun = run => new RunResult(run.Command[^1] == "monitor" ? 7 : 0, false, "") };
         if (!File.Exists(OcfAgent.TryParse("ocf:heartbeat:IPaddr2")!.Path)) return; // Its meta-data is the agent's own.
 
-        await TestRole.Create(TestRole.Context(TestRole.Of(Address), leash)).OnlineAsync(null, CancellationToken.None);
+        await TestRole.Create(TestRole.Context(TestRole.Of(Address), leash)).OnlineAsync(CancellationToken.None);
 
         Assert.Equal(["validate-all", "monitor", "start"], leash.Runs.Select(run => run.Command[^1]));
         Assert.All(leash.Runs, run => Assert.Equal(["address\t-\t10.0.0.5"], run.Revocations));
@@ -119,7 +119,7 @@ public sealed class OcfResourceTests
         await using var leash = new FakeLeash();
         if (!File.Exists(OcfAgent.TryParse("ocf:heartbeat:IPaddr2")!.Path)) return;
 
-        await TestRole.Create(TestRole.Context(TestRole.Of(Address), leash)).OnlineAsync(null, CancellationToken.None);
+        await TestRole.Create(TestRole.Context(TestRole.Of(Address), leash)).OnlineAsync(CancellationToken.None);
 
         Assert.Equal(["validate-all", "monitor", "stop", "start"], leash.Runs.Select(run => run.Command[^1]));
     }
@@ -130,7 +130,7 @@ public sealed class OcfResourceTests
         await using var leash = new FakeLeash { OnRun = run => run.Command[^1] switch { "monitor" => new(7, false, ""), "start" => new(6, false, "noise\nocf-exit-reason:No interface for it\nmore"), _ => new(0, false, "") } };
         if (!File.Exists(OcfAgent.TryParse("ocf:heartbeat:IPaddr2")!.Path)) return;
 
-        var failure = await Assert.ThrowsAsync<HoldfastException>(() => TestRole.Create(TestRole.Context(TestRole.Of(Address), leash)).OnlineAsync(null, CancellationToken.None));
+        var failure = await Assert.ThrowsAsync<HoldfastException>(() => TestRole.Create(TestRole.Context(TestRole.Of(Address), leash)).OnlineAsync(CancellationToken.None));
 
         Assert.Equal("resource.ocf-failed", failure.Code);
         Assert.Contains("start says: not configured (6): No interface for it", failure.Message, StringComparison.Ordinal);

@@ -13,7 +13,7 @@ public sealed class ProcessResourceTests
         await using var leash = new FakeLeash();
         var resource = TestRole.Create(TestRole.Context(TestRole.Of(Declared), leash));
 
-        await resource.OnlineAsync(null, CancellationToken.None);
+        await resource.OnlineAsync(CancellationToken.None);
         await resource.OfflineAsync(CancellationToken.None);
 
         var start = Assert.IsType<StartRequest>(leash.Calls[0]);
@@ -29,7 +29,7 @@ public sealed class ProcessResourceTests
     {
         await using var leash = new FakeLeash();
 
-        await TestRole.Create(TestRole.Context(TestRole.Of("{ type: process, command: sleep 9 }"), leash)).OnlineAsync(null, CancellationToken.None);
+        await TestRole.Create(TestRole.Context(TestRole.Of("{ type: process, command: sleep 9 }"), leash)).OnlineAsync(CancellationToken.None);
 
         Assert.Equal("nobody", Assert.IsType<StartRequest>(leash.Calls[0]).User);
     }
@@ -38,28 +38,26 @@ public sealed class ProcessResourceTests
     public async Task What_the_leash_holds_is_adopted_only_when_it_is_what_is_declared()
     {
         await using var leash = new FakeLeash();
-        await TestRole.Create(TestRole.Context(TestRole.Of(Declared), leash)).OnlineAsync(null, CancellationToken.None);
+        await TestRole.Create(TestRole.Context(TestRole.Of(Declared), leash)).OnlineAsync(CancellationToken.None);
         var held = leash.Held.Single();
         leash.Calls.Clear();
 
-        await TestRole.Create(TestRole.Context(TestRole.Of(Declared.Replace("5s", "6s", StringComparison.Ordinal)), leash)).OnlineAsync(held, CancellationToken.None);
+        Assert.True(await TestRole.Create(TestRole.Context(TestRole.Of(Declared.Replace("5s", "6s", StringComparison.Ordinal)), leash)).TryAdoptAsync(held, CancellationToken.None));
+        Assert.False(await TestRole.Create(TestRole.Context(TestRole.Of(Declared.Replace("b c", "d", StringComparison.Ordinal)), leash)).TryAdoptAsync(held, CancellationToken.None));
         Assert.Empty(leash.Calls);
-
-        await TestRole.Create(TestRole.Context(TestRole.Of(Declared.Replace("b c", "d", StringComparison.Ordinal)), leash)).OnlineAsync(held, CancellationToken.None);
-        Assert.Equal([typeof(FakeLeash.Stopped), typeof(StartRequest)], leash.Calls.Select(call => call.GetType()));
     }
 
     [Fact]
     public async Task What_an_older_epoch_started_is_never_adopted()
     {
         await using var leash = new FakeLeash();
-        await TestRole.Create(TestRole.Context(TestRole.Of(Declared), leash, epoch: 7)).OnlineAsync(null, CancellationToken.None);
+        await TestRole.Create(TestRole.Context(TestRole.Of(Declared), leash, epoch: 7)).OnlineAsync(CancellationToken.None);
         var held = leash.Held.Single();
         leash.Calls.Clear();
 
-        await TestRole.Create(TestRole.Context(TestRole.Of(Declared), leash, epoch: 8)).OnlineAsync(held, CancellationToken.None);
+        Assert.False(await TestRole.Create(TestRole.Context(TestRole.Of(Declared), leash, epoch: 8)).TryAdoptAsync(held, CancellationToken.None));
 
-        Assert.Equal([typeof(FakeLeash.Stopped), typeof(StartRequest)], leash.Calls.Select(call => call.GetType()));
+        Assert.Empty(leash.Calls);
     }
 
     [Fact]
@@ -68,9 +66,9 @@ public sealed class ProcessResourceTests
         await using var leash = new FakeLeash { Refusal = new LeashRefusedException("leash.failed", "no such file") };
         var resource = TestRole.Create(TestRole.Context(TestRole.Of(Declared), leash));
 
-        var failure = await Assert.ThrowsAsync<HoldfastException>(() => resource.OnlineAsync(null, CancellationToken.None));
+        var failure = await Assert.ThrowsAsync<HoldfastException>(() => resource.OnlineAsync(CancellationToken.None));
         leash.Refusal = new LeashRefusedException("leash.expired", "the lease is over");
-        var refusal = await Assert.ThrowsAsync<LeashRefusedException>(() => resource.OnlineAsync(null, CancellationToken.None));
+        var refusal = await Assert.ThrowsAsync<LeashRefusedException>(() => resource.OnlineAsync(CancellationToken.None));
 
         Assert.Equal("resource.start-failed", failure.Code);
         Assert.Equal("leash.expired", refusal.Code);

@@ -13,7 +13,7 @@ public sealed class ScriptResourceTests
         await using var leash = new FakeLeash();
         var resource = TestRole.Create(TestRole.Context(TestRole.Of(Declared), leash));
 
-        await resource.OnlineAsync(null, CancellationToken.None);
+        await resource.OnlineAsync(CancellationToken.None);
         Assert.Null(await resource.CheckAsync(CancellationToken.None));
         await resource.OfflineAsync(CancellationToken.None);
 
@@ -31,7 +31,7 @@ public sealed class ScriptResourceTests
     {
         await using var leash = new FakeLeash();
         var resource = TestRole.Create(TestRole.Context(TestRole.Of(Declared), leash));
-        await resource.OnlineAsync(null, CancellationToken.None);
+        await resource.OnlineAsync(CancellationToken.None);
         leash.OnRun = _ => new RunResult(exitCode, timedOut, "cannot");
 
         await resource.OfflineAsync(CancellationToken.None);
@@ -46,7 +46,7 @@ public sealed class ScriptResourceTests
         await using var leash = new FakeLeash { OnRun = run => run.Command[0] == "up" ? new RunResult(4, false, "first\nno licence\n") : new RunResult(0, false, "") };
         var resource = TestRole.Create(TestRole.Context(TestRole.Of(Declared), leash));
 
-        var failure = await Assert.ThrowsAsync<HoldfastException>(() => resource.OnlineAsync(null, CancellationToken.None));
+        var failure = await Assert.ThrowsAsync<HoldfastException>(() => resource.OnlineAsync(CancellationToken.None));
 
         Assert.Equal("resource.script-failed", failure.Code);
         Assert.Contains("exited with 4: no licence", failure.Message, StringComparison.Ordinal);
@@ -67,14 +67,14 @@ public sealed class ScriptResourceTests
             held = leash.Held.Single(); // What a new agent would find, had the old one ended here.
             return new RunResult(0, false, "");
         };
-        await TestRole.Create(context).OnlineAsync(null, CancellationToken.None);
+        await TestRole.Create(context).OnlineAsync(CancellationToken.None);
         if (succeeded) held = leash.Held.Single();
         leash.OnRun = _ => new RunResult(0, false, "");
         leash.Calls.Clear();
 
-        await TestRole.Create(context).OnlineAsync(held, CancellationToken.None);
+        Assert.Equal(succeeded, await TestRole.Create(context).TryAdoptAsync(held!, CancellationToken.None));
 
-        Assert.Equal(succeeded ? ["look"] : ["down", "up"], leash.Runs.Select(run => run.Command[0]));
+        Assert.Equal(succeeded ? ["look"] : [], leash.Runs.Select(run => run.Command[0]));
     }
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class VaultServerTests
         await using var leash = new FakeLeash();
         var role = Role("it: { type: vault-server, path: /srv/vaults, user: backup, depends-on: [disk, address] }");
 
-        await TestRole.Create(TestRole.Context(role, leash) with { Resource = role.Resources[^1] }).OnlineAsync(null, CancellationToken.None);
+        await TestRole.Create(TestRole.Context(role, leash) with { Resource = role.Resources[^1] }).OnlineAsync(CancellationToken.None);
 
         var start = leash.Calls.OfType<StartRequest>().Single();
         Assert.Equal(("backup", "vault-server"), (start.User, start.Command[1]));

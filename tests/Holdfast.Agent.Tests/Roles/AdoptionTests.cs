@@ -11,6 +11,7 @@ public sealed class AdoptionTests
     private static readonly TimeSpan AWhile = TimeSpan.FromSeconds(1);
     private static readonly RoleSpec Alone = SimulatedCluster.RoleOf("r1");
     private static readonly ResourceSpec Main = Alone.Resources[0], Side = Main with { Name = new("side"), DependsOn = [Main.Name] };
+    private static readonly ResourceSpec Newer = Main with { Properties = Main.Properties.SetItem("command", PropertyValue.Of(["/usr/bin/newer"])) };
     private static readonly RoleSpec Both = Alone with { Resources = [Main, Side] };
 
     [Fact]
@@ -18,7 +19,7 @@ public sealed class AdoptionTests
 
     [Fact]
     public void A_standby_that_has_not_heard_of_a_change_yet_does_not_undo_it() =>
-        PromoteBehind(known: Alone, missed: Alone with { Resources = [Main with { Properties = Main.Properties.SetItem("command", PropertyValue.Of(["/usr/bin/newer"])) }] });
+        PromoteBehind(known: Alone, missed: Alone with { Resources = [Newer] });
 
     [Fact]
     public void A_resource_that_was_stopped_between_two_agents_is_ended_and_can_be_started_again() => Play(Both, async (simulation, cluster, node) =>
@@ -53,6 +54,29 @@ public sealed class AdoptionTests
         Assert.Equal(before, Processes(node));
         await node.Agent.Operations.EndMaintenanceAsync(null, CancellationToken.None);
         await simulation.Until(() => Processes(node) is [var only] && only == before[0], AWhile, "it is ended");
+    });
+
+    [Fact]
+    public void A_resource_that_was_changed_between_two_agents_restarts_with_what_depends_on_it() => Play(Both, async (simulation, cluster, node) =>
+    {
+        var before = Processes(node);
+
+        await DeclareBetweenAgentsAsync(simulation, cluster, node, Both with { Resources = [Newer, Side] });
+
+        Assert.Equal(2, Processes(node).Except(before).Count());
+    });
+
+    [Fact]
+    public void In_maintenance_a_new_agent_does_not_restart_what_was_changed() => Play(Both, async (simulation, cluster, node) =>
+    {
+        var before = Processes(node);
+        await node.Agent!.Operations.MaintainAsync(null, TimeSpan.FromMinutes(5), null, CancellationToken.None);
+
+        await DeclareBetweenAgentsAsync(simulation, cluster, node, Both with { Resources = [Newer, Side] });
+
+        Assert.Equal(before, Processes(node));
+        await node.Agent.Operations.EndMaintenanceAsync(null, CancellationToken.None);
+        await simulation.Until(() => Processes(node).Except(before).Count() == 2, AWhile, "both have restarted");
     });
 
     private static void PromoteBehind(RoleSpec? known, RoleSpec missed) => Play(known, async (simulation, cluster, node) =>

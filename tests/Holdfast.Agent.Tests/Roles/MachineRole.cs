@@ -53,6 +53,8 @@ internal sealed class MachineRole(RoleSpec spec, params string[]? held)
 
     public MachineRole Failed(string resource) => Take(new RoleInput.Failed(new(resource), "exit 1"));
 
+    public MachineRole NotAdopted(string resource) => Take(new RoleInput.NotAdopted(new(resource)));
+
     public MachineRole Launched(string resource, int processId) => Take(new RoleInput.Launched(new(resource), processId));
 
     public MachineRole Exited(string resource, int processId) => Take(new RoleInput.Exited(new(resource), processId, "exit 1"));

@@ -45,7 +45,9 @@ public sealed class ResourceWatchTests
     {
         public TimeSpan? CheckInterval => TimeSpan.FromMilliseconds(1);
 
-        public Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken) => Task.CompletedTask;
+        public Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) => Task.FromResult(true);
+
+        public Task OnlineAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
         public Task OfflineAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

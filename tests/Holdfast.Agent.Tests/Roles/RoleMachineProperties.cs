@@ -19,12 +19,13 @@ public sealed class RoleMachineProperties
     /// <summary>Scripts that found a mistake once.</summary>
     [Theory]
     [InlineData(1586825705)] // What was given up for good was still stopping when a new declaration came, which was no new chance for it then.
+    [InlineData(1227665524)] // What an agent before had left was wanted again while it waited to be stopped, and stayed online without being watched.
     public void A_script_that_found_a_mistake_finds_it_no_more(int seed) => Holds(seed);
 
     private static bool Holds(int seed)
     {
         var random = new Random(seed);
-        var script = new Script(Declaration(random));
+        var script = new Script(Declaration(random), held: seed % 2 == 0 ? [.. Names.Where(_ => random.Next(3) > 0)] : []);
         for (var step = random.Next(40); step > 0; step--) script.Step(random);
         script.Take(new RoleInput.Declared(script.Machine.Spec with { Maintenance = null }));
         script.ComeToRest(random);
@@ -58,14 +59,16 @@ public sealed class RoleMachineProperties
     }
 
     /// <summary>Plays the runner: remembers what is outstanding, and checks every action against what is really running.</summary>
-    private sealed class Script(RoleSpec spec)
+    /// <param name="held">What an agent before has left running.</param>
+    private sealed class Script(RoleSpec spec, string[] held)
     {
+        private readonly HashSet<ResourceName> _held = [.. spec.Resources.Select(r => r.Name).Where(name => held.Contains(name.Value))];
         private readonly HashSet<ResourceName> _starting = [];
         private readonly HashSet<ResourceName> _stopping = [];
         private readonly HashSet<ResourceName> _up = [];
         private ClockReading _now = new(TimeSpan.FromHours(1), TimeSpan.FromHours(1));
 
-        public RoleMachine Machine { get; private set; } = RoleMachine.For(spec);
+        public RoleMachine Machine { get; private set; } = RoleMachine.For(spec, name => held.Contains(name.Value));
 
         public void Step(Random random)
         {
@@ -79,6 +82,7 @@ public sealed class RoleMachineProperties
                 case 3 when _starting.Contains(name): // A start that fails leaves something to be ended.
                     Take(new RoleInput.Failed(name, "exit 1"));
                     break;
+                case 6 when _starting.Contains(name) && held.Contains(name.Value): Take(new RoleInput.NotAdopted(name)); break;
                 case 5: Take(new RoleInput.Noticed(name, random.Next(2) == 0 ? "no answer" : null)); break;
                 case 4 when random.Next(10) == 0: Take(new RoleInput.Leave()); break;
                 default: Answer(random); break;
@@ -99,20 +103,21 @@ public sealed class RoleMachineProperties
         {
             var before = Machine;
             (Machine, var actions) = Machine.On(input, _now);
-            Assert.True(actions.All(action => action is RoleAction.Update) || !before.Observing || input is RoleInput.Leave or RoleInput.Declared { Spec.Maintenance: null } || before.Leaving, "it acts in maintenance");
+            Assert.True(actions.All(action => action is RoleAction.Update || (action is RoleAction.Start start && _held.Contains(start.Resource))) || !before.Observing || input is RoleInput.Leave or RoleInput.Declared { Spec.Maintenance: null } || before.Leaving, "it acts in maintenance");
             foreach (var action in actions)
             {
                 switch (action)
                 {
                     case RoleAction.Start start:
                         Assert.True(_starting.Add(start.Resource) && !_up.Contains(start.Resource) && !_stopping.Contains(start.Resource), $"{start.Resource} is started twice");
+                        if (_held.Remove(start.Resource) && Machine.Observing) break; // It runs already.
                         Assert.All(Machine.Spec.Resources.Single(r => r.Name == start.Resource).DependsOn, d => Assert.True(_up.Contains(d) && !_stopping.Contains(d), $"{start.Resource} is started before {d} is online"));
                         Assert.False(Machine.Leaving, "it starts what it is leaving");
                         break;
                     case RoleAction.Stop stop:
-                        Assert.True(_stopping.Add(stop.Resource) && (_up.Contains(stop.Resource) || _starting.Contains(stop.Resource)), $"{stop.Resource} is stopped twice, or was never started");
+                        Assert.True(_stopping.Add(stop.Resource) && (_held.Remove(stop.Resource) || _up.Contains(stop.Resource) || _starting.Contains(stop.Resource)), $"{stop.Resource} is stopped twice, or was never started");
                         Assert.All(Machine.Cells.Where(c => c.Value.Spec.DependsOn.Contains(stop.Resource)), c => Assert.False(
-                            _up.Contains(c.Key) || _starting.Contains(c.Key), $"{stop.Resource} is stopped beneath {c.Key}"));
+                            _held.Contains(c.Key) || _up.Contains(c.Key) || _starting.Contains(c.Key), $"{stop.Resource} is stopped beneath {c.Key}"));
                         _starting.Remove(stop.Resource);
                         _up.Add(stop.Resource); // Until the stop is verified, something of it may be there.
                         break;

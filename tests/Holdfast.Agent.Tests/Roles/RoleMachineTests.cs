@@ -8,6 +8,16 @@ public sealed class RoleMachineTests
     private static readonly RoleSpec Chain = Of("app:db,ip", "db:disk", "disk", "ip");
 
     [Fact]
+    public void A_disk_that_cannot_be_adopted_is_not_taken_from_under_what_runs_on_it()
+    {
+        var role = new MachineRole(MachineRole.Of("disk", "name:disk", "db:name"), held: ["disk", "db"]).Begin();
+
+        Assert.Equal("-db", role.NotAdopted("disk").Asked);
+        Assert.Equal("-disk +disk +name +db", role.AnswerAll());
+        Assert.Empty(role.Machine.Restarts);
+    }
+
+    [Fact]
     public void Resources_start_as_soon_as_everything_they_depend_on_is_online()
     {
         var role = new MachineRole(Chain);

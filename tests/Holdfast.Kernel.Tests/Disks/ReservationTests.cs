@@ -15,14 +15,14 @@ public sealed class ReservationTests(VirtualMachine machine)
     public Task What_a_lost_owner_still_writes_is_refused_by_the_disk() => OnTwoNodesAsync(async (lost, next) =>
     {
         var before = lost.Own(epoch: 1);
-        await before.OnlineAsync(null, default);
+        await before.OnlineAsync(default);
         await SharedDisk.ShellAsync($"echo kept >{lost.Target}/kept; sync");
         Assert.True(before.IsReserved);
         Assert.Equal("written", await lost.WriteAsync());
 
         // Nobody ended the first owner: it had stood still, say, and goes on now.
         var owner = next.Own(epoch: 2);
-        await owner.OnlineAsync(null, default);
+        await owner.OnlineAsync(default);
 
         Assert.Equal("refused", await lost.WriteAsync());
         Assert.Equal("written", await next.WriteAsync());
@@ -38,10 +38,10 @@ public sealed class ReservationTests(VirtualMachine machine)
     [MachineFact]
     public Task An_owner_that_wakes_up_late_finds_its_epoch_closed() => OnTwoNodesAsync(async (late, present) =>
     {
-        await present.Own(epoch: 2).OnlineAsync(null, default);
+        await present.Own(epoch: 2).OnlineAsync(default);
 
         // The claim on the disk tells it; and when it had read that before it stood still, the reservation does.
-        var failure = await Assert.ThrowsAsync<HoldfastException>(() => late.Own(epoch: 1).OnlineAsync(null, default));
+        var failure = await Assert.ThrowsAsync<HoldfastException>(() => late.Own(epoch: 1).OnlineAsync(default));
         var refusal = await Assert.ThrowsAsync<LeashRefusedException>(() => late.Leash.Client.ReserveAsync(new("orders/data", late.Leash.Warrant("orders", epoch: 1), late.Device), default));
 
         Assert.Equal("resource.disk-epoch", failure.Code);
@@ -53,14 +53,14 @@ public sealed class ReservationTests(VirtualMachine machine)
     [MachineFact]
     public Task The_end_of_a_lease_leaves_the_disk_reserved_for_the_next_owner_to_take() => OnTwoNodesAsync(async (lost, next) =>
     {
-        await lost.Own(epoch: 1).OnlineAsync(null, default);
+        await lost.Own(epoch: 1).OnlineAsync(default);
 
         await lost.Leash.Client.ExpireAsync(lost.Leash.Incarnation, "the test says so", default);
         await lost.Leash.NextAsync<LeashEvent.Clean>();
 
         Assert.NotNull(DiskReservation.Read(lost.Device)!.Holder);
         Assert.Equal("refused", await next.WriteAsync());
-        await next.Own(epoch: 2).OnlineAsync(null, default);
+        await next.Own(epoch: 2).OnlineAsync(default);
         Assert.Equal("written", await next.WriteAsync());
     });
 
@@ -68,7 +68,7 @@ public sealed class ReservationTests(VirtualMachine machine)
     public Task A_disk_that_was_given_back_is_anybodys() => OnTwoNodesAsync(async (owner, other) =>
     {
         var disk = owner.Own(epoch: 1);
-        await disk.OnlineAsync(null, default);
+        await disk.OnlineAsync(default);
         await disk.OfflineAsync(default);
 
         var left = DiskReservation.Read(other.Device)!;
@@ -83,7 +83,7 @@ public sealed class ReservationTests(VirtualMachine machine)
     {
         await stranger.Leash.Client.ReserveAsync(new("invoices/data", stranger.Leash.Warrant("invoices"), stranger.Device), default);
 
-        var failure = await Assert.ThrowsAsync<HoldfastException>(() => node.Own(epoch: 9).OnlineAsync(null, default));
+        var failure = await Assert.ThrowsAsync<HoldfastException>(() => node.Own(epoch: 9).OnlineAsync(default));
 
         Assert.Equal("resource.disk-reserved", failure.Code);
         Assert.Contains("reserved by somebody else", failure.Message, StringComparison.Ordinal);

@@ -9,11 +9,10 @@ internal sealed class AddressResource(ResourceContext context, string tag) : IRe
 
     public TimeSpan? CheckInterval => TimeSpan.FromSeconds(1);
 
-    public async Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken)
-    {
-        if (held is { Kind: UnitKind.Address } && held.Tag == tag && held.Epoch == context.Warrant.Epoch && await CheckAsync(cancellationToken) is null) return;
-        if (held is not null) await OfflineAsync(cancellationToken);
+    public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) => context.Started(held, tag) && await CheckAsync(cancellationToken) is null;
 
+    public async Task OnlineAsync(CancellationToken cancellationToken)
+    {
         var interfaces = InterfaceTable.Read();
         var nic = InterfaceTable.FindFor(_prefix, context.Resource.Text("interface"), interfaces)
             ?? throw ResourceFailure.Of("interface-missing", context.Resource.Text("interface") is { } name

@@ -22,11 +22,10 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 
     public bool IsReserved => _lock.IsHeld;
 
-    public async Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken)
-    {
-        if (held is { Kind: UnitKind.Mount } && held.Tag == tag && held.Epoch == context.Warrant.Epoch && await CheckAsync(cancellationToken) is null) return;
-        if (held is not null) await OfflineAsync(cancellationToken);
+    public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) => context.Started(held, tag) && await CheckAsync(cancellationToken) is null;
 
+    public async Task OnlineAsync(CancellationToken cancellationToken)
+    {
         var path = await BlockDevices.FindAsync(Device, cancellationToken)
             ?? throw ResourceFailure.Of("disk-missing", $"Node {context.Node} has no device {Device}.", "See 'lsblk --fs' there; check cables and paths.");
         var header = ReadHeader(path);

@@ -23,11 +23,10 @@ internal sealed class FilesResource(ResourceContext context, string tag) : IReso
 
     public TimeSpan? CheckInterval => TimeSpan.FromSeconds(5);
 
-    public async Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken)
-    {
-        if (held is not null && held.Tag == tag && held.Epoch == context.Warrant.Epoch && await CheckAsync(cancellationToken) is null) return;
-        if (held is not null) await OfflineAsync(cancellationToken);
+    public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) => context.Started(held, tag) && await CheckAsync(cancellationToken) is null;
 
+    public async Task OnlineAsync(CancellationToken cancellationToken)
+    {
         var files = context.Resource.Map("files");
         string[] revocations = [.. files.Keys.SelectMany(path => (string[])[Revocations.File(path), Revocations.File(path + ".holdfast-new")])];
         foreach (var (index, (path, content)) in files.Index())

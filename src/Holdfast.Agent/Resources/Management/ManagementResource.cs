@@ -16,7 +16,9 @@ internal sealed class ManagementResource(ResourceContext context, IResource proc
 
     public int ProcessId => process.ProcessId;
 
-    public Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken) => process.OnlineAsync(held, cancellationToken);
+    public Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) => process.TryAdoptAsync(held, cancellationToken);
+
+    public Task OnlineAsync(CancellationToken cancellationToken) => process.OnlineAsync(cancellationToken);
 
     public async Task UntilReadyAsync(CancellationToken cancellationToken)
     {

@@ -26,12 +26,16 @@ internal sealed partial class NetworkNameResource(ResourceContext context, strin
 
     public TimeSpan? CheckInterval => context.Resource.Text("server") is null ? null : TimeSpan.FromSeconds(15);
 
-    public async Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken)
+    public Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken)
+    {
+        _isPublished = context.Started(held, tag);
+        return Task.FromResult(_isPublished || held.Tag.Length == 0); // One that its server has not taken yet is online all the same, and told with the next check.
+    }
+
+    public async Task OnlineAsync(CancellationToken cancellationToken)
     {
         if (context.Resource.Text("server") is null) return;
-        if (held is not null && held.Tag == tag && held.Epoch == context.Warrant.Epoch) _isPublished = true;
-        else if (held is not null) await OfflineAsync(cancellationToken);
-        if (!_isPublished && await PublishAsync(cancellationToken) is { } refused) throw ResourceFailure.Of("name-refused", refused, "Ask whoever runs the name server for the right to update it, and check zone and key.");
+        if (await PublishAsync(cancellationToken) is { } refused) throw ResourceFailure.Of("name-refused", refused, "Ask whoever runs the name server for the right to update it, and check zone and key.");
     }
 
     public Task OfflineAsync(CancellationToken cancellationToken) =>

@@ -19,15 +19,11 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
 
     public TimeSpan? CheckInterval => context.Resource.Duration("check-interval", OcfResourceType.DefaultCheckInterval);
 
-    public async Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken)
-    {
-        if (held is not null)
-        {
-            // The tag is set only after start succeeded, so a half-done one is never adopted.
-            if (held.Tag == tag && held.Epoch == context.Warrant.Epoch && await CheckAsync(cancellationToken) is null) return;
-            await OfflineAsync(cancellationToken);
-        }
+    // The tag is set only after start succeeded, so a half-done one is never adopted.
+    public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) => context.Started(held, tag) && await CheckAsync(cancellationToken) is null;
 
+    public async Task OnlineAsync(CancellationToken cancellationToken)
+    {
         var (metadata, problem) = await OcfMetadata.OfAsync(_agent, context.Time, cancellationToken);
         if (metadata is null) throw ResourceFailure.Of("ocf-missing", $"{context.Unit} on node {context.Node}: {problem}.");
         _metadata = metadata;

@@ -12,16 +12,14 @@ internal sealed class ProcessResource(ResourceContext context, string tag, Func<
 
     public int ProcessId { get; private set; }
 
-    public async Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken)
+    public Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken)
     {
-        if (held is { ProcessId: > 0 } && held.Tag == tag && held.Epoch == context.Warrant.Epoch)
-        {
-            ProcessId = held.ProcessId;
-            return;
-        }
+        if (context.Started(held, tag)) ProcessId = held.ProcessId;
+        return Task.FromResult(ProcessId > 0);
+    }
 
-        if (held is not null) await OfflineAsync(cancellationToken);
-
+    public async Task OnlineAsync(CancellationToken cancellationToken)
+    {
         var runAs = RunAs.Of(context.Resource, context.Node);
         ProcessId = await context.Leash.StartAsync(new StartRequest
         {

@@ -17,15 +17,11 @@ internal sealed partial class ScriptResource(ResourceContext context, string tag
     public TimeSpan? CheckInterval =>
         context.Resource.List("check").IsEmpty ? null : context.Resource.Duration("check-interval", TimeSpan.FromSeconds(5));
 
-    public async Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken)
-    {
-        if (held is not null)
-        {
-            // The tag is set only after the online command succeeded, so a half-done one is never adopted.
-            if (held.Tag == tag && held.Epoch == context.Warrant.Epoch && await CheckAsync(cancellationToken) is null) return;
-            await OfflineAsync(cancellationToken);
-        }
+    // The tag is set only after the online command succeeded, so a half-done one is never adopted.
+    public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) => context.Started(held, tag) && await CheckAsync(cancellationToken) is null;
 
+    public async Task OnlineAsync(CancellationToken cancellationToken)
+    {
         var result = await RunAsync("online", context.Resource.StartTimeout, tag, cancellationToken);
         if (Complaint(result, "online", context.Resource.StartTimeout) is not { } complaint) return;
 

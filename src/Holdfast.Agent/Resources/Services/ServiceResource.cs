@@ -47,14 +47,10 @@ internal sealed partial class ServiceResource(ResourceContext context, string ta
 
     private string Grant => $"{Grants}/{_name}";
 
-    public async Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken)
-    {
-        if (held is not null)
-        {
-            if (held.Tag == tag && held.Epoch == context.Warrant.Epoch && await CheckAsync(cancellationToken) is null) return;
-            await OfflineAsync(cancellationToken);
-        }
+    public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) => context.Started(held, tag) && await CheckAsync(cancellationToken) is null;
 
+    public async Task OnlineAsync(CancellationToken cancellationToken)
+    {
         var unit = await ServiceUnit.FindAsync(_name, context.Time, cancellationToken);
         if (unit is not { LoadState: "loaded" }) throw ResourceFailure.Of("service-missing", $"systemd of node {context.Node} {ServiceResourceType.WhyUnusable(unit, _name)}.");
         if (File.Exists(Grant)) throw ResourceFailure.Of("service-granted", $"Another role runs {_name} on node {context.Node}.", "A service belongs to one role; take it out of one of them.");

@@ -38,15 +38,14 @@ internal sealed partial class FileShareResource(ResourceContext context, string 
 
     public int ProcessId { get; private set; }
 
-    public async Task OnlineAsync(HeldUnit? held, CancellationToken cancellationToken)
+    public Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken)
     {
-        if (held is { ProcessId: > 0 } && held.Tag == tag && held.Epoch == context.Warrant.Epoch)
-        {
-            ProcessId = held.ProcessId;
-            return;
-        }
+        if (context.Started(held, tag)) ProcessId = held.ProcessId;
+        return Task.FromResult(ProcessId > 0);
+    }
 
-        if (held is not null) await OfflineAsync(cancellationToken);
+    public async Task OnlineAsync(CancellationToken cancellationToken)
+    {
         ProcessId = await context.Leash.StartAsync(new StartRequest
         {
             Unit = context.Unit,
