@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Holdfast.Cluster.Settings;
 
 namespace Holdfast.Agent.Etcd;
 
@@ -24,6 +25,10 @@ internal sealed class CopyMark(string dataDirectory, string runDirectory)
 
     /// <summary>The last mark of another voter that was written beside this one; 0 when there is none.</summary>
     public long SeenOf(string node) => _content.Seen.GetValueOrDefault(node);
+
+    /// <summary>Writes the next mark. The first is taken from the clock, like a generation: a node that was evicted and joined again begins above what was seen of it before.</summary>
+    /// <exception cref="IOException">It could not be written; the mark is the one before.</exception>
+    public void Raise(IReadOnlyDictionary<string, long> seen, DateTimeOffset wall) => Write(Own == 0 ? Generations.Fresh(0, wall) : Own + 1, seen);
 
     /// <summary>Writes another mark, and what was seen of the others; both are on the disk when it returns.</summary>
     /// <exception cref="IOException">It could not be written; the mark is the one before.</exception>

@@ -1,6 +1,5 @@
 using Holdfast.Agent.Hosting;
 using Holdfast.Cluster.Nodes;
-using Holdfast.Cluster.Settings;
 using Holdfast.Store;
 
 namespace Holdfast.Agent.Etcd;
@@ -38,7 +37,6 @@ internal sealed class MarkKeeper(NodeRuntime runtime, CopyMark mark, TimeProvide
         var view = runtime.Feed.Current!.View;
         var seen = view.Leases.Values.Select(lease => lease.Value).Where(lease => lease.Node != runtime.Node && view.Nodes.TryGetValue(lease.Node, out var node) && node.Value is { Voter: true, Intent: not NodeIntent.Evicted })
             .ToDictionary(lease => lease.Node.Value, lease => lease.CopyMark);
-        // The first is taken from the clock, like a generation: a node that was evicted and joined again begins above what was seen of it before.
-        mark.Write(mark.Own == 0 ? Generations.Fresh(0, time.GetUtcNow()) : mark.Own + 1, seen);
+        mark.Raise(seen, time.GetUtcNow());
     }
 }

@@ -77,6 +77,8 @@ internal sealed class MemberStart(NodeRuntime runtime, LeftBehind leftBehind, Co
             }
 
             await etcd.EnsureRunningAsync(cancellationToken);
+            // Before the first lease: the first mark is a leap, and who had seen only a lease without one could not say that it followed this voter to its end.
+            if (mark.Own == 0) mark.Raise(new Dictionary<string, long>(), time.GetUtcNow());
             Waits = null;
             return true;
         }

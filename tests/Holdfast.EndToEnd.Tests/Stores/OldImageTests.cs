@@ -1,3 +1,4 @@
+using System.Globalization;
 using Holdfast.EndToEnd.Tests.Labs;
 using Holdfast.Lab.Clusters;
 using Holdfast.Lab.Hosts;
@@ -19,6 +20,7 @@ public sealed class OldImageTests(ThreePatientNodes lab) : IClassFixture<ThreePa
     public async Task It_makes_no_majority_with_one_that_was_away_and_nothing_acknowledged_is_forgotten()
     {
         var (old, other, away) = (lab["a"], lab["b"], lab["c"]);
+        await SeeMarkedBeforeItsFirstLeaseAsync(away);
         await Cluster.ApplyAsync(old, Declarations.Sleeping("before"));
         await lab.OnlineAsync("before");
         await away.PowerOffAsync();
@@ -50,6 +52,15 @@ public sealed class OldImageTests(ThreePatientNodes lab) : IClassFixture<ThreePa
         await lab.OnlineAsync("votes", asked: other);
     }
 
+    /// <summary>Else a power cut between its first mark and its next renewal leaves nobody who has followed it.</summary>
+    private async Task SeeMarkedBeforeItsFirstLeaseAsync(LabHost host)
+    {
+        var born = await host.ShellAsync("stat -c %w /var/lib/holdfast/etcd/holdfast-mark");
+        var events = await Cluster.QueryAsync(host, "events", "--node", host.Name, "--limit", "200");
+        var registered = events.EnumerateArray().Where(told => told.Text("kind") == "lease.registered").Min(told => told.GetProperty("at").GetDateTimeOffset());
+        Assert.InRange(DateTimeOffset.Parse(born, CultureInfo.InvariantCulture), DateTimeOffset.UnixEpoch, registered);
+    }
+
     private async Task GoesOnAsync(LabHost host)
     {
         const int Marks = 4;
@@ -60,7 +71,7 @@ public sealed class OldImageTests(ThreePatientNodes lab) : IClassFixture<ThreePa
     private static async Task<long> MarkAsync(LabHost host)
     {
         var said = await host.RunAsync(["cat", "/run/holdfast/mark"], ClusterFixture.Limit);
-        return said.ExitCode == 0 ? long.Parse(said.Output.Trim(), System.Globalization.CultureInfo.InvariantCulture) : 0;
+        return said.ExitCode == 0 ? long.Parse(said.Output.Trim(), CultureInfo.InvariantCulture) : 0;
     }
 
     private async Task<bool> TellsAsync(LabHost host, string kind) =>
