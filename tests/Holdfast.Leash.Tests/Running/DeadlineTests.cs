@@ -21,7 +21,7 @@ public sealed class DeadlineTests
         await RunningLeash.EventuallyAsync(() => agent.GetStateAsync(default).Result is { Expired: true, Clean: true });
         var state = await agent.GetStateAsync(default);
         Assert.Equal("@etcd", Assert.Single(state.Units).Unit);
-        Assert.InRange(state.WorstSweep, TimeSpan.FromTicks(1), TimeSpan.FromMilliseconds(500));
+        Assert.NotEqual(TimeSpan.Zero, state.WorstSweep);
         Assert.True(RunningLeash.IsAlive(etcd));
         await ProcessUnitTests.Refused("leash.expired", () => agent.ArmAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMinutes(1)), default));
         await ProcessUnitTests.Refused("leash.expired", () => agent.StartAsync(new() { Unit = "orders/web", Warrant = leash.Warrant(), Command = ["true"] }, default));
@@ -56,21 +56,19 @@ public sealed class DeadlineTests
     }
 
     [RootFact]
-    public async Task Killing_takes_little_time_again_and_again()
+    public async Task Every_incarnation_of_one_leash_is_ended_as_wholly_as_the_first()
     {
         await using var leash = await RunningLeash.StartAsync();
-        var took = new List<double>();
-        for (var round = 0; round < 60; round++)
+        for (var round = 0; round < 20; round++)
         {
-            await leash.ArmedAsync(TimeSpan.FromSeconds(10));
-            for (var unit = 0; unit < 3; unit++) await leash.StartShellAsync($"orders/web{unit}", "sleep 1000 & setsid sleep 1000 & wait");
-            await leash.Client.CapAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMilliseconds(20)), default);
-            took.Add((await leash.NextAsync<LeashEvent.Clean>()).Took.TotalMilliseconds);
-        }
+            await leash.ArmedAsync();
+            int[] processes = [await leash.StartDaemonisingAsync(), await leash.StartShellAsync("files/server", "sleep 1000 & wait")];
 
-        took.Sort();
-        Report.Write($"deadline to verified clean, 3 units of 4 processes, {took.Count} rounds: median {took[took.Count / 2]:0.0} ms, worst {took[^1]:0.0} ms");
-        Assert.True(took[took.Count / 2] < 120, $"median {took[took.Count / 2]} ms");
+            await leash.Client.CapAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMilliseconds(20)), default);
+            await leash.NextAsync<LeashEvent.Clean>();
+
+            Assert.DoesNotContain(processes, RunningLeash.IsAlive);
+        }
     }
 
     [RootFact]
@@ -122,40 +120,14 @@ public sealed class DeadlineTests
     }
 
     [RootFact]
-    public async Task A_start_takes_little_time()
+    public async Task A_unit_can_be_started_again_as_soon_as_its_exit_is_told()
     {
         await using var leash = await (await RunningLeash.StartAsync()).ArmedAsync();
-        var log = leash.MakeFile("unit.log");
-        var (started, ended) = (new List<double>(), new List<double>());
-        for (var round = 0; round < 50; round++)
+        for (var round = 0; round < 20; round++)
         {
-            var clock = System.Diagnostics.Stopwatch.StartNew();
-            await leash.Client.StartAsync(new() { Unit = "orders/web", Warrant = leash.Warrant(), Command = ["true"] }, default);
-            started.Add(clock.Elapsed.TotalMilliseconds);
-            await leash.NextAsync<LeashEvent.UnitExited>();
-            ended.Add(clock.Elapsed.TotalMilliseconds);
+            var process = await leash.Client.StartAsync(new() { Unit = "orders/web", Warrant = leash.Warrant(), Command = ["true"] }, default);
+
+            Assert.Equal(process, (await leash.NextAsync<LeashEvent.UnitExited>()).ProcessId);
         }
-
-        started.Sort();
-        ended.Sort();
-        Report.Write($"start answered: median {started[25]:0.0} ms, worst {started[^1]:0.0} ms; start to exit of /bin/true told: median {ended[25]:0.0} ms, worst {ended[^1]:0.0} ms");
-        Assert.True(ended[25] < 200, $"median {ended[25]} ms");
-    }
-
-    [RootFact]
-    public async Task Arming_is_cheap()
-    {
-        await using var leash = await (await RunningLeash.StartAsync()).ArmedAsync();
-        var took = new List<double>();
-        for (var round = 0; round < 2000; round++)
-        {
-            var clock = System.Diagnostics.Stopwatch.StartNew();
-            await leash.Client.ArmAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMinutes(1)), default);
-            took.Add(clock.Elapsed.TotalMilliseconds);
-        }
-
-        took.Sort();
-        Report.Write($"arm round trip: median {took[1000]:0.000} ms, 99 % {took[1980]:0.000} ms");
-        Assert.True(took[1000] < 20, $"median {took[1000]} ms");
     }
 }

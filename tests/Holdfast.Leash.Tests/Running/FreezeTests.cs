@@ -96,10 +96,9 @@ public sealed class FreezeTests
 
         await leash.Client.CapAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMilliseconds(30)), default);
         var kept = KeepWhileAllowedAsync(leash); // Whoever rehearses does not know that the lease is over.
-        var clean = await leash.NextAsync<LeashEvent.Clean>();
+        await leash.NextAsync<LeashEvent.Clean>();
         await kept;
 
-        Report.Write($"deadline to clean with a frozen ext4 and a writer that waits: {clean.Took.TotalMilliseconds:0.0} ms");
         Assert.False(RunningLeash.IsAlive(writer));
         Assert.False(await disk.IsMountedAsync());
         Assert.Equal(frozen, await WrittenAsync(leash, disk)); // What waited was not written after all.

@@ -53,9 +53,8 @@ public sealed class MountTests
         await RunningLeash.EventuallyAsync(() => disk.TryAsync("test", "-s", disk.Target + "/big").Result);
 
         await leash.Client.CapAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMilliseconds(30)), default);
-        var clean = await leash.NextAsync<LeashEvent.Clean>();
+        await leash.NextAsync<LeashEvent.Clean>();
 
-        Report.Write($"deadline to clean with a mounted ext4 under write: {clean.Took.TotalMilliseconds:0.0} ms");
         Assert.False(await disk.IsMountedAsync());
         // What reached the device after the clean report would be a second writer: it must not change any more.
         var before = await leash.ToolAsync("sha256sum", disk.Device);

@@ -16,9 +16,8 @@ public sealed class RevocationTests
         Assert.Contains("10.9.8.7", await AddressesAsync(leash), StringComparison.Ordinal);
 
         await leash.Client.CapAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMilliseconds(30)), default);
-        var clean = await leash.NextAsync<LeashEvent.Clean>();
+        await leash.NextAsync<LeashEvent.Clean>();
 
-        Report.Write($"deadline to clean with an address that a command added: {clean.Took.TotalMilliseconds:0.0} ms");
         Assert.DoesNotContain("10.9.8.7", await AddressesAsync(leash), StringComparison.Ordinal);
     }
 
@@ -48,9 +47,8 @@ public sealed class RevocationTests
         await leash.ToolAsync("test", "-e", $"{target}/there");
 
         await leash.Client.CapAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMilliseconds(30)), default);
-        var clean = await leash.NextAsync<LeashEvent.Clean>();
+        await leash.NextAsync<LeashEvent.Clean>();
 
-        Report.Write($"deadline to clean with a mount that a command made: {clean.Took.TotalMilliseconds:0.0} ms");
         await leash.ToolAsync("sh", "-c", $"! mountpoint -q '{target}'");
     }
 
