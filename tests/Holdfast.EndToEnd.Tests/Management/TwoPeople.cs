@@ -11,7 +11,7 @@ internal sealed class TwoPeople
 {
     private const string Password = "four eyes see more";
     private const string Both = "berta, approved by user root";
-    private const int MostBlows = 5;
+    private const int MostTries = 20;
     private readonly ThreeManagedNodes _lab;
     private readonly string _token;
     private readonly string _csrf;
@@ -29,29 +29,31 @@ internal sealed class TwoPeople
         return new TwoPeople(lab, token, session.Text("csrf"));
     }
 
-    /// <summary>Has a deletion approved, and kills the service while it carries it out: again, with another role, when the blow came too late.</summary>
+    /// <summary>Has a deletion approved, and kills the service while it carries it out: again, with another role, when it was done before it could be held.</summary>
+    /// <remarks>It is killed once: each kill counts against its restart budget, and with that spent it would be on another node.</remarks>
     /// <returns>The approval, and its role.</returns>
     public async Task<(string Approval, string Role)> StrikeAsync(LabHost owner)
     {
         var other = _lab.Cluster.Hosts.First(host => host != owner);
-        for (var blow = 1; blow <= MostBlows; blow++)
+        for (var attempt = 1; attempt <= MostTries; attempt++)
         {
-            var role = $"doomed{blow}";
+            var role = $"doomed{attempt}";
             await _lab.Cluster.ApplyAsync(owner, Declarations.Sleeping(role));
             await _lab.OnlineAsync(role);
             var id = (await AskAsync(AsBerta, "DELETE", $"roles/{role}")).GetProperty("approval").Text("id");
             var service = Assert.Single(owner.Find(arguments => arguments is [var program, "management", ..] && Path.GetFileName(program) == "holdfast"));
             var approving = _lab.Cluster.TryCommandAsync(other, "approval", "approve", id, "--yes");
-            await _lab.UntilAsync(async () => await StateAsync(owner, id) is not "waiting", "the approval is begun");
+            if (await HoldOnceBegunAsync(owner, service, id) == "running")
+            {
+                owner.Send(service, Signal.Kill);
+                return (id, role);
+            }
 
-            owner.Send(service, Signal.Kill);
-
-            if (await StateAsync(owner, id) == "running") return (id, role);
+            owner.Send(service, Signal.Continue);
             await approving;
-            await _lab.ServingAsync();
         }
 
-        throw new InvalidOperationException($"The service was too fast for {MostBlows} blows.");
+        throw new InvalidOperationException($"The service was too fast {MostTries} times.");
     }
 
     /// <summary>The next owner has brought it to its end.</summary>
@@ -91,6 +93,20 @@ internal sealed class TwoPeople
     {
         var sent = body is null ? "" : $"-H 'Content-Type: application/json' -d '{body}'";
         return JsonDocument.Parse(await _lab.Lab.Client.ShellAsync($"curl -skf --retry 20 --retry-delay 1 -m 20 -X {method} {who} {sent} 'https://{ThreeManagedNodes.Address}:7400/api/v1/{path}'")).RootElement.Clone();
+    }
+
+    /// <summary>Lets the service run a moment at a time, and leaves it stopped when the approval waits no more; returns the state of that.</summary>
+    private static async Task<string> HoldOnceBegunAsync(LabHost owner, int service, string approval)
+    {
+        var state = "";
+        await Waiting.UntilAsync(async () =>
+        {
+            owner.Send(service, Signal.Stop);
+            if ((state = await StateAsync(owner, approval)) != "waiting") return true;
+            owner.Send(service, Signal.Continue);
+            return false;
+        }, ClusterFixture.Limit, "the approval is begun", TimeSpan.FromMilliseconds(2));
+        return state;
     }
 
     private static async Task<string> StateAsync(LabHost asked, string approval) => (await asked.LookAsync("management/documents"))!.Value.EnumerateArray()

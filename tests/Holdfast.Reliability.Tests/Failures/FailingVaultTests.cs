@@ -146,10 +146,12 @@ public sealed class FailingVaultTests : IDisposable
     {
         while (true)
         {
+            var indexes = FilesIn("index");
             var program = Tools.StartHoldfast([verb, .. options, .. Rest(verb)]);
-            while (!program.HasExited && Directory.GetFiles(Path.Combine(_vault.Path, "locks")).Length == 0) await Task.Delay(TimeSpan.FromMilliseconds(2), Clock);
+            while (!program.HasExited && FilesIn("locks") == 0) await Task.Delay(TimeSpan.FromMilliseconds(2), Clock);
             program.Halt();
-            if (!program.HasExited && Directory.GetFiles(Path.Combine(_vault.Path, "locks")).Length > 0) return program;
+            // The lock alone does not tell: it is still there when the work is done. A backup writes an index before its snapshot, a restore makes folders before it reads contents.
+            if (!program.HasExited && FilesIn("locks") > 0 && FilesIn("index") == indexes && !Directory.Exists(_scratch["restored"] + _source.Path)) return program;
             program.GoOn();
             await program.EndAsync();
             program.Dispose();
@@ -157,6 +159,8 @@ public sealed class FailingVaultTests : IDisposable
             if (Directory.Exists(_scratch["restored"])) Directory.Delete(_scratch["restored"], recursive: true);
         }
     }
+
+    private int FilesIn(string folder) => Directory.GetFiles(Path.Combine(_vault.Path, folder)).Length;
 
     private void Mount(string options)
     {
