@@ -21,7 +21,7 @@ declare -A package_of=(
   [mariadbd]=mariadb-server-core [mariadb-install-db]=mariadb-server-core [mariadb-backup]=mariadb-backup [mbstream]=mariadb-backup
   [mariadb]=mariadb-client-core [mariadb-dump]=mariadb-client [mariadb-check]=mariadb-client-core
   [restic]=restic [borg]=borgbackup [mkfs.xfs]=xfsprogs [mkfs.btrfs]=btrfs-progs [partclone.extfs]=partclone [fsfreeze]=util-linux
-  [node]=nodejs [npm]=npm [chromium]=chromium
+  [node]=nodejs [npm]=npm [chromium]=chromium [chromium-headless-shell]=chromium-headless-shell
   [smbd]=samba [smbclient]=smbclient [ganesha.nfsd]=nfs-ganesha [/usr/lib/x86_64-linux-gnu/ganesha/libfsalvfs.so]=nfs-ganesha-vfs [nfs-cp]=libnfs-utils [/usr/lib/python3/dist-packages/samba/__init__.py]=python3-samba
   [/usr/lib/python3/dist-packages/aiosmtpd/smtp.py]=python3-aiosmtpd
   [qemu-system-x86_64]=qemu-system-x86 [cpio]=cpio [depmod]=kmod [lvcreate]=lvm2 [iscsid]=open-iscsi
@@ -43,7 +43,7 @@ machine_needs=(qemu-system-x86_64 cpio depmod lvcreate iscsid)
 clock_needs=(/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1)
 # What ./build runs for the console, and what its tests run.
 build_needs=(node npm)
-console_needs=(chromium)
+if grep -qsx ID=debian /etc/os-release; then console_needs=(chromium-headless-shell); else console_needs=(chromium); fi
 lab_needs=(ip nft ps perl unshare nsenter setpriv mount losetup mkfs.ext4 e2fsck blkid libsqlite3.so.0 libssl.so.3)
 
 # prepare_machine COMMAND [etcd] [postgres] …: all of the below, for a command that runs a lab.

@@ -5,7 +5,7 @@ namespace Holdfast.Console.Tests;
 /// <summary>Debian's Chromium, driven by Playwright; each window of it has cookies of its own.</summary>
 public sealed class Chromium : IAsyncDisposable
 {
-    public const string Program = "/usr/bin/chromium";
+    private const string HeadlessShell = "/usr/bin/chromium-headless-shell"; // The same engine without tabs and toolbars, which the whole browser draws for each window even when nobody looks.
     private static readonly float Patience = (float)TimeSpan.FromMinutes(1).TotalMilliseconds; // Far more than anything takes: a machine may be busy with other things.
     private readonly IPlaywright _playwright;
     private readonly IBrowser _browser;
@@ -13,13 +13,16 @@ public sealed class Chromium : IAsyncDisposable
 
     private Chromium(IPlaywright playwright, IBrowser browser, string screenshots) => (_playwright, _browser, _screenshots) = (playwright, browser, screenshots);
 
+    /// <summary>Gets the browser that this machine has.</summary>
+    public static string Program => File.Exists(HeadlessShell) ? HeadlessShell : "/usr/bin/chromium";
+
     /// <summary>Gets what is missing for it; null when nothing is.</summary>
     public static string? Missing => File.Exists(Program) ? null : $"There is no {Program}: apt-get install chromium.";
 
     /// <summary>Starts it.</summary>
     /// <param name="screenshots">The folder of what windows keep.</param>
     /// <param name="program">What to start; something else than Chromium itself puts it somewhere first.</param>
-    public static async Task<Chromium> StartAsync(string screenshots, string program = Program)
+    public static async Task<Chromium> StartAsync(string screenshots, string? program = null)
     {
         Assertions.SetDefaultExpectTimeout(Patience);
         var playwright = await Playwright.CreateAsync();
@@ -27,7 +30,7 @@ public sealed class Chromium : IAsyncDisposable
         {
             return new Chromium(playwright, await playwright.Chromium.LaunchAsync(new()
             {
-                ExecutablePath = program,
+                ExecutablePath = program ?? Program,
                 ChromiumSandbox = false,
                 Args = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-proxy-server", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
             }), screenshots);

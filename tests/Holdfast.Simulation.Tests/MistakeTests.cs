@@ -10,7 +10,7 @@ public sealed class MistakeTests
     private const int MostSeeds = 600;
 
     /// <summary>Where the search begins for mistakes that take long to notice from seed 1 on. It only saves time: when seeds get other stories, it goes on from there.</summary>
-    private static readonly Dictionary<Mistake, long> FirstSeed = new() { [Mistake.LeaseFromReply] = 341 };
+    private static readonly Dictionary<Mistake, int> FirstSeed = new() { [Mistake.LeaseFromReply] = 341, [Mistake.UnstartedIsFree] = 7 };
 
     public static TheoryData<Mistake> MetByStorms => [.. Enum.GetValues<Mistake>().Where(mistake => mistake != Mistake.None && (mistake == Mistake.SuspendUnnoticed || !DirectedFaults.All.Contains(mistake)))];
 
@@ -20,9 +20,10 @@ public sealed class MistakeTests
     [MemberData(nameof(MetByStorms))]
     public void A_rule_that_is_not_kept_is_noticed_by_some_storm(Mistake mistake)
     {
-        var result = Campaign.Run(FirstSeed.GetValueOrDefault(mistake, 1), MostSeeds, mistake);
+        // One after the other: a storm that goes wrong can take a hundred times as long, and one is enough.
+        var seeds = Enumerable.Range(FirstSeed.GetValueOrDefault(mistake, 1), MostSeeds);
 
-        Assert.True(result.FailingSeed is not null, $"{MostSeeds} storms did not notice {mistake}");
+        Assert.True(seeds.Any(seed => Breaks(() => Storm.Play(seed, mistake))), $"{MostSeeds} storms did not notice {mistake}");
     }
 
     [Theory]
@@ -32,6 +33,15 @@ public sealed class MistakeTests
         for (var seed = 1; seed <= 20; seed++) DirectedFaults.Play(mistake, seed, made: false);
 
         Assert.Contains(Enumerable.Range(1, 20), seed => Breaks(() => DirectedFaults.Play(mistake, seed, made: true)));
+    }
+
+    [Fact]
+    public void A_campaign_names_a_seed_that_fails_again_with_the_same_trace()
+    {
+        var result = Campaign.Run(FirstSeed[Mistake.LeaseFromReply], MostSeeds, Mistake.LeaseFromReply);
+
+        var seed = Assert.NotNull(result.FailingSeed);
+        Assert.Equal(result.Trace, Assert.Throws<SimulationException>(() => Storm.Play(seed, Mistake.LeaseFromReply)).Message);
     }
 
     [Fact]

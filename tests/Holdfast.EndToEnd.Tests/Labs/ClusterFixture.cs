@@ -59,6 +59,7 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
             NextProductFolder = nextBuild ? Repository.NextProduct : null,
             ServiceManager = serviceManager,
             ProductCommand = ["env", .. NoPublicAuthorities, .. Variables, "holdfast-leash", .. standbyAgents ? (string[])[] : ["--no-standby-agent"], "--", "holdfast", "agent"],
+            Environment = new Dictionary<string, string> { ["DOTNET_EnableWriteXorExecute"] = "0" }, // A thousand commands start as fast as an agent does.
             Subnet = Subnet,
             Folders = new Dictionary<string, string>
             {

@@ -47,10 +47,13 @@ public static class Alone
     public const string Name = "alone";
 }
 
-/// <summary>Clusters that several classes share are at work the longest: they begin first, so that none is left over at the end.</summary>
+/// <summary>Clusters that several classes share are at work the longest: they begin first, then classes that take more than a minute, so that none is left over at the end.</summary>
 public sealed class LongestFirst : ITestCollectionOrderer
 {
+    private static readonly string[] Long = [nameof(Types.FileShareTests), nameof(Trust.AuthorityTests), nameof(Stores.SharedDatabaseTests), nameof(Types.OcfTests)];
+
     /// <inheritdoc/>
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        testCollections.OrderBy(collection => collection.CollectionDefinition is null).ThenBy(collection => collection.DisplayName, StringComparer.Ordinal);
+        testCollections.OrderBy(collection => collection.CollectionDefinition is null)
+            .ThenByDescending(collection => Long.Contains(collection.DisplayName.Split('.')[^1])).ThenBy(collection => collection.DisplayName, StringComparer.Ordinal);
 }
