@@ -21,23 +21,12 @@ internal sealed class MemberTrust(NodeRuntime runtime)
     public async Task RenewAsync(CancellationToken cancellationToken)
     {
         if (runtime is not { Etcd: { } etcd, Keys: { } keys }) return;
-        await runtime.MemberTurn.WaitAsync(cancellationToken);
-        try
+        await runtime.RestartMemberAsync("to trust another certificate authority", async () =>
         {
-            // One that does not run waits for something, such as proof of its copy, and reads the file when it starts.
-            if (!await etcd.IsRunningAsync(cancellationToken)) throw new StoreUnavailableException($"The member of etcd on {runtime.Node} does not run{(runtime.MemberWaits is { } why ? $": {why}" : ".")}");
-            if (await etcd.TrustAsync(cancellationToken) != keys.Trust())
-            {
-                await RequireOthersAsync(cancellationToken);
-                await etcd.EnsureRunningAsync(cancellationToken, trustAnew: true);
-            }
-        }
-        finally
-        {
-            runtime.MemberTurn.Release();
-        }
-
-        await runtime.UntilMemberAnswersAsync("to trust another certificate authority", cancellationToken);
+            if (await etcd.TrustAsync(cancellationToken) == keys.Trust()) return;
+            await RequireOthersAsync(cancellationToken);
+            await etcd.EnsureRunningAsync(CancellationToken.None, trustAnew: true);
+        }, cancellationToken);
     }
 
     /// <summary>

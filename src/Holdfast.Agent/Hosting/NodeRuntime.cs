@@ -79,7 +79,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
 
         Registry = new ClusterRegistry(Traces.IsOn ? new TracedStore(follower.Store) : follower.Store);
         _progress = new ProgressMonitor(_clock);
-        Keeper = new LeaseKeeper(Node, Registry, Feed, leash, own, _clock, _time, _progress, journal, loggers.CreateLogger<LeaseKeeper>(), Mark is { } mark ? () => mark.Own : null);
+        Keeper = new LeaseKeeper(Node, Registry, Feed, leash, own, _clock, _time, _progress, journal, loggers.CreateLogger<LeaseKeeper>(), ProvenMark);
         _secondKiller = new SecondKiller(Keeper, leash, _clock, _time, journal, SweepWithoutLeash);
         Planner = new PlannerLoop(Node, Registry, Feed, Keeper, _clock, _time, _progress, journal, loggers.CreateLogger<PlannerLoop>()) { OnlyWatches = identity.Client };
         Peers = PeersWithin(PeerClient.InquiryLimit);
@@ -358,21 +358,35 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     }
 
     /// <summary>Has this node's member of etcd run with another timing: remembered for the next start, then restarted, until it answers again.</summary>
-    /// <exception cref="HoldfastException">Code <c>store.unavailable</c>: it does not answer.</exception>
+    /// <exception cref="HoldfastException">Code <c>store.unavailable</c>: it does not run, or does not answer.</exception>
     public async Task UseStoreProfileAsync(TimingProfile profile, CancellationToken cancellationToken)
     {
         _follower.Keep(known => known with { Profile = profile.Name }, _options.StateDirectory);
         if (Etcd is not { } etcd) return;
         etcd.Profile = profile;
-        await etcd.EnsureRunningAsync(cancellationToken);
-        await UntilMemberAnswersAsync($"with the timing {profile.Name}", cancellationToken);
+        await RestartMemberAsync($"with the timing {profile.Name}", () => etcd.EnsureRunningAsync(CancellationToken.None), cancellationToken); // Once stopped it is started, whoever no longer waits.
     }
 
-    /// <summary>Waits until this node's member of etcd answers and knows a leader.</summary>
-    /// <param name="restarted">What it was restarted for, for the error.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="HoldfastException">Code <c>store.unavailable</c>: it does not answer.</exception>
-    public async Task UntilMemberAnswersAsync(string restarted, CancellationToken cancellationToken)
+    /// <summary>Lets this node's member of etcd be restarted, and waits until it answers and knows a leader. One that does not run is not started: it waits for something, such as proof of its copy.</summary>
+    /// <param name="why">What it is restarted for, for the error.</param>
+    /// <exception cref="HoldfastException">Code <c>store.unavailable</c>: it does not run, or does not answer.</exception>
+    public async Task RestartMemberAsync(string why, Func<Task> restart, CancellationToken cancellationToken)
+    {
+        await MemberTurn.WaitAsync(cancellationToken);
+        try
+        {
+            if (!await Etcd!.IsRunningAsync(cancellationToken)) throw new StoreUnavailableException($"The member of etcd on {Node} does not run{(MemberWaits is { } waits ? $": {waits}" : ".")}");
+            await restart();
+        }
+        finally
+        {
+            MemberTurn.Release();
+        }
+
+        await UntilMemberAnswersAsync(why, cancellationToken);
+    }
+
+    private async Task UntilMemberAnswersAsync(string restarted, CancellationToken cancellationToken)
     {
         using var member = new EtcdCluster(EtcdOptions! with { Endpoints = [EtcdOptions.Endpoints[0]] }) { Timeout = TimeSpan.FromMilliseconds(500) };
         using var limit = new CancellationTokenSource(StoreLimit, _time);
@@ -390,6 +404,9 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
             await Task.Delay(TimeSpan.FromMilliseconds(50), _time, cancellationToken);
         }
     }
+
+    /// <summary>The mark of this node's copy of the store: 0 when it has no copy, null while that may be an old one.</summary>
+    private long? ProvenMark() => _memberStart?.Waits is null ? Mark?.Own ?? 0 : null;
 
     /// <summary>Ends every role without the leash, on a thread of its own because it blocks.</summary>
     private void SweepWithoutLeash() => new Thread(() =>

@@ -18,7 +18,7 @@ namespace Holdfast.Agent.Leases;
 /// </summary>
 internal sealed partial class LeaseKeeper(
     NodeName node, ClusterRegistry registry, ClusterFeed feed, ILeash leash, TimingProfile profile,
-    INodeClock clock, TimeProvider time, ProgressMonitor progress, EventJournal journal, ILogger<LeaseKeeper> logger, Func<long>? copyMark = null)
+    INodeClock clock, TimeProvider time, ProgressMonitor progress, EventJournal journal, ILogger<LeaseKeeper> logger, Func<long?>? copyMark = null)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan PollDelay = TimeSpan.FromMilliseconds(5);
@@ -28,6 +28,7 @@ internal sealed partial class LeaseKeeper(
     private ClockReading? _resynced;
     private long _revision;
     private long _foundAt; // The revision of the lease before this agent wrote it for the present incarnation.
+    private long _foundMark;
     private string _bootId = "";
     private bool _stopping;
 
@@ -136,7 +137,7 @@ internal sealed partial class LeaseKeeper(
             // this agent counts from its own sending, whatever its predecessor had sent (leases rule 1).
             if (own is { } record && record.Value.Incarnation == held.Incarnation && record.Value.BootId == held.BootId && record.Value.State == LeaseState.Live)
             {
-                _foundAt = _revision = record.Revision;
+                GoOnFrom(record);
                 Standing = new(held.Incarnation, held.Deadline.ToReading(), "taken up again after a restart of the agent");
                 return held.Incarnation;
             }
@@ -157,9 +158,15 @@ internal sealed partial class LeaseKeeper(
         for (var state = feed.Current; feed.Trouble is not null; state = feed.Current) await feed.WaitForChangeAsync(state, RenewInterval, cancellationToken); // Who sees nothing shall be given nothing.
         var before = await WaitOutAsync(held.BootId, cancellationToken);
         var incarnation = await leash.MintAsync(before?.Value.Incarnation ?? 0, cancellationToken);
-        _foundAt = _revision = before?.Revision ?? 0;
+        GoOnFrom(before);
         Standing = new(incarnation, null, "registering");
         return incarnation;
+    }
+
+    private void GoOnFrom(Versioned<LeaseRecord>? found)
+    {
+        _foundAt = _revision = found?.Revision ?? 0;
+        _foundMark = found?.Value.CopyMark ?? 0;
     }
 
     /// <summary>
@@ -221,7 +228,7 @@ internal sealed partial class LeaseKeeper(
         {
             Node = node, Incarnation = incarnation, Nonce = Guid.NewGuid().ToString("N"), Duration = profile.LeaseDuration,
             Margin = profile.Margin, State = LeaseState.Live, BootId = _bootId,
-            CopyMark = copyMark?.Invoke() ?? 0,
+            CopyMark = copyMark?.Invoke() ?? _foundMark, // What the store remembers of a copy that is not proven yet is the evidence against it (ADR 35).
         };
         _ledger = _ledger.Sending(next.Nonce, sentAt, next.Duration);
         await CapAsync(incarnation, sentAt.Plus(next.Duration), cancellationToken);

@@ -41,7 +41,16 @@ public sealed class OldImageTests(ThreePatientNodes lab) : IClassFixture<ThreePa
         await lab.UntilAsync(() => away.Find(ProductProcess.Etcd).Count == 1, "c, which a followed to its end, votes");
         Assert.Empty(old.Find(ProductProcess.Etcd));
 
+        // The store is back before a can ask again. Its new lease must not unsay the mark that it had, and a change of the timing, which restarts each member, must not start this one.
+        await old.ShellAsync("nft 'add table inet unasked; add chain inet unasked out { type filter hook output priority 0; }; add rule inet unasked out tcp dport 7443 reject with tcp reset'");
+        var incarnations = await ToldAsync(old, "lease.registered");
         await other.PowerOnAsync();
+        await lab.UntilAsync(async () => await ToldAsync(old, "lease.registered") > incarnations, "a has a lease through the members of the others");
+        var answer = await away.ShellAsync($"curl -sk -X POST --cert /var/lib/holdfast/*/node.crt --key /var/lib/holdfast/*/node.key https://{old.Address}:7443/v1/peer/store-profile/wan");
+        Assert.Contains("does not vote yet", answer, StringComparison.Ordinal);
+        Assert.Empty(old.Find(ProductProcess.Etcd));
+
+        await old.ShellAsync("nft delete table inet unasked");
         await lab.UntilAsync(() => TellsAsync(old, "node.copy-discarded"), "the old copy is discarded");
         await lab.AllUpAsync();
         Assert.Equal("since", (await Cluster.RoleAsync(old, "since")).Text("name"));
@@ -74,6 +83,8 @@ public sealed class OldImageTests(ThreePatientNodes lab) : IClassFixture<ThreePa
         return said.ExitCode == 0 ? long.Parse(said.Output.Trim(), CultureInfo.InvariantCulture) : 0;
     }
 
-    private async Task<bool> TellsAsync(LabHost host, string kind) =>
-        (await Cluster.TryQueryAsync(host, "events", "--node", host.Name, "--limit", "200"))?.EnumerateArray().Any(told => told.Text("kind") == kind) == true;
+    private async Task<bool> TellsAsync(LabHost host, string kind) => await ToldAsync(host, kind) > 0;
+
+    private async Task<int> ToldAsync(LabHost host, string kind) =>
+        (await Cluster.TryQueryAsync(host, "events", "--node", host.Name, "--limit", "200"))?.EnumerateArray().Count(told => told.Text("kind") == kind) ?? 0;
 }
