@@ -45,6 +45,20 @@ public sealed class NetworkNameTests
         Assert.Equal(3, leash.Runs.Count());
     }
 
+    [Theory]
+    [InlineData(7, true)]
+    [InlineData(8, false)]
+    public async Task A_name_that_its_server_has_not_taken_yet_is_adopted_only_at_its_own_epoch(int epoch, bool adopted)
+    {
+        var role = Role(Resources);
+        await using var leash = new FakeLeash { OnRun = _ => new RunResult(1, false, "timed out") };
+        await TestRole.Create(TestRole.Context(role, leash, epoch: 7) with { Resource = Find(role, "name") }).OnlineAsync(CancellationToken.None);
+
+        var next = TestRole.Create(TestRole.Context(role, leash, epoch: epoch) with { Resource = Find(role, "name") });
+
+        Assert.Equal(adopted, await next.TryAdoptAsync(leash.Held.Single(), CancellationToken.None));
+    }
+
     [Fact]
     public async Task A_process_takes_the_name_that_it_depends_on_also_by_others()
     {

@@ -29,7 +29,7 @@ internal sealed partial class NetworkNameResource(ResourceContext context, strin
     public Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken)
     {
         _isPublished = context.Started(held, tag);
-        return Task.FromResult(_isPublished || held.Tag.Length == 0); // One that its server has not taken yet is online all the same, and told with the next check.
+        return Task.FromResult(_isPublished || context.Started(held, tag: "")); // One that its server has not taken yet is online all the same, and told with the next check.
     }
 
     public async Task OnlineAsync(CancellationToken cancellationToken)
