@@ -316,18 +316,19 @@ internal sealed record RoleMachine
         var actions = ImmutableArray.CreateBuilder<RoleAction>();
         if (next.Observing && !next.Leaving) return next.TakeUpHeld();
         if (next.GivenUp is null || next.Leaving) next = next.WithHeldThatMustStop().SpreadCycles();
+        var stoodOn = next.Cells.Values.Where(cell => cell.State != OnlineState.Offline).SelectMany(next.Beneath).ToHashSet();
         foreach (var (name, cell) in next.Cells)
         {
             var up = next.ShouldBeUp(name, cell);
-            var dependents = next.Cells.Where(c => next.Beneath(c.Value).Contains(name));
             switch (cell.State)
             {
                 case OnlineState.Offline when up && cell.Spec.DependsOn.All(d => next.Cells.TryGetValue(d, out var on) && on.State == OnlineState.Online && !on.Cycle):
                     next = next.With(name, cell with { State = OnlineState.Starting, Reason = "starting", ProcessId = 0, Exits = cell.Held ? cell.Exits : [], Held = false, IsReady = true });
+                    stoodOn.UnionWith(next.Beneath(cell));
                     actions.Add(new RoleAction.Start(name));
                     break;
                 case OnlineState.Online or OnlineState.Starting or OnlineState.Failed
-                    when !up && !(next.GivenUp is not null && !next.Leaving) && dependents.All(d => d.Value.State == OnlineState.Offline):
+                    when !up && !(next.GivenUp is not null && !next.Leaving) && !stoodOn.Contains(name):
                     next = next.With(name, cell with { State = OnlineState.Stopping, Reason = cell.State == OnlineState.Failed ? cell.Reason : "stopping" });
                     actions.Add(new RoleAction.Stop(name));
                     break;

@@ -14,6 +14,11 @@ namespace Holdfast.Cluster.Planning;
 /// <param name="Status">What the present owner said of the present epoch, if anything: all else is about the past.</param>
 internal sealed record RoleState(RoleSpec Spec, long SpecRevision, Versioned<Placement> Placement, RoleStatus? Status)
 {
+    // Without init: a copy with another one would keep what was read from this.
+    public RoleSpec Spec { get; } = Spec;
+
+    public RoleStatus? Status { get; } = Status;
+
     public RoleName Name { get; } = Spec.Name;
 
     /// <summary>Gets whether it wants to be with other roles, or apart from them.</summary>

@@ -21,7 +21,7 @@ public sealed class DeadlineTests
         await RunningLeash.EventuallyAsync(() => agent.GetStateAsync(default).Result is { Expired: true, Clean: true });
         var state = await agent.GetStateAsync(default);
         Assert.Equal("@etcd", Assert.Single(state.Units).Unit);
-        Assert.NotEqual(TimeSpan.Zero, state.WorstSweep);
+        Assert.True(state.WorstSweep > TimeSpan.Zero);
         Assert.True(RunningLeash.IsAlive(etcd));
         await ProcessUnitTests.Refused("leash.expired", () => agent.ArmAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMinutes(1)), default));
         await ProcessUnitTests.Refused("leash.expired", () => agent.StartAsync(new() { Unit = "orders/web", Warrant = leash.Warrant(), Command = ["true"] }, default));

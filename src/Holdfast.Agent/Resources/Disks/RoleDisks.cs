@@ -16,16 +16,7 @@ internal static class RoleDisks
 
     /// <summary>The top of the disk that a path is on, of those that a resource depends on, also by others; null when it is on none.</summary>
     public static string? Find(RoleSpec role, ResourceSpec resource, string path) =>
-        FoldersOf(role, resource, []).Where(top => IsWithin(path, top)).MaxBy(top => top.Length);
-
-    private static IEnumerable<string> FoldersOf(RoleSpec role, ResourceSpec resource, HashSet<ResourceSpec> seen)
-    {
-        foreach (var other in role.Resources.Where(other => resource.DependsOn.Contains(other.Name) && seen.Add(other)))
-        {
-            if (FolderOf(other) is { } folder) yield return folder;
-            foreach (var below in FoldersOf(role, other, seen)) yield return below;
-        }
-    }
+        Dependencies.Of(role, resource).Select(FolderOf).OfType<string>().Where(top => IsWithin(path, top)).MaxBy(top => top.Length);
 
     private static string? Of(ResourceSpec resource, string own, string agents) => resource.Type switch
     {

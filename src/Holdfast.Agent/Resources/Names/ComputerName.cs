@@ -29,20 +29,5 @@ internal static class ComputerName
     }
 
     /// <summary>The network names that it depends on, also by others.</summary>
-    private static List<ResourceSpec> NamesOf(RoleSpec role, ResourceSpec resource)
-    {
-        var found = new List<ResourceSpec>();
-        var seen = new HashSet<ResourceSpec>();
-        Visit(resource);
-        return found;
-
-        void Visit(ResourceSpec from)
-        {
-            foreach (var dependency in role.Resources.Where(other => from.DependsOn.Contains(other.Name) && seen.Add(other)))
-            {
-                if (dependency.Type == NetworkNameType.TypeName) found.Add(dependency);
-                Visit(dependency);
-            }
-        }
-    }
+    private static List<ResourceSpec> NamesOf(RoleSpec role, ResourceSpec resource) => [.. Dependencies.Of(role, resource).Where(other => other.Type == NetworkNameType.TypeName)];
 }
