@@ -36,7 +36,22 @@ internal sealed class AddressKeeper(LeashShell shell) : GuardThread("addresses",
         if (!alive) return Never;
         if (now.BootNanoseconds < _refreshAt) return _refreshAt;
         for (var i = 0; i < count; i++) Refresh((AddressUnit)_units[i]);
-        return _refreshAt = now.BootNanoseconds + RefreshEvery;
+        // Another role's address may be next in line. Each gets a pass of its own, which checks the deadline first.
+        return _refreshAt = now.BootNanoseconds + (DemoteMisplacedPrimary(count) ? 1_000_000 : RefreshEvery);
+    }
+
+    /// <summary>Moves one of our addresses behind the host's own; returns whether there was one to move.</summary>
+    private bool DemoteMisplacedPrimary(int count)
+    {
+        if (_netlink.FindMisplacedPrimary() is not { } primary) return false;
+        for (var i = 0; i < count; i++)
+        {
+            var unit = (AddressUnit)_units[i];
+            if (!primary.Is(unit.Address)) continue;
+            lock (unit.Changing) return unit.Phase == UnitPhase.Held && _netlink.Demote(unit.Address);
+        }
+
+        return false;
     }
 
     private void Refresh(AddressUnit unit)

@@ -5,7 +5,7 @@ using Holdfast.Leash.Native;
 namespace Holdfast.Leash.Addresses;
 
 /// <summary>Adds, refreshes, removes and looks for addresses over rtnetlink (rtnetlink(7)). One thread at a time; allocates nothing after construction.</summary>
-internal sealed unsafe class Netlink : IDisposable
+internal sealed unsafe partial class Netlink : IDisposable
 {
     /// <summary>How long the kernel keeps an address that nobody refreshes, in whole seconds as the kernel counts.</summary>
     public const uint LifetimeSeconds = 2;
@@ -28,13 +28,21 @@ internal sealed unsafe class Netlink : IDisposable
     }
 
     /// <summary>Adds the address with its short lifetime. Returns 0 or an error number; EEXIST when it is there already.</summary>
-    public int Add(InterfaceAddress address) => Change(NewAddress, Create | Exclusive, address);
+    public int Add(InterfaceAddress address)
+    {
+        PromoteSecondaries(address); // Now, because the kernel may remove the address by itself.
+        return Change(NewAddress, Create | Exclusive, address);
+    }
 
     /// <summary>Gives the address its lifetime anew, adding it again should it have lapsed.</summary>
     public int Refresh(InterfaceAddress address) => Change(NewAddress, Create | Replace, address);
 
     /// <summary>Removes the address; EADDRNOTAVAIL when it is not there.</summary>
-    public int Delete(InterfaceAddress address) => Change(DeleteAddress, 0, address);
+    public int Delete(InterfaceAddress address)
+    {
+        PromoteSecondaries(address); // Whatever comes of it, the address has to go.
+        return Change(DeleteAddress, 0, address);
+    }
 
     /// <summary>Whether the address is on any interface now. A failed look counts as there.</summary>
     public bool IsPresent(InterfaceAddress address, out int onInterface) => IsPresent(address, out onInterface, out _);
@@ -43,16 +51,25 @@ internal sealed unsafe class Netlink : IDisposable
     public bool IsPresent(InterfaceAddress address, out int onInterface, out int prefixLength)
     {
         (onInterface, prefixLength) = (0, 0);
+        var search = new AddressSearch(address);
+        if (!VisitAddresses(Family(address), ref search)) return true;
+        (onInterface, prefixLength) = (search.Index, search.PrefixLength);
+        return search.Index != 0;
+    }
+
+    /// <summary>Shows every address of a family to a visitor; false when the list could not be read.</summary>
+    private bool VisitAddresses<TVisitor>(byte family, ref TVisitor visitor)
+        where TVisitor : struct, IAddressVisitor
+    {
         var message = _buffer.AsSpan();
         Header(message, 24, GetAddress, Request | Dump);
         message.Slice(16, 8).Clear();
-        message[16] = Family(address);
-        if (!Send(24)) return true;
-        var found = false;
+        message[16] = family;
+        if (!Send(24)) return false;
         while (true)
         {
             var length = Receive();
-            if (length <= 0) return true;
+            if (length <= 0) return false;
             for (var rest = _buffer.AsSpan(0, length); rest.Length >= 16;)
             {
                 var size = (int)U32(rest);
@@ -60,14 +77,9 @@ internal sealed unsafe class Netlink : IDisposable
                 var type = U16(rest[4..]);
                 if (U32(rest[8..]) == _sequence)
                 {
-                    if (type == DoneMessage) return found;
-                    if (type == ErrorMessage) return true;
-                    if (type == NewAddress && Matches(rest[16..size], address))
-                    {
-                        found = true;
-                        onInterface = (int)U32(rest[20..]);
-                        prefixLength = rest[17];
-                    }
+                    if (type == DoneMessage) return true;
+                    if (type == ErrorMessage) return false;
+                    if (type == NewAddress) visitor.Visit(rest[16..size]);
                 }
 
                 rest = rest[Math.Min(Align(size), rest.Length)..];
@@ -129,7 +141,13 @@ internal sealed unsafe class Netlink : IDisposable
             }
         }
 
-        Header(message, length, type, (ushort)(Request | Acknowledge | flags));
+        return Execute(length, type, flags);
+    }
+
+    /// <summary>Sends the request in the buffer; returns 0 or an error number.</summary>
+    private int Execute(int length, ushort type, ushort flags)
+    {
+        Header(_buffer, length, type, (ushort)(Request | Acknowledge | flags));
         if (!Send(length)) return Libc.Errno;
         while (true)
         {
@@ -172,6 +190,24 @@ internal sealed unsafe class Netlink : IDisposable
             }
 
             return (int)count;
+        }
+    }
+
+    private interface IAddressVisitor
+    {
+        /// <param name="body">A struct ifaddrmsg, followed by its attributes.</param>
+        void Visit(ReadOnlySpan<byte> body);
+    }
+
+    private struct AddressSearch(InterfaceAddress address) : IAddressVisitor
+    {
+        public int Index { get; private set; }
+
+        public int PrefixLength { get; private set; }
+
+        public void Visit(ReadOnlySpan<byte> body)
+        {
+            if (Matches(body, address)) (Index, PrefixLength) = ((int)U32(body[4..]), body[1]);
         }
     }
 }
