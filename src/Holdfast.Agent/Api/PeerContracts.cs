@@ -42,6 +42,9 @@ internal sealed record PeerThawAnswer(bool Held, double TookMs, string Reason);
 /// <summary>GET /v1/peer/mounts/{uuid}: where this node has a file system with that UUID mounted; null when nowhere.</summary>
 internal sealed record MountAnswer(string? Target);
 
+/// <summary>GET /v1/peer/link?address=PREFIX&amp;interface=NAME: whether this node has a working link for the address.</summary>
+internal sealed record LinkAnswer(bool IsUp);
+
 /// <summary>GET /v1/peer/build: what this node runs, and what is installed there.</summary>
 /// <param name="Running">The version of its agent.</param>
 /// <param name="Guard">The version of its leash.</param>
@@ -59,6 +62,7 @@ internal sealed record NodeBuildAnswer(string Running, string? Guard, string? In
 [JsonSerializable(typeof(PeerFreezeRequest))]
 [JsonSerializable(typeof(PeerThawAnswer))]
 [JsonSerializable(typeof(MountAnswer))]
+[JsonSerializable(typeof(LinkAnswer))]
 [JsonSerializable(typeof(PeerStanding))]
 [JsonSerializable(typeof(NodeBuildAnswer))]
 [JsonSerializable(typeof(IReadOnlyList<string>))]

@@ -1,6 +1,7 @@
 using Holdfast.Agent.Access;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Recovery;
+using Holdfast.Agent.Resources.Addresses;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
@@ -53,6 +54,8 @@ internal sealed class PeerEndpoints(AgentHost host)
         }));
         app.MapGet("/v1/peer/standing", http => AnswerAsync(http, PeerJson.Default.PeerStanding, () => Task.FromResult(LeftBehind.StandingOf(Runtime, (string?)http.Request.Query["node"] ?? ""))));
         app.MapGet("/v1/peer/mounts/{uuid}", http => AnswerAsync(http, PeerJson.Default.MountAnswer, () => Task.FromResult(new MountAnswer(MountTable.WhereIsMounted(Part(http, "uuid"))))));
+        app.MapGet("/v1/peer/link", http => AnswerAsync(http, PeerJson.Default.LinkAnswer, () =>
+            Task.FromResult(new LinkAnswer(InterfaceTable.HasLink($"{http.Request.Query["address"]}", $"{http.Request.Query["interface"]}")))));
         app.MapGet("/v1/peer/events", http => AnswerAsync(http, ApiJson.Default.IReadOnlyListClusterEvent, () =>
             Task.FromResult(host.Journal.Last(int.TryParse(http.Request.Query["limit"], out var limit) ? Math.Clamp(limit, 1, 2000) : 100))));
         app.MapGet("/v1/peer/journal", http => AnswerAsync(http, ApiJson.Default.JournalPage, () => JournalEndpoint.ReadHereAsync(host, http)));

@@ -10,4 +10,8 @@ internal sealed class LonelyPeers : IPeers
 
     /// <inheritdoc/>
     public Task<(NodeName Node, string Target)?> WhoMountsAsync(string fileSystemUuid, CancellationToken cancellationToken) => Task.FromResult<(NodeName, string)?>(null);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<NodeName>> WhoHasLinkAsync(string address, string? interfaceName, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<NodeName>>([]);
 }

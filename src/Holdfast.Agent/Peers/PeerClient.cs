@@ -39,6 +39,7 @@ internal sealed class PeerClient : IPeers, IDisposable
     private readonly Func<FeedState?> _state;
     private readonly INodeClock _clock;
     private readonly NodeName _self;
+    private static readonly TimeSpan LinkLimit = TimeSpan.FromSeconds(1);
     private readonly TimeSpan _askLimit;
 
     public PeerClient(NodeName self, NodeKeys keys, Func<FeedState?> state, INodeClock clock, TimeSpan askLimit)
@@ -127,6 +128,15 @@ internal sealed class PeerClient : IPeers, IDisposable
         }
 
         return null;
+    }
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<NodeName>> WhoHasLinkAsync(string address, string? interfaceName, CancellationToken cancellationToken)
+    {
+        var query = $"address={Uri.EscapeDataString(address)}&interface={Uri.EscapeDataString(interfaceName ?? "")}";
+        var answers = await AskAllAsync($"v1/peer/link?{query}", PeerJson.Default.LinkAnswer, LinkLimit, cancellationToken);
+        return [.. answers.Where(answer => answer.Answer.IsUp).Select(answer => answer.Node)
+            .Where(node => _state()?.View.Nodes.GetValueOrDefault(node).Value is { Kind: NodeKind.Member })];
     }
 
     /// <summary>The events of the other nodes that answer.</summary>

@@ -65,6 +65,9 @@ public interface IPeers
 {
     /// <summary>Asks which other node has a file system with this UUID mounted; null when none says so.</summary>
     Task<(NodeName Node, string Target)?> WhoMountsAsync(string fileSystemUuid, CancellationToken cancellationToken);
+
+    /// <summary>Asks which other members have a working link for an address, given with its prefix length.</summary>
+    Task<IReadOnlyList<NodeName>> WhoHasLinkAsync(string address, string? interfaceName, CancellationToken cancellationToken);
 }
 
 /// <summary>What a resource of one placement works with.</summary>

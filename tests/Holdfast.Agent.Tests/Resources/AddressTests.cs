@@ -86,7 +86,8 @@ public sealed class AddressTests
     {
         await using var network = await NetworkPair.CreateAsync();
         await using var leash = new FakeLeash();
-        var resource = TestRole.Create(TestRole.Context(TestRole.Of("{ type: ip-address, address: 10.77.0.100/24, duplicate-check: 0s }"), leash));
+        var context = TestRole.Context(TestRole.Of("{ type: ip-address, address: 10.77.0.100/24, duplicate-check: 0s }"), leash) with { Time = new SkippingTime() };
+        var resource = new AddressResource(context, "tag", () => NetworkPair.InsideAsync(network.Here, InterfaceTable.Read).Result);
 
         await NetworkPair.InsideAsync(network.Here, () => resource.OnlineAsync(CancellationToken.None)).Unwrap();
         var request = Assert.IsType<AddressRequest>(Assert.Single(leash.Calls));

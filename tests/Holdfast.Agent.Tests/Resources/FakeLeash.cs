@@ -81,7 +81,7 @@ internal sealed class FakeLeash : ILeash
         return Task.CompletedTask;
     }
 
-    public Task AnnounceAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task AnnounceAsync(CancellationToken cancellationToken) => NoteAsync(new Announced());
 
     public async Task MountAsync(MountRequest request, CancellationToken cancellationToken)
     {
@@ -150,6 +150,8 @@ internal sealed class FakeLeash : ILeash
         _held[(unit, kind)] = new HeldUnit(unit, kind, warrant.Role, warrant.Epoch, tag, processId);
 
     public sealed record Stopped(string Unit, int Signal, TimeSpan Grace);
+
+    public sealed record Announced;
 
     public sealed record Unmounted(string Unit);
 }

@@ -58,4 +58,9 @@ internal sealed class FakePeers : IPeers
     public (NodeName Node, string Target)? Holder { get; init; }
 
     public Task<(NodeName Node, string Target)?> WhoMountsAsync(string fileSystemUuid, CancellationToken cancellationToken) => Task.FromResult(Holder);
+
+    public Func<IReadOnlyList<NodeName>> Linked { get; init; } = () => [];
+
+    public Task<IReadOnlyList<NodeName>> WhoHasLinkAsync(string address, string? interfaceName, CancellationToken cancellationToken) =>
+        Task.FromResult(Linked());
 }

@@ -3,7 +3,7 @@ using Holdfast.Leash.Protocol;
 namespace Holdfast.Agent.Resources.Addresses;
 
 /// <summary>An address on an interface of this node, kept there by the leash and announced to the neighbours.</summary>
-internal sealed class AddressResource(ResourceContext context, string tag) : IResource
+internal sealed class AddressResource(ResourceContext context, string tag, Func<IReadOnlyList<InterfaceState>> readInterfaces) : IResource
 {
     private readonly IpPrefix _prefix = AddressResourceType.PrefixOf(context.Resource);
 
@@ -13,7 +13,13 @@ internal sealed class AddressResource(ResourceContext context, string tag) : IRe
 
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
-        var interfaces = InterfaceTable.Read();
+        var interfaces = readInterfaces();
+        if (FindDownLink(interfaces) is not null)
+        {
+            // Nothing runs yet, so there is no reason to stay when another node has a link.
+            await LinkOutage.WaitAsync(context, () => FindDownLink(interfaces = readInterfaces()), TimeSpan.Zero, cancellationToken);
+        }
+
         var nic = InterfaceTable.FindFor(_prefix, context.Resource.Text("interface"), interfaces)
             ?? throw ResourceFailure.Of("interface-missing", context.Resource.Text("interface") is { } name
                 ? $"Node {context.Node} has no interface '{name}' for {_prefix}."
@@ -34,8 +40,21 @@ internal sealed class AddressResource(ResourceContext context, string tag) : IRe
     public Task OfflineAsync(CancellationToken cancellationToken) =>
         context.Leash.RemoveAddressAsync(context.Unit, cancellationToken).AsEffectOf("stop-failed", $"{_prefix} could not be removed");
 
-    public Task<string?> CheckAsync(CancellationToken cancellationToken) => Task.FromResult(
-        InterfaceTable.FindHolder(_prefix.Address, InterfaceTable.Read()) is not { } nic ? $"{_prefix} is no longer on any interface"
+    public async Task<string?> CheckAsync(CancellationToken cancellationToken)
+    {
+        if (FindProblem() is null) return null;
+        if (await LinkOutage.WaitAsync(context, FindProblem, LinkOutage.Grace, cancellationToken) is { } problem) return problem;
+
+        await context.Leash.AnnounceAsync(cancellationToken); // Neighbours may have given up on the address meanwhile.
+        return null;
+    }
+
+    // An ifdown also removes the address; the leash adds it again.
+    private string? FindProblem() =>
+        InterfaceTable.FindHolder(_prefix.Address, readInterfaces()) is not { } nic ? $"{_prefix} is no longer on any interface"
         : !nic.IsUp ? $"interface {nic.Name} is down"
-        : null);
+        : null;
+
+    private string? FindDownLink(IReadOnlyList<InterfaceState> interfaces) =>
+        InterfaceTable.FindFor(_prefix, context.Resource.Text("interface"), interfaces) is { IsUp: false } nic ? $"interface {nic.Name} is down" : null;
 }

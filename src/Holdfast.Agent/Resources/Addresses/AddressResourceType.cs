@@ -64,7 +64,7 @@ internal sealed class AddressResourceType : IResourceType
             : [];
     }
 
-    public IResource Create(ResourceContext context) => new AddressResource(context, ResourceDigest.Of(this, context.Resource));
+    public IResource Create(ResourceContext context) => new AddressResource(context, ResourceDigest.Of(this, context.Resource), InterfaceTable.Read);
 
     internal static IpPrefix PrefixOf(ResourceSpec resource) =>
         IpPrefix.TryParse(resource.RequiredText("address"), out var prefix) ? prefix

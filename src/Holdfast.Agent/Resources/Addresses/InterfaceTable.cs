@@ -18,6 +18,10 @@ internal static class InterfaceTable
             : interfaces.Where(candidate => candidate.Addresses.Any(address => !address.Equals(prefix.Address) && prefix.IsSameSubnet(address)))
                 .OrderByDescending(candidate => candidate.IsUp).ThenBy(candidate => candidate.Index).FirstOrDefault();
 
+    /// <summary>Whether the interface that an address belongs on is up. An empty name selects it by subnet.</summary>
+    public static bool HasLink(string address, string name) =>
+        IpPrefix.TryParse(address, out var prefix) && FindFor(prefix, name.Length > 0 ? name : null, Read()) is { IsUp: true };
+
     /// <summary>Finds the interface that has the address already.</summary>
     public static InterfaceState? FindHolder(IPAddress address, IReadOnlyList<InterfaceState> interfaces) =>
         interfaces.FirstOrDefault(candidate => candidate.Addresses.Contains(address));
