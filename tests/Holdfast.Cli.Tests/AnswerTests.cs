@@ -16,7 +16,7 @@ public sealed class AnswerTests
         Assert.Equal((exit, exit), (ran.Exit, json.Exit));
         Assert.StartsWith(begins, ran.Out, StringComparison.Ordinal);
         Assert.Matches("web +b +c +move +1.2 s", ran.Out);
-        Assert.Contains("nobody else could take over: db.", ran.Out, StringComparison.Ordinal);
+        Assert.Contains("these roles have no standby: db.", ran.Out, StringComparison.Ordinal);
         Assert.StartsWith("{\"node\":\"b\"", json.Out, StringComparison.Ordinal);
     }
 
@@ -47,7 +47,7 @@ public sealed class AnswerTests
         Assert.Equal(4, ran.Exit);
         Assert.Matches("b +disk +problem +A flush takes 300 ms. Use a faster disk.", ran.Out);
         Assert.DoesNotContain("1 ms", ran.Out, StringComparison.Ordinal);
-        Assert.Contains("1 problem, 0 warnings; 1 looked at and as they should be.", ran.Out, StringComparison.Ordinal);
+        Assert.Contains("1 problem, 0 warnings; 1 passed.", ran.Out, StringComparison.Ordinal);
         Assert.Contains("A flush takes 1 ms.", all.Out, StringComparison.Ordinal);
     }
 

@@ -39,7 +39,7 @@ public sealed class ErrorTests
 
         Directory.Delete(folder);
         Assert.Equal(5, ran.Exit);
-        Assert.Equal($"error: No Holdfast agent answers on {folder}/agent.sock. Start it: systemctl start holdfast (or 'holdfast dev' to try it out). [agent.not-running]\n", ran.Error);
+        Assert.Equal($"error: No Holdfast agent is listening on {folder}/agent.sock. Start it: systemctl start holdfast (or 'holdfast dev' to try it out). [agent.not-running]\n", ran.Error);
     }
 
     [Fact]

@@ -25,9 +25,9 @@ public sealed class KnownVaultTests
 
     [Theory]
     [InlineData("locaton=/srv/vault", "did you mean 'location'")]
-    [InlineData("location", "sets nothing")]
-    [InlineData("location=/srv/vault", "needs its location and its passwordFile")]
-    [InlineData("password=secret", "can be read by everybody")]
+    [InlineData("location", "is not an assignment")]
+    [InlineData("location=/srv/vault", "needs both location and passwordFile")]
+    [InlineData("password=secret", "visible to every user")]
     public void What_cannot_be_set_is_refused_with_its_name(string assignment, string said) =>
         Assert.Contains(said, Assert.Throws<UsageException>(() => KnownVaultEdit.Changed(null, [assignment], null)).Message, StringComparison.Ordinal);
 

@@ -29,9 +29,9 @@ public sealed class NodeSettingsEditTests
 
     [Theory]
     [InlineData("job=3", "did you mean 'jobs'")]
-    [InlineData("jobs=many", "is a number")]
-    [InlineData("bandwidth=fast", "is a size")]
-    [InlineData("jobs", "sets nothing")]
-    [InlineData("powerPassword=secret", "can be read by everybody")]
+    [InlineData("jobs=many", "must be a number")]
+    [InlineData("bandwidth=fast", "must be a size")]
+    [InlineData("jobs", "is not an assignment")]
+    [InlineData("powerPassword=secret", "visible to every user")]
     public void What_cannot_be_set_is_refused_with_its_name(string assignment, string said) => Assert.Contains(said, Assert.Throws<UsageException>(() => NodeSettingsEdit.Set(Present, assignment)).Message, StringComparison.Ordinal);
 }

@@ -25,10 +25,10 @@ public sealed class SettingsEditTests
 
     [Theory]
     [InlineData("history.eventDays=30", "did you mean 'history.eventsDays'")]
-    [InlineData("history.eventsDays=long", "is a number")]
-    [InlineData("secondPerson.all=perhaps", "is true or false")]
+    [InlineData("history.eventsDays=long", "must be a number")]
+    [InlineData("secondPerson.all=perhaps", "must be true or false")]
     [InlineData("revision=2", "there is no setting")]
     [InlineData("history=30", "there is no setting")]
-    [InlineData("history.eventsDays", "sets nothing")]
+    [InlineData("history.eventsDays", "is not an assignment")]
     public void What_cannot_be_set_is_refused_with_its_name(string assignment, string said) => Assert.Contains(said, Assert.Throws<UsageException>(() => SettingsEdit.Set(Settings, assignment)).Message, StringComparison.Ordinal);
 }

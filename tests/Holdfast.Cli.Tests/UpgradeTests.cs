@@ -51,8 +51,8 @@ public sealed class UpgradeTests
         var ran = await agent.RunAsync("cluster", "upgrade", "--check");
 
         Assert.Equal(0, ran.Exit);
-        Assert.Contains("does not answer", ran.Out, StringComparison.Ordinal);
-        Assert.Contains("The records have format 1; this build reads up to 2.", ran.Out, StringComparison.Ordinal);
+        Assert.Contains("not responding", ran.Out, StringComparison.Ordinal);
+        Assert.Contains("The cluster uses record format 1; this build reads up to 2.", ran.Out, StringComparison.Ordinal);
         Assert.Equal("GET /v1/upgrade", Assert.Single(agent.Asked));
     }
 

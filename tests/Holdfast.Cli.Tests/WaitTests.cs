@@ -51,7 +51,7 @@ public sealed class WaitTests
         var ran = await agent.RunAsync("role", "move", "web", "--to", "b", "--wait");
 
         Assert.Equal(4, ran.Exit);
-        Assert.Contains("came online on c, epoch 1.5, and not on b", ran.Error, StringComparison.Ordinal);
+        Assert.Contains("came online on c, epoch 1.5, instead of b", ran.Error, StringComparison.Ordinal);
         Assert.Contains("[role.elsewhere]", ran.Error, StringComparison.Ordinal);
     }
 

@@ -60,7 +60,7 @@ public sealed class StepTests(Browser browser)
 
         await window.PressAsync("Keep");
 
-        await window.SeesAsync("Somebody else changed vault loft since you read it.");
+        await window.SeesAsync("Another user changed vault loft since you loaded it.");
         await window.KeepAsync("changed-meanwhile");
         Assert.Contains((await api.GetAsync("vaults")).EnumerateArray(), vault => vault.GetProperty("location").GetString() == "/srv/first");
         Assert.Empty(window.Faults);
@@ -95,7 +95,7 @@ public sealed class StepTests(Browser browser)
             await jobs.FillAsync("2");
             await window.Page.GetByLabel("Bandwidth of each run").FillAsync("10M");
             await window.PressAsync("Save");
-            await window.SeesAsync($"Node {node} is set: jobs 2 (was as by default)");
+            await window.SeesAsync($"Node {node} was updated: jobs 2 (was default)");
             await Assertions.Expect(window.Page.GetByLabel("Bandwidth of each run")).ToHaveValueAsync("10MiB");
             await window.KeepAsync("node-settings");
         }

@@ -42,7 +42,7 @@ internal sealed class AuditTrail(AgentHost host, TimeProvider time)
         catch (HoldfastException error)
         {
             // Also when nobody knows whether it was written: what cannot be recorded is not done.
-            await NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.Unavailable, error.Code, $"Nothing was done, because the change could not be recorded: {error.Message}", error.Hint));
+            await NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.Unavailable, error.Code, $"Nothing was done because the audit record could not be written: {error.Message}", error.Hint));
             return;
         }
 
@@ -106,8 +106,8 @@ internal sealed class AuditTrail(AgentHost host, TimeProvider time)
         await runtime.Registry.PutAsync(key, record, RegistryJson.Default.AuditRecord, revision, cancellationToken) switch
         {
             CommitOutcome.Committed committed => committed.Revision,
-            CommitOutcome.Unknown unknown => throw new StoreUnavailableException($"The store did not answer: {unknown.Reason}"),
-            _ => throw new StoreUnavailableException("The store had a record of this instant already."),
+            CommitOutcome.Unknown unknown => throw new StoreUnavailableException($"The cluster store did not respond: {unknown.Reason}"),
+            _ => throw new StoreUnavailableException("An audit record with the same key already exists."),
         };
 
     private async Task FinishAsync(NodeRuntime runtime, string key, AuditRecord done, long revision)

@@ -49,7 +49,7 @@ internal sealed class Gate(AgentHost host, TimeProvider time)
         }
         else
         {
-            await NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.Forbidden, "node.not-trusted", "Only nodes of this cluster, and certificates that access was granted to, may ask this.", "Join the machine, ask a node's local socket, or have 'holdfast access certificate' make a certificate."));
+            await NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.Forbidden, "node.not-trusted", "This request requires a node certificate or a client certificate with an access grant.", "Join this machine to the cluster, use a node's local socket, or issue a certificate with 'holdfast access certificate'."));
         }
     }
 
@@ -103,10 +103,10 @@ internal sealed class Gate(AgentHost host, TimeProvider time)
         var needed = AccessRules.Needed(http.Request.Method, route);
         if (caller.Level < needed)
         {
-            var has = caller.Level == AccessLevel.None ? "has no access" : $"is {Word(caller.Level)}";
+            var has = caller.Level == AccessLevel.None ? "has no access" : $"has {Word(caller.Level)} access";
             var subject = caller.Subjects is [var first, ..] ? first : "SUBJECT";
-            host.Journal.Add("access.denied", $"{caller.Who} from {caller.From} was refused {http.Request.Method} {http.Request.Path}: it needs {Word(needed)}.");
-            await NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.Forbidden, "access.denied", $"This needs {Word(needed)}, and {caller.Who} {has}.", $"Root on a node can grant it: holdfast access grant {subject} {Word(needed)}"));
+            host.Journal.Add("access.denied", $"{caller.Who} from {caller.From} was denied {http.Request.Method} {http.Request.Path}: it requires {Word(needed)} access.");
+            await NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.Forbidden, "access.denied", $"This requires {Word(needed)} access, but {caller.Who} {has}.", $"Root on a node can grant it: holdfast access grant {subject} {Word(needed)}"));
             return;
         }
 

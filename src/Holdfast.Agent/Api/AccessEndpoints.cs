@@ -22,13 +22,13 @@ internal sealed class AccessEndpoints(AgentHost host)
         {
             var asked = await BodyAsync(http, ApiJson.Default.GrantRequest);
             await Runtime.Operations.UpdateAccessAsync(record => record.With(new AccessGrant(asked.Subject, asked.Level, asked.Label)), http.RequestAborted);
-            return $"{asked.Subject} is {asked.Level.ToString().ToLowerInvariant()} now, on every node.";
+            return $"{asked.Subject} now has {asked.Level.ToString().ToLowerInvariant()} access on every node.";
         }));
         app.MapDelete("/v1/access/{subject}", http => DoneAsync(http, async () =>
         {
             var subject = Part(http, "subject");
             await Runtime.Operations.UpdateAccessAsync(record => record.Without(subject), http.RequestAborted);
-            return $"Nothing is granted to {subject} any more.";
+            return $"Revoked access for {subject}.";
         }));
         app.MapPost("/v1/nodes/{node}/revoke", http => DoneAsync(http, () => Runtime.Admission.RevokeNodeAsync(new NodeName(Part(http, "node")), http.RequestAborted)));
         app.MapPost("/v1/nodes/{node}/renew-certificate", http => DoneAsync(http, async () =>

@@ -45,7 +45,7 @@ internal sealed class AnswerEndpoints(AgentHost host)
     {
         if ((string?)http.Request.Query["freeze"] is not { Length: > 0 } text) return null;
         return Durations.TryParse(text, out var limit) && limit > TimeSpan.Zero && limit <= RehearsalStage.LongestFreeze ? limit
-            : throw new HoldfastException(ErrorKind.Invalid, "rehearsal.freeze", $"'{text}' is not how long the owner's writers may wait.", $"Give a duration up to {Durations.Format(RehearsalStage.LongestFreeze)}, such as 5s.");
+            : throw new HoldfastException(ErrorKind.Invalid, "rehearsal.freeze", $"'{text}' is not a valid freeze duration.", $"Give a duration up to {Durations.Format(RehearsalStage.LongestFreeze)}, such as 5s.");
     }
 
     private async Task<RehearsalAnswer> RehearseAsync(RoleName role, string? on, TimeSpan? freeze, CancellationToken cancellationToken)
@@ -54,10 +54,10 @@ internal sealed class AnswerEndpoints(AgentHost host)
         var (view, seen) = runtime.Operations.Situation();
         _ = StatusReport.Role(runtime, view, seen, role);
         var name = string.IsNullOrEmpty(on) ? WhatIf.NextOwner(view, seen, role) : new NodeName(on);
-        if (name is not { } node) throw new HoldfastException(ErrorKind.Conflict, "rehearsal.nowhere", $"Nobody stands by for {role}.", $"'holdfast role standby {role}' shows why; name a node with --on.");
+        if (name is not { } node) throw new HoldfastException(ErrorKind.Conflict, "rehearsal.nowhere", $"Role {role} has no standby node.", $"'holdfast role standby {role}' shows why; choose a node with --on.");
         var record = runtime.Operations.FindNode(node).Value;
         var answer = node == runtime.Node || runtime.Peers is not { } peers ? await runtime.Stage.RunAsync(role, freeze, cancellationToken) : await peers.RehearseAsync(record, role, freeze, cancellationToken);
-        host.Journal.Add("role.rehearsed", $"Role {role} was rehearsed on {node}: {(answer.Passed ? answer.Whole ? "everything" : "what could be rehearsed" : "not everything")} came online, in {answer.StartMs:0} ms.", role.Value);
+        host.Journal.Add("role.rehearsed", $"Role {role} was rehearsed on {node}: {(answer.Passed ? answer.Whole ? "everything" : "all tested resources" : "not all resources")} came online, in {answer.StartMs:0} ms.", role.Value);
         return answer;
     }
 }

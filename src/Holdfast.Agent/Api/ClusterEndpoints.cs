@@ -46,14 +46,14 @@ internal sealed class ClusterEndpoints(AgentHost host, TimeProvider time)
         app.MapDelete("/v1/cluster/maintenance", http => DoneAsync(http, () => Runtime.Operations.EndMaintenanceAsync(null, http.RequestAborted)));
 
         app.MapGet("/v1/nodes", http => AnswerAsync(http, ApiJson.Default.IReadOnlyListNodeStatus, async () => (await StatusAsync(http.RequestAborted)).Nodes));
-        app.MapPost("/v1/nodes/{node}/pause", http => DoneAsync(http, () => IntendAsync(http, NodeIntent.Paused, "keeps what it has and is given nothing new")));
-        app.MapPost("/v1/nodes/{node}/resume", http => DoneAsync(http, () => IntendAsync(http, NodeIntent.Active, "may be given roles again")));
-        app.MapPost("/v1/nodes/{node}/drain", http => DoneAsync(http, () => IntendAsync(http, NodeIntent.Draining, "gives all its roles away")));
+        app.MapPost("/v1/nodes/{node}/pause", http => DoneAsync(http, () => IntendAsync(http, NodeIntent.Paused, "is paused: it keeps its roles and accepts no new ones")));
+        app.MapPost("/v1/nodes/{node}/resume", http => DoneAsync(http, () => IntendAsync(http, NodeIntent.Active, "accepts roles again")));
+        app.MapPost("/v1/nodes/{node}/drain", http => DoneAsync(http, () => IntendAsync(http, NodeIntent.Draining, "is being drained")));
         app.MapPost("/v1/nodes/{node}/evict", http => DoneAsync(http, () => Runtime.Admission.EvictAsync(Node(http), http.RequestAborted)));
         app.MapPost("/v1/nodes/{node}/confirm-down", http => DoneAsync(http, async () =>
         {
             await Runtime.Operations.ConfirmDownAsync(Node(http), http.RequestAborted);
-            return $"Node {Node(http)} counts as off; its roles may start elsewhere.";
+            return $"Node {Node(http)} is confirmed down; its roles can start on other nodes.";
         }));
 
         app.MapGet("/v1/nodes/{node}/settings", http => AnswerAsync(http, ApiJson.Default.NodeSettingsAnswer, () => Task.FromResult(Settings.Show(Node(http)))));
@@ -81,9 +81,9 @@ internal sealed class ClusterEndpoints(AgentHost host, TimeProvider time)
         app.MapPost("/v1/roles/{role}/resources", http => DoneAsync(http, async () =>
             await Runtime.Declaring.AddResourceAsync(Role(http), await TextAsync(http), http.RequestAborted)));
         app.MapPost("/v1/roles/{role}/resources/{resource}/use-network-name", http => DoneAsync(http, () => Runtime.Declaring.UseNetworkNameAsync(Role(http), new ResourceName(Part(http, "resource")), http.RequestAborted)));
-        app.MapPost("/v1/roles/{role}/resources/{resource}/online", http => DoneAsync(http, () => ResourceAsync(http, r => r with { Desired = DesiredState.Online }, "is wanted online")));
-        app.MapPost("/v1/roles/{role}/resources/{resource}/offline", http => DoneAsync(http, () => ResourceAsync(http, r => r with { Desired = DesiredState.Offline }, "is wanted offline")));
-        app.MapPost("/v1/roles/{role}/resources/{resource}/restart", http => DoneAsync(http, () => ResourceAsync(http, r => r with { RestartRequests = r.RestartRequests + 1 }, "is restarted")));
+        app.MapPost("/v1/roles/{role}/resources/{resource}/online", http => DoneAsync(http, () => ResourceAsync(http, r => r with { Desired = DesiredState.Online }, "is set to online")));
+        app.MapPost("/v1/roles/{role}/resources/{resource}/offline", http => DoneAsync(http, () => ResourceAsync(http, r => r with { Desired = DesiredState.Offline }, "is set to offline")));
+        app.MapPost("/v1/roles/{role}/resources/{resource}/restart", http => DoneAsync(http, () => ResourceAsync(http, r => r with { RestartRequests = r.RestartRequests + 1 }, "will restart")));
 
         app.MapGet("/v1/events", EventsAsync);
     }

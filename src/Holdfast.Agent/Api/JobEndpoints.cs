@@ -33,8 +33,8 @@ internal sealed class JobEndpoints(AgentHost host, TimeProvider time)
             await Schedulers.StopAsync(Node(http), (await BodyAsync(http, ApiJson.Default.SchedulerStopRequest)).Reason, http.RequestAborted)));
         app.MapGet("/v1/calendars", http => AnswerAsync(http, ApiJson.Default.IReadOnlyListCalendarInfo, () => Task.FromResult(Calendars.List())));
         app.MapDelete("/v1/calendars/{calendar}", http => DoneAsync(http, () => Calendars.DeleteAsync(Part(http, "calendar"), http.RequestAborted)));
-        app.MapPost("/v1/jobs/{job}/resume", http => DoneAsync(http, () => Operations.WantAsync(Job(http), ledger => ledger.Keep(null), "goes on", http.RequestAborted)));
-        app.MapPost("/v1/jobs/{job}/cancel", http => DoneAsync(http, () => Operations.WantAsync(Job(http), ledger => ledger.Cancel(), "ends its present run", http.RequestAborted)));
+        app.MapPost("/v1/jobs/{job}/resume", http => DoneAsync(http, () => Operations.WantAsync(Job(http), ledger => ledger.Keep(null), "is resumed", http.RequestAborted)));
+        app.MapPost("/v1/jobs/{job}/cancel", http => DoneAsync(http, () => Operations.WantAsync(Job(http), ledger => ledger.Cancel(), "is cancelling its current and queued runs", http.RequestAborted)));
     }
 
     /// <summary>Maps what nodes ask each other.</summary>
@@ -53,7 +53,7 @@ internal sealed class JobEndpoints(AgentHost host, TimeProvider time)
     {
         null or "" => null,
         var text when DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) => at,
-        var text => throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"{name} is '{text}', which is no time.", "Write it as 2026-11-21T02:00:00Z."),
+        var text => throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"{name} is '{text}', which is not a valid time.", "Use the format 2026-11-21T02:00:00Z."),
     };
 
     private static RoleName Job(HttpContext http) => new(Part(http, "job"));

@@ -30,7 +30,7 @@ public sealed class JournalPositionConverter : JsonConverter<JournalPosition>
 {
     /// <inheritdoc/>
     public override JournalPosition Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        JournalPosition.TryParse(reader.GetString()) ?? throw new JsonException("This is no position in a journal (ID.NUMBER).");
+        JournalPosition.TryParse(reader.GetString()) ?? throw new JsonException("Invalid journal position; expected ID.NUMBER.");
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, JournalPosition value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());

@@ -24,7 +24,7 @@ internal sealed class JournalEndpoint(AgentHost host)
     {
         var text = (string?)http.Request.Query["after"];
         var after = JournalPosition.TryParse(text);
-        if (after is null && !string.IsNullOrEmpty(text)) throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"after: '{text}' is no position in a journal (ID.NUMBER).", "Leave it out for all that there is.");
+        if (after is null && !string.IsNullOrEmpty(text)) throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"after: '{text}' is not a journal position (ID.NUMBER).", "Omit it to read from the beginning.");
         return host.Journal.ReadAsync(after, int.TryParse(http.Request.Query["limit"], out var limit) ? Math.Clamp(limit, 1, MostEntries) : UsualEntries, http.RequestAborted);
     }
 
@@ -35,6 +35,6 @@ internal sealed class JournalEndpoint(AgentHost host)
         if (node == runtime.Node) return await ReadHereAsync(host, http);
         var record = runtime.Operations.FindNode(node).Value;
         return runtime.Peers is { } peers && await peers.TryAskAsync(record, $"v1/peer/journal{http.Request.QueryString}", ApiJson.Default.JournalPage, Limit, http.RequestAborted) is { } page ? page
-            : throw new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"Node {node} does not answer.", "What it recorded stays in its journal until it does.");
+            : throw new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"Node {node} is not responding.", "Its events remain in its journal and can be read when it returns.");
     }
 }

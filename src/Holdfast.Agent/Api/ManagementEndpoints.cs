@@ -44,7 +44,7 @@ internal sealed class ManagementEndpoints(AgentHost host, AgentOptions options, 
         {
             var put = await BodyAsync(http, ApiJson.Default.VaultLoginPut);
             await Runtime.Logins.SetAsync(put.Vault ?? "", put.Login, http.RequestAborted);
-            return new Done(put.Login is null ? $"The login for {put.Vault} is forgotten." : $"The login for {put.Vault} is kept, sealed.");
+            return new Done(put.Login is null ? $"The credentials for {put.Vault} were removed." : $"The credentials for {put.Vault} were encrypted and saved.");
         }));
         app.MapPost("/v1/nodes/{node}/look", http => BytesAsync(http, async () =>
         {
@@ -97,7 +97,7 @@ internal sealed class ManagementEndpoints(AgentHost host, AgentOptions options, 
         app.MapPost("/v1/peer/snapshots/{snapshot}", http => BytesAsync(http, async () => await SnapshotActs.HereAsync(Part(http, "snapshot"), await BodyAsync(http, ApiJson.Default.SnapshotActRequest), Runtime.Logins, time, http.RequestAborted)));
     }
 
-    private static Caller Caller(HttpContext http) => http.Features.Get<Caller>() ?? throw new InvalidOperationException("The gate lets nobody pass without a name.");
+    private static Caller Caller(HttpContext http) => http.Features.Get<Caller>() ?? throw new InvalidOperationException("The request has no authenticated caller.");
 
     private NodeRuntime Runtime => host.RequireRuntime();
 
@@ -117,17 +117,17 @@ internal sealed class ManagementEndpoints(AgentHost host, AgentOptions options, 
         EntityName.Require(name, "document");
         var placement = await Runtime.Registry.FindAsync(RegistryKeys.Placement(ManagementRole.Name), RegistryJson.Default.Placement, cancellationToken);
         if (placement is not { } placed || placed.Value.IsFree || placed.Value.Epoch != put.Epoch)
-            throw new HoldfastException(ErrorKind.Conflict, "management.superseded", $"Nothing was written to document {name}: the management service went on at epoch {placement?.Value.Epoch ?? Epoch.None}, and this is from epoch {put.Epoch}.", "The copy that wrote this has to end.");
+            throw new HoldfastException(ErrorKind.Conflict, "management.superseded", $"Document {name} was not written: the management service is now at epoch {placement?.Value.Epoch ?? Epoch.None}, but the request is from epoch {put.Epoch}.", "The outdated instance must stop.");
         var bytes = put.Value is { } value ? JsonSerializer.SerializeToUtf8Bytes(value) : null;
-        if (bytes?.Length > LongestDocument) throw new HoldfastException(ErrorKind.Invalid, "document.too-large", $"Document {name} would have {bytes.Length} bytes; it may have {LongestDocument}.", "Remove what is not needed any more.");
+        if (bytes?.Length > LongestDocument) throw new HoldfastException(ErrorKind.Invalid, "document.too-large", $"Document {name} would be {bytes.Length} bytes; the limit is {LongestDocument}.", "Remove unused entries.");
         var key = RegistryKeys.Management + name;
         var outcome = await Runtime.Registry.Store.CommitAsync(
             new([new(key, put.Revision), new(RegistryKeys.Placement(ManagementRole.Name), placed.Revision)], [new StoreWrite(key, bytes)]), cancellationToken);
         return outcome switch
         {
             CommitOutcome.Committed committed => new DocumentRevision(committed.Revision),
-            CommitOutcome.Unknown unknown => throw new StoreUnavailableException($"Whether document {name} was written is unknown: {unknown.Reason}"),
-            _ => throw new HoldfastException(ErrorKind.Conflict, "document.changed", $"Document {name} was changed by somebody else since it was read.", "Read it again."),
+            CommitOutcome.Unknown unknown => throw new StoreUnavailableException($"Document {name} may or may not have been written: {unknown.Reason}"),
+            _ => throw new HoldfastException(ErrorKind.Conflict, "document.changed", $"Document {name} has changed since it was read.", "Reload it and try again."),
         };
     }
 }

@@ -135,7 +135,7 @@ internal static class NodeApi
 
     /// <summary>What is said of a request whose body cannot be taken, mostly because it is too large.</summary>
     public static HoldfastException Unreadable(BadHttpRequestException broken) => broken.StatusCode == StatusCodes.Status413PayloadTooLarge
-        ? new(ErrorKind.Invalid, "request.too-large", "The request is larger than is taken here.", "Send less at once; nothing was changed.", broken)
+        ? new(ErrorKind.Invalid, "request.too-large", "The request is too large.", "Send a smaller request. Nothing was changed.", broken)
         : new(ErrorKind.Invalid, "request.invalid", $"The request cannot be read: {broken.Message}", "Nothing was changed.", broken);
 
     /// <summary>Reads a text body.</summary>

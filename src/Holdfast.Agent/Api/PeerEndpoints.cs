@@ -40,16 +40,16 @@ internal sealed class PeerEndpoints(AgentHost host)
         {
             var node = (await BodyAsync(http, PeerJson.Default.PeerPromoteRequest)).Node;
             await Runtime.Admission.PromoteAsync(new NodeName(node), http.RequestAborted);
-            return $"Node {node} votes.";
+            return $"Node {node} is now a voter.";
         }));
         app.MapPost("/v1/peer/rejoin", http => AnswerAsync(http, PeerJson.Default.PeerRejoinResponse, async () =>
         {
             var asked = (await BodyAsync(http, PeerJson.Default.PeerPromoteRequest)).Node;
             // Only for itself: another's copy may be the one that the quorum needs.
             if (Gate.NodeOf(Runtime.Feed.Current?.View, http.Connection.ClientCertificate) is not { } node || node.Value != asked)
-                throw new HoldfastException(ErrorKind.Forbidden, "node.not-itself", $"Only node {asked} itself may have its member of etcd begin anew.");
+                throw new HoldfastException(ErrorKind.Forbidden, "node.not-itself", $"Only node {asked} itself can reset its etcd member.");
             var given = await Runtime.Admission.RejoinAsync(node, http.RequestAborted);
-            host.Journal.Add("node.rejoined", $"The member of etcd of node {node} begins anew, because its copy of the store was lost or old.");
+            host.Journal.Add("node.rejoined", $"The etcd member of node {node} is being reinitialized because its data was lost or stale.");
             return given;
         }));
         app.MapGet("/v1/peer/standing", http => AnswerAsync(http, PeerJson.Default.PeerStanding, () => Task.FromResult(LeftBehind.StandingOf(Runtime, (string?)http.Request.Query["node"] ?? ""))));
@@ -64,12 +64,12 @@ internal sealed class PeerEndpoints(AgentHost host)
         app.MapPost("/v1/peer/freeze/{role}", http => DoneAsync(http, async () =>
         {
             await Runtime.Freezes.FreezeAsync(new RoleName(Part(http, "role")), await BodyAsync(http, PeerJson.Default.PeerFreezeRequest), http.RequestAborted);
-            return "The disks are held still.";
+            return "The disks are frozen.";
         }));
         app.MapPost("/v1/peer/freeze/{role}/keep", http => DoneAsync(http, async () =>
         {
             await Runtime.Freezes.KeepAsync(new RoleName(Part(http, "role")), http.RequestAborted);
-            return "The disks are still held.";
+            return "The disks are still frozen.";
         }));
         app.MapPost("/v1/peer/thaw/{role}", http => AnswerAsync(http, PeerJson.Default.PeerThawAnswer, () => Runtime.Freezes.ThawAsync(new RoleName(Part(http, "role")))));
         app.MapGet("/v1/peer/pulse", http => AnswerAsync(http, PeerJson.Default.Pulse, () => host.Examination.PulseAsync(http.RequestAborted)));

@@ -37,6 +37,6 @@ public static class Revisions
     /// <param name="read">The revision of that state.</param>
     /// <param name="now">The one of what is there.</param>
     public static HoldfastException Changed(string code, string thing, string read, string now) => read == None
-        ? new(ErrorKind.Conflict, code, $"There is already {thing}.", "Nothing was changed. Choose another name, or look at it and change that one.")
-        : new(ErrorKind.Conflict, code, $"Somebody else {(now == None ? "removed" : "changed")} {thing} since you read it.", "Nothing was changed. Look at it again, and make your change of what it is now.");
+        ? new(ErrorKind.Conflict, code, $"Cannot create {thing}: the name is already in use.", "Nothing was changed. Choose another name, or edit the existing one.")
+        : new(ErrorKind.Conflict, code, $"Another user {(now == None ? "removed" : "changed")} {thing} since you loaded it.", "Nothing was changed. Reload it and repeat your change.");
 }

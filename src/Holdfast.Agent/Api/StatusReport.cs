@@ -77,8 +77,8 @@ internal static class StatusReport
         var worst = counted.Where(part => part.Summary.State != "online").OrderBy(part => Array.IndexOf(Worst, part.Summary.State)).ToList();
         var online = counted.Where(part => part.Summary.State == "online").Select(part => part.Node).ToList();
         var state = counted.Count == 0 ? "offline" : worst.Count == 0 ? "online" : worst[0].Summary.State;
-        var reason = (online.Count > 0 ? $"online on {string.Join(", ", online)}" : "online nowhere") + string.Concat(worst.Select(part => $"; on {part.Node} {part.Summary.State}: {part.Summary.Reason.TrimEnd('.')}"));
-        return new RoleSummary(spec.Name.Value, null, Epoch.None.ToString(), PlacementPhase.Released, state, reason, spec.Desired, $"It runs on every node that may own it.", [],
+        var reason = (online.Count > 0 ? $"online on {string.Join(", ", online)}" : "not online on any node") + string.Concat(worst.Select(part => $"; on {part.Node} {part.Summary.State}: {part.Summary.Reason.TrimEnd('.')}"));
+        return new RoleSummary(spec.Name.Value, null, Epoch.None.ToString(), PlacementPhase.Released, state, reason, spec.Desired, $"It runs on every possible owner.", [],
             parts.Any(part => part.Summary.Blocked), MaintenanceMode.Of(view, spec, seen.Wall)?.Maintenance,
             [.. parts.Select(part => new InstanceSummary(part.Node.Value, part.Summary.Epoch, part.Summary.Phase, part.Summary.State, part.Summary.Reason, part.Summary.Resources))]);
 
@@ -104,15 +104,15 @@ internal static class StatusReport
 
     private static (string State, string Reason) State(NodeRuntime runtime, RoleSpec spec, Placement placement, RoleStatus? status)
     {
-        if (placement.Phase == PlacementPhase.Failed) return ("failed", placement.History.FirstOrDefault()?.Because.Sentence ?? "It failed too often.");
+        if (placement.Phase == PlacementPhase.Failed) return ("failed", placement.History.FirstOrDefault()?.Because.Sentence ?? "It exceeded its failover limit.");
         if (runtime.Planner.Waiting.TryGetValue(spec.Name, out var waiting)) return ("waiting", waiting.Sentence);
-        if (placement.Phase == PlacementPhase.Releasing) return ("stopping", status?.Reason ?? "leaving its owner");
-        if (placement.IsFree) return ("offline", spec.Desired == DesiredState.Offline ? "it is wanted offline" : "it waits to be placed");
+        if (placement.Phase == PlacementPhase.Releasing) return ("stopping", status?.Reason ?? "stopping on its owner");
+        if (placement.IsFree) return ("offline", spec.Desired == DesiredState.Offline ? "its desired state is offline" : "waiting for placement");
         return status is null ? ("starting", "its owner has not reported yet") : (status.State.ToString().ToLowerInvariant(), status.Reason);
     }
 
     private static string MaintenanceWarning(string what, Maintenance maintenance, string end) =>
-        $"{what} is in maintenance until {maintenance.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC{(maintenance.Reason is { } reason ? $" ({reason})" : "")}: nothing is done when something fails. To end it: {end}";
+        $"{what} is in maintenance until {maintenance.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC{(maintenance.Reason is { } reason ? $" ({reason})" : "")}: automatic recovery is disabled. To end it: {end}";
 
     private static string StateOf(LeaseRecord? lease, TimeSpan? age) => lease switch
     {
@@ -124,12 +124,12 @@ internal static class StatusReport
 
     private static IEnumerable<string> Warnings(NodeRuntime runtime, ClusterView view, Observations seen, List<NodeStatus> voters)
     {
-        if (runtime.Feed.Trouble is { } trouble) yield return $"The store cannot be reached: {trouble} What is shown is what was known before.";
+        if (runtime.Feed.Trouble is { } trouble) yield return $"The cluster store is unreachable: {trouble} Showing the last known state.";
         if (runtime.MemberWaits is { } waits) yield return waits;
         if (!runtime.Keeper.Holds) yield return $"Node {runtime.Node} holds no lease: {runtime.Keeper.Standing.Reason}. It runs no roles.";
         var down = voters.Where(node => node.State != "up").Select(node => node.Name).ToList();
-        if (down.Count > 0 && voters.Count - down.Count == (voters.Count / 2) + 1) yield return $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down: one more voter lost and the cluster stops. Bring {(down.Count == 1 ? "it" : "them")} back.";
-        if (voters.Count == 2) yield return "Two voters: the loss of either stops the cluster. Add a third node or a witness ('holdfast node join --witness').";
+        if (down.Count > 0 && voters.Count - down.Count == (voters.Count / 2) + 1) yield return $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down: the cluster loses quorum if one more voter fails. Bring {(down.Count == 1 ? "it" : "them")} back online.";
+        if (voters.Count == 2) yield return "The cluster has two voters and loses quorum if either fails. Add a third node or a witness ('holdfast node join --witness').";
         if (view.Settings?.Maintenance is { } all && all.IsInEffect(seen.Wall)) yield return MaintenanceWarning("The cluster", all, "holdfast cluster maintenance --end");
         foreach (var role in view.Roles.Values.Select(role => role.Value))
         {
@@ -139,7 +139,7 @@ internal static class StatusReport
         foreach (var node in view.Nodes.Values.Select(node => node.Value))
         {
             if (node.Quarantine is { } quarantine && seen.Wall < quarantine.Until && node.Intent != NodeIntent.Evicted)
-                yield return $"Node {node.Name} is in quarantine until {quarantine.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC: it {quarantine.Reason}. Find the cause, then: holdfast node resume {node.Name}";
+                yield return $"Node {node.Name} is in quarantine until {quarantine.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC: it {quarantine.Reason}. Fix the cause, then: holdfast node resume {node.Name}";
         }
 
         foreach (var health in view.Health.Values.Select(health => health.Value).Where(health => view.Nodes.TryGetValue(health.Node, out var node) && node.Value.Intent != NodeIntent.Evicted))
@@ -148,15 +148,15 @@ internal static class StatusReport
         }
 
         foreach (var node in view.Nodes.Values.Select(node => node.Value).Where(node => node is { PowerTrouble: not null, Intent: not NodeIntent.Evicted }))
-            yield return $"The power switch of node {node.Name} {node.PowerTrouble}. If {node.Name} were lost, roles with 'fence: power' would wait for an operator's word.";
+            yield return $"The fence device of node {node.Name} {node.PowerTrouble}. If {node.Name} fails, roles with 'fence: power' will wait for manual fencing confirmation.";
         foreach (var question in runtime.Planner.Questions.Values) yield return question.Sentence;
         var failed = view.Placements.Values.Select(placement => placement.Value).Where(placement => placement.Phase == PlacementPhase.Failed && view.Roles.ContainsKey(placement.Role.Role)).ToList();
-        foreach (var (role, because) in runtime.Planner.Waiting.Where(waiting => !failed.Exists(placement => placement.Role == waiting.Key))) yield return $"Role {role} waits: {because.Sentence}";
+        foreach (var (role, because) in runtime.Planner.Waiting.Where(waiting => !failed.Exists(placement => placement.Role == waiting.Key))) yield return $"Role {role} is waiting: {because.Sentence}";
         foreach (var placement in failed)
         {
             // Most decisions that leave a role failed say themselves how it is started again.
-            var (start, why) = ($"holdfast role start {placement.Role.Role}", placement.History.FirstOrDefault()?.Because.Sentence ?? "It failed too often.");
-            yield return $"Role {placement.Role.Role} failed: {why}{(why.Contains(start, StringComparison.Ordinal) ? "" : $" Mend the cause, then: {start}")}";
+            var (start, why) = ($"holdfast role start {placement.Role.Role}", placement.History.FirstOrDefault()?.Because.Sentence ?? "It exceeded its failover limit.");
+            yield return $"Role {placement.Role.Role} failed: {why}{(why.Contains(start, StringComparison.Ordinal) ? "" : $" Fix the cause, then: {start}")}";
         }
     }
 }

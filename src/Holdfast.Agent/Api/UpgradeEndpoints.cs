@@ -42,18 +42,18 @@ internal sealed class UpgradeEndpoints(AgentHost host, TimeProvider time)
         app.MapPost("/v1/peer/store-profile/{profile}", http => DoneAsync(http, async () =>
         {
             await host.RequireRuntime().UseStoreProfileAsync(TimingProfile.Find(Part(http, "profile")), http.RequestAborted);
-            return "Its member of etcd has that timing.";
+            return "The etcd member uses the requested timing profile.";
         }));
         app.MapPost("/v1/peer/store-trust", http => DoneAsync(http, async () =>
         {
             await host.RequireRuntime().MemberTrust.RenewAsync(http.RequestAborted);
-            return "Its member of etcd trusts whom it trusts.";
+            return "The etcd member trusts the same certificate authorities as its node.";
         }));
         app.MapPost("/v1/peer/restart", http => DoneAsync(http, () =>
         {
             Upgrade.RequireEmpty();
             RestartAfter(http);
-            return Task.FromResult("It restarts.");
+            return Task.FromResult("The node is restarting.");
         }));
     }
 

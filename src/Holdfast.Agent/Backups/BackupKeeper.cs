@@ -33,7 +33,7 @@ internal sealed class BackupKeeper(NodeName node, IClusterStore store, string st
             }
             catch (Exception exception) when (exception is HoldfastException or IOException or UnauthorizedAccessException)
             {
-                if (told != exception.Message) journal.Add("backup.failed", $"The daily backup of the cluster's configuration was not taken: {exception.Message}");
+                if (told != exception.Message) journal.Add("backup.failed", $"The daily cluster configuration backup failed: {exception.Message}");
                 (told, pause) = (exception.Message, RetryPause);
             }
 

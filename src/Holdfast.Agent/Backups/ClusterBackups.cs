@@ -32,10 +32,10 @@ internal sealed class ClusterBackups(NodeRuntime runtime, EventJournal journal, 
         var backup = BackupFile.Read(request.Backup);
         var present = await runtime.Registry.Store.ReadAsync("", cancellationToken);
         if (!present.Records.TryGetValue(RegistryKeys.Settings, out var settingsRecord))
-            throw new StoreUnavailableException("The store holds no cluster yet.");
+            throw new StoreUnavailableException("The cluster store is not initialized yet.");
         var settings = RegistryJson.Decode(settingsRecord.Value, RegistryJson.Default.ClusterSettings);
         if (backup.Cluster.Format > settings.Format)
-            throw new HoldfastException(ErrorKind.Conflict, "format.not-yet", $"The backup's records have format {backup.Cluster.Format}, and the cluster's have {settings.Format}. Nothing was changed.", "Bring every node to one build, then 'holdfast cluster upgrade --finish', then restore it.");
+            throw new HoldfastException(ErrorKind.Conflict, "format.not-yet", $"The backup uses record format {backup.Cluster.Format}, but the cluster uses format {settings.Format}. Nothing was changed.", "Upgrade all nodes, run 'holdfast cluster upgrade --finish', then restore again.");
         var another = backup.Cluster.Id != settings.Id;
         if (another) RequireEmpty(backup, present);
         var wanted = another || !backup.IsSealedLike(present) ? Resealed(backup, request, present) : backup.Records;
@@ -53,7 +53,7 @@ internal sealed class ClusterBackups(NodeRuntime runtime, EventJournal journal, 
 
         await runtime.Feed.RefreshAsync(cancellationToken);
         await RestartManagementAsync(cancellationToken);
-        journal.Add("backup.restored", $"The configuration of {backup.TakenAt:u} of cluster {backup.Cluster.Name} was restored: {steps.Length} record{(steps.Length == 1 ? "" : "s")} changed.");
+        journal.Add("backup.restored", $"The {backup.TakenAt:u} backup of cluster {backup.Cluster.Name} was restored: {steps.Length} record{(steps.Length == 1 ? "" : "s")} changed.");
         return response;
     }
 
@@ -69,7 +69,7 @@ internal sealed class ClusterBackups(NodeRuntime runtime, EventJournal journal, 
         // The management service is there from the start, and the backup's own roles are from a restore that was interrupted.
         if (present.Records.Values.Where(record => record.Key.StartsWith(RegistryKeys.Roles, StringComparison.Ordinal) && record.Key != RegistryKeys.Role(ManagementRole.Name)
             && !(backup.Records.TryGetValue(record.Key, out var same) && same.Span.SequenceEqual(record.Value.Span))).ToList() is { Count: > 0 } roles)
-            throw new HoldfastException(ErrorKind.Conflict, "restore.not-empty", $"The backup is of another cluster, {backup.Cluster.Name} ({backup.Cluster.Id}), and this one already has {roles.Count} roles.", "Restore it into a cluster that was just created.");
+            throw new HoldfastException(ErrorKind.Conflict, "restore.not-empty", $"The backup is from another cluster, {backup.Cluster.Name} ({backup.Cluster.Id}), and this one already has {roles.Count} roles.", "Restore it into a newly created cluster.");
     }
 
     /// <summary>The records of a backup with its secrets sealed with the present key, since they are sealed with another; or with those that are here, which then stay.</summary>
@@ -79,7 +79,7 @@ internal sealed class ClusterBackups(NodeRuntime runtime, EventJournal journal, 
         if (secrets.Count == 0 || request.WithoutSecrets)
             return backup.Records.RemoveRange(secrets.Select(secret => secret.Key)).AddRange(present.Records.Values.Where(record => IsSecret(record.Key)).Select(record => KeyValuePair.Create(record.Key, record.Value)));
         if (request.ClusterKey is not { } old)
-            throw new HoldfastException(ErrorKind.Invalid, "restore.sealed", $"{secrets.Count} secrets in the backup are sealed with a key of cluster {backup.Cluster.Name} that is not the present one here.", "Give that key with --cluster-key (the file trust/cluster.key of any node it had then), or leave the secrets out with --without-secrets.");
+            throw new HoldfastException(ErrorKind.Invalid, "restore.sealed", $"{secrets.Count} secrets in the backup are encrypted with a key of cluster {backup.Cluster.Name} that differs from the current cluster key.", "Pass that key with --cluster-key (trust/cluster.key from any node at the time of the backup), or skip the secrets with --without-secrets.");
         return backup.Records.SetItems(secrets.Select(secret => KeyValuePair.Create(secret.Key, Resealed(secret.Key, secret.Value, old))));
     }
 
@@ -95,7 +95,7 @@ internal sealed class ClusterBackups(NodeRuntime runtime, EventJournal journal, 
         }
         catch (Exception exception) when (exception is CryptographicException or JsonException or ArgumentException)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "restore.wrong-key", $"The key does not open the secret {name} of the backup.", "Give trust/cluster.key of a node of the cluster that the backup is of.", exception);
+            throw new HoldfastException(ErrorKind.Invalid, "restore.wrong-key", $"The key cannot decrypt the secret {name} in the backup.", "Use trust/cluster.key from a node of the original cluster.", exception);
         }
     }
 
@@ -108,6 +108,6 @@ internal sealed class ClusterBackups(NodeRuntime runtime, EventJournal journal, 
 
     private static HoldfastException Interrupted(int written, int all) => new(
         ErrorKind.Conflict, "restore.interrupted",
-        written == 0 ? "Somebody changed the configuration at the same moment, or the store did not answer; nothing was restored." : $"After {written} of {all} records somebody changed the configuration, or the store did not answer.",
-        "Run the same command again: it goes on with what is left.");
+        written == 0 ? "The restore stopped at its first write: the configuration was changed concurrently, or the cluster store did not respond." : $"The restore stopped after {written} of {all} records: the configuration was changed concurrently, or the cluster store did not respond.",
+        "Run the same command again to resume.");
 }

@@ -16,7 +16,7 @@ public static class DeclarationErrors
     {
         string[] all = [.. lines];
         return new HoldfastException(ErrorKind.Invalid, "declaration.invalid",
-            all.Length == 1 ? $"The declaration has a mistake. Nothing was changed.\n  {all[0]}"
-                : $"The declaration has {all.Length} mistakes. Nothing was changed.\n  {string.Join("\n  ", all)}");
+            all.Length == 1 ? $"The configuration has an error. Nothing was changed.\n  {all[0]}"
+                : $"The configuration has {all.Length} errors. Nothing was changed.\n  {string.Join("\n  ", all)}");
     }
 }

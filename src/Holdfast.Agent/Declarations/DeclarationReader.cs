@@ -31,7 +31,7 @@ public static class DeclarationReader
 
         foreach (var twin in roles.GroupBy(role => role.Name).Where(group => group.Count() > 1))
             reading.Report($"roles.{twin.Key}", "is declared more than once.", null);
-        if (roles.Count == 0 && calendars.Count == 0 && reading.Problems.Count == 0) reading.Report("", "declares no role.", null);
+        if (roles.Count == 0 && calendars.Count == 0 && reading.Problems.Count == 0) reading.Report("", "defines no roles, jobs or calendars.", null);
 
         // What could not be read was reported, and is not missing or wrong a second time.
         var wrong = roles.SelectMany(role => SpecValidator.Validate(role, nodes)).Where(problem => !reading.IsReported(problem.Path)).ToArray();

@@ -46,5 +46,5 @@ public static class Durations
     }
 
     /// <summary>The sentence that says that a text is no duration.</summary>
-    public static string Complaint(string text) => $"'{text}' is not a duration; write a number and a unit, such as 250ms, 30s, 5m, 1h or 2d.";
+    public static string Complaint(string text) => $"'{text}' is not a duration; use a number and a unit, such as 250ms, 30s, 5m, 1h or 2d.";
 }

@@ -24,14 +24,14 @@ internal static class JobDeclaration
         if (YamlFields.Of(root, "", reading) is not { } fields) return null;
         if (fields.TakeText("kind") is var kind && kind != "Job")
         {
-            if (kind is not null) reading.Report("kind", $"is '{kind}'; the kinds that are written so are Job, Calendar and Policy (which the management service takes). Roles are declared under roles.", root);
+            if (kind is not null) reading.Report("kind", $"is '{kind}'; it must be Job, Calendar or Policy (policies need the management service). Define roles under 'roles'.", root);
             return null;
         }
 
         var name = fields.TakeText("name");
         if (name is null || !EntityName.IsValid(name))
         {
-            reading.Report("name", name is not null ? DeclarationReader.InvalidName("job", name) : "is missing: the name of the job.", root);
+            reading.Report("name", name is not null ? DeclarationReader.InvalidName("job", name) : "is missing; a job needs a name.", root);
             return null;
         }
 
@@ -69,10 +69,10 @@ internal static class JobDeclaration
                 var required = DeclarationReader.ReadNodes(placement, "required", reading);
                 var with = placement.TakeText("with"); // ROLE or ROLE/volume: the volume goes with its role.
                 placement.RefuseRest("placement");
-                if (!required.IsEmpty && !role.PossibleOwners.IsEmpty) reading.Report("placement.required", "and possible-owners say the same; leave one of them out.", map);
+                if (!required.IsEmpty && !role.PossibleOwners.IsEmpty) reading.Report("placement.required", "cannot be combined with possible-owners; remove one of them.", map);
                 if (!required.IsEmpty) role = role with { PossibleOwners = required };
                 if (with is null) return role with { PreferredOwners = preferred };
-                if (!preferred.IsEmpty || !required.IsEmpty) reading.Report("placement", "has with beside preferred or required; a job that goes with a role is where that is.", map);
+                if (!preferred.IsEmpty || !required.IsEmpty) reading.Report("placement", "cannot combine 'with' with 'preferred' or 'required'; the job runs on the node that owns the role.", map);
                 var other = with.Split('/')[0];
                 if (EntityName.IsValid(other)) return role with { Affinity = [new Affinity(new RoleName(other))] };
                 reading.Report("placement.with", DeclarationReader.InvalidName("role", other), map);

@@ -27,9 +27,9 @@ public static class NearestName
     {
         string[] known = [.. candidates];
         return Of(text, known) is { } near ? $"there is no {kind} '{text}'; did you mean '{near}'?"
-            : known.Length == 0 ? $"there is no {kind} '{text}', nor any other."
+            : known.Length == 0 ? $"there is no {kind} '{text}'; none are defined."
             : known.Length > MostListed ? $"there is no {kind} '{text}'."
-            : $"there is no {kind} '{text}'; there {(known.Length == 1 ? "is" : "are")} {string.Join(", ", known)}.";
+            : $"there is no {kind} '{text}'; available: {string.Join(", ", known)}.";
     }
 
     /// <summary>The refusal of somebody who named a node, role or the like that does not exist; <c>holdfast KIND list</c> shows those that do.</summary>

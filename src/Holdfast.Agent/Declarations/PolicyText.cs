@@ -20,13 +20,13 @@ public static partial class PolicyText
             ["at-once"] => (new Failback(FailbackPolicy.AtOnce), null),
             ["when-idle"] => (new Failback(FailbackPolicy.WhenIdle), null),
             ["ask"] => (new Failback(FailbackPolicy.Ask), null),
-            ["never" or "at-once" or "when-idle" or "ask", ..] => (null, $"'{text}' has something after {words[0]}; only window takes times."),
-            ["window"] => (null, "the window has no times; write window 02:00-04:00 (UTC)."),
+            ["never" or "at-once" or "when-idle" or "ask", ..] => (null, $"'{text}' has extra text after {words[0]}; only window takes times."),
+            ["window"] => (null, "the window has no times; use the form window 02:00-04:00 (UTC)."),
             ["window", var times] when Window().Match(times) is { Success: true } match
                 && TryReadTime(match.Groups[1].Value, out var from) && TryReadTime(match.Groups[2].Value, out var to) =>
-                from == to ? (null, "the window is empty: it ends when it starts.") : (new Failback(FailbackPolicy.Window, from, to), null),
-            ["window", ..] => (null, $"'{text}' is not a window of two times of day; write window 02:00-04:00 (UTC)."),
-            _ => (null, $"'{text}' is no failback policy; it is never, at-once, when-idle, ask or window 02:00-04:00 (UTC)."),
+                from == to ? (null, "the window is empty: its start and end are equal.") : (new Failback(FailbackPolicy.Window, from, to), null),
+            ["window", ..] => (null, $"'{text}' is not a valid window; use the form window 02:00-04:00 (UTC)."),
+            _ => (null, $"'{text}' is not a failback policy; use never, at-once, when-idle, ask or window 02:00-04:00 (UTC)."),
         };
     }
 
@@ -42,7 +42,7 @@ public static partial class PolicyText
 
     /// <summary>Reads <c>until-started</c> or a duration; the complaint is null when it could.</summary>
     public static (TimeSpan? Quarantine, string? Complaint) ReadQuarantine(string text) =>
-        text == UntilStarted ? (null, null) : Durations.TryParse(text, out var time) ? (time, null) : (null, $"'{text}' is no quarantine; it is {UntilStarted}, or a duration such as 30m.");
+        text == UntilStarted ? (null, null) : Durations.TryParse(text, out var time) ? (time, null) : (null, $"'{text}' is not a valid quarantine; use {UntilStarted} or a duration such as 30m.");
 
     /// <summary>Writes what <see cref="ReadQuarantine"/> reads.</summary>
     public static string Format(TimeSpan? quarantine) => quarantine is { } time ? Durations.Format(time) : UntilStarted;
@@ -52,7 +52,7 @@ public static partial class PolicyText
     {
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (words is not [var count, "in", var period] || !int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-            return (null, $"'{text}' is not a count within a period; write 3 in 15m.");
+            return (null, $"'{text}' is not a valid limit; use a count and a period, such as 3 in 15m.");
 
         return Durations.TryParse(period, out var duration) ? (new Budget(number, duration), null) : (null, Durations.Complaint(period));
     }
@@ -69,7 +69,7 @@ public static partial class PolicyText
             [var role] when EntityName.IsValid(role) => (new Affinity(new RoleName(role)), null),
             ["prefer", var role] when EntityName.IsValid(role) => (new Affinity(new RoleName(role), Required: false), null),
             ["prefer", ..] or [_] => (null, DeclarationReader.InvalidName("role", words[^1])),
-            _ => (null, $"'{text}' is no role; write its name when it must be so, or prefer NAME."),
+            _ => (null, $"'{text}' is not a valid constraint; use ROLE for a requirement or prefer ROLE for a preference."),
         };
     }
 

@@ -20,7 +20,7 @@ internal static class ProbeKeys
         "liveness" => (ProbePurpose.Liveness, null),
         "readiness" => (ProbePurpose.Readiness, null),
         "both" => (ProbePurpose.Both, null),
-        _ => (default, $"'{text}' is not what a probe can be for; it is liveness, readiness or both."),
+        _ => (default, $"'{text}' is not a probe purpose; use liveness, readiness or both."),
     };
 
     public static string Of(ProbeKind kind) => kind switch

@@ -15,7 +15,7 @@ internal static class ResourceReader
     {
         var type = fields.TakeText("type");
         if (type is null && !reading.IsReported(fields.PathOf("type")))
-            reading.Report(fields.PathOf("type"), $"is missing; it is one of {string.Join(", ", Resources.ResourceTypes.All.Select(known => known.Name))}.", null);
+            reading.Report(fields.PathOf("type"), $"is missing; use one of {string.Join(", ", Resources.ResourceTypes.All.Select(known => known.Name))}.", null);
 
         var usual = new ResourceSpec { Name = name, Type = type ?? "" };
         var resource = usual with
@@ -109,7 +109,7 @@ internal static class ResourceReader
         fields.RefuseRest("probe");
         if (given.Length == 1) return probe;
 
-        reading.Report(fields.Path, given.Length == 0 ? "asks nothing; give one of tcp, http or command." : $"has {string.Join(" and ", given)}; a probe asks one thing.", item);
+        reading.Report(fields.Path, given.Length == 0 ? "needs one of tcp, http or command." : $"has {string.Join(" and ", given)}; a probe can have only one of them.", item);
         return null;
     }
 

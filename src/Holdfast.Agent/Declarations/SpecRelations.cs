@@ -20,12 +20,12 @@ public static class SpecRelations
             CheckNames(role, "anti-affinity", role.AntiAffinity, byName, problems);
             if (Circle(role, byName) is { } circle)
             {
-                problems.Add(new($"roles.{role.Name}.affinity", $"the roles would follow each other in a circle: {string.Join(" → ", circle)}; remove one of them."));
+                problems.Add(new($"roles.{role.Name}.affinity", $"the affinity rules form a cycle: {string.Join(" → ", circle)}; remove one of them."));
                 continue;
             }
 
             foreach (var torn in Followed(role, byName).Where(other => AreApart(role, byName[other])))
-                problems.Add(new($"roles.{role.Name}.affinity", $"it would have to be where {torn} is, and is kept apart from it."));
+                problems.Add(new($"roles.{role.Name}.affinity", $"affinity requires the same node as {torn}, but anti-affinity forbids it."));
         }
 
         return problems;
@@ -36,7 +36,7 @@ public static class SpecRelations
         foreach (var stranger in others.Select(other => other.Role).Where(other => !all.ContainsKey(other)))
             problems.Add(new($"roles.{role.Name}.{key}", NearestName.Sentence("role", stranger.Value, all.Keys.Where(name => name != role.Name).Select(name => name.Value))));
         foreach (var everywhere in others.Select(other => other.Role).Where(other => all.TryGetValue(other, out var found) && found.Mode == RoleMode.Everywhere))
-            problems.Add(new($"roles.{role.Name}.{key}", $"names {everywhere}, which runs everywhere; only a role that is on one node at a time can be named."));
+            problems.Add(new($"roles.{role.Name}.{key}", $"names {everywhere}, which runs everywhere; only roles with mode: single are allowed here."));
     }
 
     private static bool AreApart(RoleSpec one, RoleSpec other) =>

@@ -26,11 +26,11 @@ public static class SpecValidator
         CheckPolicies(role, root, problems);
 
         foreach (var twin in role.Resources.GroupBy(resource => resource.Name).Where(group => group.Count() > 1))
-            problems.Add(new($"{root}.resources.{twin.Key}", $"there are {twin.Count()} resources of this name; names are unique inside a role."));
+            problems.Add(new($"{root}.resources.{twin.Key}", $"{twin.Count()} resources have this name; names must be unique within a role."));
         foreach (var resource in role.Resources) CheckResource(role, resource, $"{root}.resources.{resource.Name}", problems);
 
         if (FindCycle(role) is { } cycle)
-            problems.Add(new($"{root}.resources.{cycle[0]}.depends-on", $"the dependencies go round in a circle: {string.Join(" → ", cycle)}; remove one of them."));
+            problems.Add(new($"{root}.resources.{cycle[0]}.depends-on", $"the dependencies form a cycle: {string.Join(" → ", cycle)}; remove one of them."));
         return problems;
     }
 
@@ -59,7 +59,7 @@ public static class SpecValidator
             ("preferred-owners", !role.PreferredOwners.IsEmpty), ("affinity", !role.Affinity.IsEmpty), ("anti-affinity", !role.AntiAffinity.IsEmpty), ("failback", role.Failback != Failback.Never),
         ];
         foreach (var (key, _) in singular.Where(policy => policy.Given))
-            problems.Add(new($"{root}.{key}", "is for a role that is on one node at a time; this one runs everywhere. Remove it, or mode: everywhere."));
+            problems.Add(new($"{root}.{key}", "cannot be used with mode: everywhere; remove one of them."));
         foreach (var resource in role.Resources.Where(resource => resource.Type is "ip-address" or "disk" or "network-name" or "file-share"))
             problems.Add(new($"{root}.resources.{resource.Name}.type", $"is {resource.Type}, which can be on one node only; this role runs everywhere."));
     }
@@ -74,7 +74,7 @@ public static class SpecValidator
         }
 
         foreach (var torn in role.Affinity.Select(other => other.Role).Intersect(role.AntiAffinity.Select(other => other.Role)))
-            problems.Add(new($"{root}.anti-affinity", $"names {torn}, and so does affinity; remove one of them."));
+            problems.Add(new($"{root}.anti-affinity", $"names {torn}, which is also in affinity; remove one of them."));
     }
 
     private static void CheckPolicies(RoleSpec role, string root, List<SpecProblem> problems)
@@ -82,8 +82,8 @@ public static class SpecValidator
         var failback = role.Failback;
         if (failback.Policy == FailbackPolicy.Window)
         {
-            if (failback.From is null || failback.To is null) problems.Add(new($"{root}.failback", "the window has no times; write window 02:00-04:00 (UTC)."));
-            else if (failback.From == failback.To) problems.Add(new($"{root}.failback", "the window is empty: it ends when it starts."));
+            if (failback.From is null || failback.To is null) problems.Add(new($"{root}.failback", "the window has no times; use the form window 02:00-04:00 (UTC)."));
+            else if (failback.From == failback.To) problems.Add(new($"{root}.failback", "the window is empty: its start and end are equal."));
         }
         else if (failback.From is not null || failback.To is not null)
         {
@@ -91,9 +91,9 @@ public static class SpecValidator
         }
 
         if (failback.Policy == FailbackPolicy.WhenIdle && role.Resources.All(resource => resource.Idle is null))
-            problems.Add(new($"{root}.failback", "is when-idle, but no resource can tell; give one of them an idle probe, such as idle: { command: [/usr/local/bin/nobody-uses-it] }."));
+            problems.Add(new($"{root}.failback", "is when-idle, but no resource has an idle probe; add one, such as idle: { command: [/usr/local/bin/is-idle] }."));
         if (role.Quarantine is { } quarantine) CheckDuration(quarantine, TimeSpan.FromMinutes(1), Longest, $"{root}.quarantine", "it", problems);
-        if (role.Resources.Length > 0 && role.Resources.All(resource => resource.NonCritical)) problems.Add(new($"{root}.resources", "none of them is critical, so the role could never fail; leave out critical: false of at least one."));
+        if (role.Resources.Length > 0 && role.Resources.All(resource => resource.NonCritical)) problems.Add(new($"{root}.resources", "no resource is critical, so the role could never fail; remove critical: false from at least one."));
 
         void CheckBudget(Budget budget, string key)
         {
@@ -118,7 +118,7 @@ public static class SpecValidator
             problems.Add(new($"{path}.depends-on", NearestName.Sentence("resource", unknown.Value, role.Resources.Where(other => other.Name != resource.Name).Select(other => other.Name.Value))));
         if (resource.Idle is { } idle) CheckProbe(idle, $"{path}.idle", problems);
         foreach (var shaky in role.Resources.Where(other => !resource.NonCritical && other.NonCritical && resource.DependsOn.Contains(other.Name)))
-            problems.Add(new($"{path}.depends-on", $"it is critical and depends on {shaky.Name}, which is not; make that critical too, or this one not."));
+            problems.Add(new($"{path}.depends-on", $"a critical resource cannot depend on the non-critical resource {shaky.Name}; make both critical or both non-critical."));
         for (var i = 0; i < resource.Probes.Length; i++) CheckProbe(resource.Probes[i], $"{path}.probes[{i}]", problems);
 
         if (!ResourceTypes.TryFind(resource.Type, out var type)) problems.Add(new($"{path}.type", ResourceTypes.Unknown(resource.Type)));
@@ -136,7 +136,7 @@ public static class SpecValidator
                 var near = NearestName.Of(name, type.Properties.Select(known => known.Name).Concat(CommonKeys));
                 problems.Add(new($"{path}.{name}", near is not null
                     ? $"resource type {type.Name} has no property '{name}'; did you mean '{near}'?"
-                    : $"resource type {type.Name} has no property '{name}'; it has {string.Join(", ", type.Properties.Select(known => known.Name))}."));
+                    : $"resource type {type.Name} has no property '{name}'; available: {string.Join(", ", type.Properties.Select(known => known.Name))}."));
                 continue;
             }
 
@@ -151,9 +151,9 @@ public static class SpecValidator
                 isReadable = false;
                 problems.Add(new($"{path}.{name}", rule.Shape switch
                 {
-                    PropertyShape.Text => "must be one text.",
-                    PropertyShape.List or PropertyShape.Phrases => "must be a list of texts.",
-                    _ => "must be a map of texts.",
+                    PropertyShape.Text => "must be a string.",
+                    PropertyShape.List or PropertyShape.Phrases => "must be a list of strings.",
+                    _ => "must be a map of strings.",
                 }));
             }
         }

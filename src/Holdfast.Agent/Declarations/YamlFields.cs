@@ -32,7 +32,7 @@ internal sealed class YamlFields
         foreach (var (key, value) in map.Children)
         {
             if (key is YamlScalarNode { Value.Length: > 0 } scalar) fields._left[scalar.Value] = (scalar, value);
-            else reading.Report(path, "has a key that is not a text.", key);
+            else reading.Report(path, "has a key that is not a string.", key);
         }
 
         foreach (var (name, (key, _)) in fields._left) reading.Give(fields.PathOf(name), key);
@@ -88,7 +88,7 @@ internal sealed class YamlFields
         {
             _reading.Report(PathOf(name), NearestName.Of(name, _known) is { } near
                 ? $"there is no key '{name}' in a {kind}; did you mean '{near}'?"
-                : $"there is no key '{name}' in a {kind}; there are {string.Join(", ", _known)}.", key);
+                : $"there is no key '{name}' in a {kind}; available: {string.Join(", ", _known)}.", key);
         }
     }
 }

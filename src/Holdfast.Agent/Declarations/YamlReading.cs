@@ -23,7 +23,7 @@ internal sealed class YamlReading(string fileName)
     {
         if (yaml.Length > MaxLength)
         {
-            Report("", "is longer than 1 MiB, which no declaration is.", null);
+            Report("", "exceeds the size limit of 1 MiB.", null);
             return [];
         }
 
@@ -37,7 +37,7 @@ internal sealed class YamlReading(string fileName)
         }
         catch (YamlException error)
         {
-            Problems.Add(new DeclarationProblem("", $"cannot be read as YAML: {error.InnerException?.Message ?? error.Message}", fileName, (int)error.Start.Line, (int)error.Start.Column));
+            Problems.Add(new DeclarationProblem("", $"is not valid YAML: {error.InnerException?.Message ?? error.Message}", fileName, (int)error.Start.Line, (int)error.Start.Column));
             return [];
         }
     }
@@ -62,7 +62,7 @@ internal sealed class YamlReading(string fileName)
     {
         if (node is YamlScalarNode scalar && !IsEmpty(node)) return scalar.Value ?? "";
 
-        Report(path, IsEmpty(node) ? "has no value; give one or leave the key out." : "must be one text.", node);
+        Report(path, IsEmpty(node) ? "has no value; set one or remove the key." : "must be a string.", node);
         return null;
     }
 
@@ -81,7 +81,7 @@ internal sealed class YamlReading(string fileName)
 
         IReadOnlyList<(string, YamlNode)> Refuse()
         {
-            Report(path, "must be a list of texts.", node);
+            Report(path, "must be a list of strings.", node);
             return [];
         }
     }
@@ -106,7 +106,7 @@ internal sealed class YamlReading(string fileName)
         {
             depth += parser.Current!.NestingIncrease;
             nodes++;
-            var complaint = depth > MaxDepth ? "is nested deeper than any declaration is." : nodes > MaxNodes ? "has more values than any declaration has." : null;
+            var complaint = depth > MaxDepth ? "is nested too deeply." : nodes > MaxNodes ? "has too many values." : null;
             if (complaint is null) continue;
 
             Problems.Add(new DeclarationProblem("", complaint, fileName, (int)parser.Current.Start.Line, (int)parser.Current.Start.Column));

@@ -22,17 +22,17 @@ internal sealed class CertificateCheck : ICheck
         if (context.Runtime.Keys is not { } keys) yield break;
         using var own = keys.LoadCertificate();
         yield return OfTerm(context, "This node's certificate", own.NotAfter, Soon, $"holdfast node renew-certificate {context.Runtime.Node}");
-        yield return OfTerm(context, "The cluster's authority", keys.Authority().NotAfter, SoonForAuthority, "Replace it while everything runs: holdfast cluster authority replace");
+        yield return OfTerm(context, "The cluster's certificate authority", keys.Authority().NotAfter, SoonForAuthority, "Replace it without downtime: holdfast cluster authority replace");
         if (context.Runtime.Feed.Current is { View: { Authority: { Value: var trusted } } view } && (trusted is not { Next: null, Former: null } || AuthorityChange.Behind(view).Contains(context.Runtime.Node)))
-            yield return context.Warning(Name, "The cluster's authority is being replaced, and that was not finished.", "Go on with it: holdfast cluster authority replace");
+            yield return context.Warning(Name, "The certificate authority replacement is unfinished.", "Resume it: holdfast cluster authority replace");
         if (context.Runtime.Feed.Current is { } state && state.View.Nodes.TryGetValue(context.Runtime.Node, out var record) && !record.Value.IsCertificate(own.GetCertHashString(HashAlgorithmName.SHA256)))
-            yield return context.Problem(Name, "This node's certificate is not the one on record: no other node answers it.", "Evict this node on another one, and join it again.");
+            yield return context.Problem(Name, "This node's certificate does not match the registered one, so other nodes reject it.", "Evict this node from another node, then join it again.");
     }
 
     private static Finding OfTerm(CheckContext context, string whose, DateTime until, TimeSpan soon, string todo)
     {
         var left = until.ToUniversalTime() - context.Time.GetUtcNow();
-        var figures = $"{whose} is good until {until.ToUniversalTime():yyyy-MM-dd}";
+        var figures = $"{whose} is valid until {until.ToUniversalTime():yyyy-MM-dd}";
         return left < VerySoon ? context.Problem(Name, $"{figures}.", todo) : left < soon ? context.Warning(Name, $"{figures}.", todo) : context.Ok(Name, $"{figures}.");
     }
 }

@@ -32,15 +32,15 @@ internal sealed class DiskCheck : ICheck
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return [.. findings, context.Problem(Name, $"{context.StateDirectory} cannot be written: {exception.Message}", "Mend the file system: without it this node's member of the store ends.")];
+            return [.. findings, context.Problem(Name, $"{context.StateDirectory} cannot be written: {exception.Message}", "Fix the file system. This node's copy of the cluster store needs it.")];
         }
 
         flushes.Sort();
         var (usual, slow, worst) = (flushes[flushes.Count / 2], flushes[flushes.Count * 9 / 10], flushes[^1]);
-        var figures = $"A flush of 4 KiB below {context.StateDirectory} takes {usual.TotalMilliseconds:0.0} ms, one in ten {slow.TotalMilliseconds:0.0} ms and more, at worst {worst.TotalMilliseconds:0.0} ms";
+        var figures = $"A 4 KiB fsync in {context.StateDirectory} takes {usual.TotalMilliseconds:0.0} ms (median), {slow.TotalMilliseconds:0.0} ms (90th percentile), {worst.TotalMilliseconds:0.0} ms (maximum)";
         var allowed = context.Runtime.Profile.CommitTime;
-        findings.Add(slow > allowed ? context.Problem(Name, $"{figures}; profile {context.Runtime.Profile.Name} allows {allowed.TotalMilliseconds:0} ms for a whole commit.", "Put the state folder on a faster disk of its own, or use a slower timing profile.")
-            : slow > allowed / 2 ? context.Warning(Name, $"{figures}; that is most of the {allowed.TotalMilliseconds:0} ms that profile {context.Runtime.Profile.Name} allows for a commit.", "Put the state folder on a faster disk of its own.")
+        findings.Add(slow > allowed ? context.Problem(Name, $"{figures}; profile {context.Runtime.Profile.Name} allows {allowed.TotalMilliseconds:0} ms for a whole commit.", "Put the state directory on a faster, dedicated disk, or use a slower timing profile.")
+            : slow > allowed / 2 ? context.Warning(Name, $"{figures}; that is most of the {allowed.TotalMilliseconds:0} ms that profile {context.Runtime.Profile.Name} allows for a commit.", "Put the state directory on a faster, dedicated disk.")
             : context.Ok(Name, $"{figures}."));
         return findings;
     }
@@ -49,8 +49,8 @@ internal sealed class DiskCheck : ICheck
     {
         var free = new DriveInfo(context.StateDirectory).AvailableFreeSpace;
         var figures = $"{context.StateDirectory} has {free >> 20} MiB free";
-        return free < LeastFree ? context.Problem(Name, $"{figures}: the store's member here ends when it cannot write.", "Make room.")
-            : free < LittleFree ? context.Warning(Name, $"{figures}; the store may take up to {EtcdUpkeep.QuotaBytes >> 30} GiB.", "Make room.")
+        return free < LeastFree ? context.Problem(Name, $"{figures}: the cluster store stops on this node if the disk fills up.", "Free up disk space.")
+            : free < LittleFree ? context.Warning(Name, $"{figures}; the cluster store can grow to {EtcdUpkeep.QuotaBytes >> 30} GiB.", "Free up disk space.")
             : context.Ok(Name, $"{figures}.");
     }
 }

@@ -39,7 +39,7 @@ internal sealed class Examination(NodeRuntime runtime, string version, string st
             }
             catch (Exception exception) when (exception is HoldfastException or LeashRefusedException or IOException)
             {
-                findings.Add(context.Problem(check.GetType().Name.Replace("Check", "", StringComparison.Ordinal).ToLowerInvariant(), $"It could not be looked at: {exception.Message}", "See 'journalctl -u holdfast'."));
+                findings.Add(context.Problem(check.GetType().Name.Replace("Check", "", StringComparison.Ordinal).ToLowerInvariant(), $"The check could not run: {exception.Message}", "See 'journalctl -u holdfast'."));
             }
         }
 
@@ -71,5 +71,5 @@ internal sealed class Examination(NodeRuntime runtime, string version, string st
 
     private async Task<IReadOnlyList<Finding>> AskAsync(NodeRecord other, CancellationToken cancellationToken) =>
         runtime.Peers is { } peers && await peers.TryAskAsync(other, "v1/peer/doctor", ApiJson.Default.IReadOnlyListFinding, PeerLimit, cancellationToken) is { } findings ? findings
-            : [new Finding(other.Name.Value, "network", FindingLevel.Problem, $"{other.Name} could not be asked to look at itself.", $"Run 'holdfast doctor' on {other.Name}.")];
+            : [new Finding(other.Name.Value, "network", FindingLevel.Problem, $"Could not run the health checks on {other.Name}.", $"Run 'holdfast doctor' on {other.Name}.")];
 }

@@ -37,13 +37,13 @@ internal sealed class MtuCheck : ICheck
         if (!IPAddress.TryParse(other.Address, out var address) || address.AddressFamily != AddressFamily.InterNetwork) return null;
         try
         {
-            if (!await AnswersAsync(address, 0)) return context.Warning(Name, $"{other.Name} answers no ping, so the size of packets on the way to it is not known.", "Let ICMP echo through between nodes; it is also what path MTU discovery needs.");
-            return await AnswersAsync(address, mtu - HeaderBytes) ? context.Ok(Name, $"Packets of {mtu} bytes get to {other.Name} and back.")
-                : context.Problem(Name, $"Packets of {mtu} bytes, the MTU here, do not get to {other.Name} and back, though small ones do.", "Give every interface and switch on the way the same MTU.");
+            if (!await AnswersAsync(address, 0)) return context.Warning(Name, $"{other.Name} does not respond to ping, so the path MTU could not be tested.", "Allow ICMP between nodes; path MTU discovery also needs it.");
+            return await AnswersAsync(address, mtu - HeaderBytes) ? context.Ok(Name, $"Packets of {mtu} bytes reach {other.Name} and return.")
+                : context.Problem(Name, $"Pings of {mtu} bytes (the local MTU) to {other.Name} are lost, but small ones succeed.", "Set the same MTU on every interface and switch along the path.");
         }
         catch (Exception exception) when (exception is PingException or PlatformNotSupportedException or SocketException)
         {
-            return context.Warning(Name, $"The size of packets on the way to {other.Name} could not be tried: {(exception.InnerException ?? exception).Message}", "Run the agent as root.");
+            return context.Warning(Name, $"The path MTU to {other.Name} could not be tested: {(exception.InnerException ?? exception).Message}", "Run the agent as root.");
         }
     }
 

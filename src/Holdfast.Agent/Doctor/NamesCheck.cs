@@ -27,7 +27,7 @@ internal sealed class NamesCheck : ICheck
             }
         }
 
-        return findings.Count > 0 ? findings : [context.Ok(Name, "No service here answers under the node's name instead of its role's.")];
+        return findings.Count > 0 ? findings : [context.Ok(Name, "No service on this node uses the node's host name instead of its role's network name.")];
     }
 
     /// <summary>Whether it stands on one network name, could take it for its machine's, and nobody has said whether it shall.</summary>
@@ -35,8 +35,8 @@ internal sealed class NamesCheck : ICheck
         resource.Text(ComputerName.Rule.Name) is null && ResourceTypes.TryFind(resource.Type, out var type) && type.Properties.Contains(ComputerName.Rule) && ComputerName.Find(role, resource) is not null;
 
     private static Finding OfNodeName(CheckContext context, RoleSpec role, ResourceSpec resource) =>
-        context.Warning(Name, $"{role.Name}/{resource.Name} takes {context.Runtime.Node} for the name of its machine and answers under it; clients know it as {ComputerName.Find(role, resource)}.",
-            $"'holdfast doctor --repair' sets {ComputerName.Rule.Name} of it to yes, which restarts it once; set it to no if it is meant so.") with { Repair = $"{role.Name}/{resource.Name}" };
+        context.Warning(Name, $"{role.Name}/{resource.Name} uses {context.Runtime.Node} as its host name, but clients know it as {ComputerName.Find(role, resource)}.",
+            $"'holdfast doctor --repair' sets {ComputerName.Rule.Name} to yes and restarts the resource. Set it to no if this is intended.") with { Repair = $"{role.Name}/{resource.Name}" };
 
     // Namespaces are told apart by the kernel's number for them.
     private static bool SeesNodeName(int process)

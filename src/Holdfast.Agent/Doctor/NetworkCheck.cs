@@ -21,35 +21,35 @@ internal sealed class NetworkCheck : ICheck
     private static async Task<IEnumerable<Finding>> LookAtAsync(CheckContext context, NodeRecord other, CancellationToken cancellationToken)
     {
         List<Finding> findings = [];
-        foreach (var (port, what) in other.Voter ? new[] { (other.ApiPort, "node API"), (EtcdSupervisor.ClientPort, "etcd, clients"), (EtcdSupervisor.PeerPort, "etcd, members") } : [(other.ApiPort, "node API")])
+        foreach (var (port, what) in other.Voter ? new[] { (other.ApiPort, "node API"), (EtcdSupervisor.ClientPort, "etcd client port"), (EtcdSupervisor.PeerPort, "etcd peer port") } : [(other.ApiPort, "node API")])
         {
             if (await TryConnectAsync(context, other.Address, port, cancellationToken) is { } refusal)
-                findings.Add(context.Problem(Name, $"{other.Name} cannot be reached at {other.Address} port {port} ({what}): {refusal}.", $"See that {other.Name} is up and that no firewall between {context.Runtime.Node} and {other.Name} drops TCP {port}."));
+                findings.Add(context.Problem(Name, $"{other.Name} cannot be reached at {other.Address} port {port} ({what}): {refusal}.", $"Check that {other.Name} is up and that no firewall between {context.Runtime.Node} and {other.Name} drops TCP {port}."));
         }
 
         if (findings.Count > 0) return findings;
         if (await PulseMeasure.TakeAsync(context.Runtime.Peers!, other, context.Time, cancellationToken) is not { } measure)
-            return [context.Problem(Name, $"{other.Name} accepts connections and does not answer as a node of this cluster.", $"See 'journalctl -u holdfast' on {other.Name}; if its certificate is not the one on record, evict it and join it again.")];
+            return [context.Problem(Name, $"{other.Name} accepts connections but does not respond as a node of this cluster.", $"See 'journalctl -u holdfast' on {other.Name}; if its certificate does not match the registered one, evict it and join it again.")];
         var (best, worst) = (measure.Best, measure.Worst);
         findings.Add(worst > context.Runtime.Profile.CommitTime
-            ? context.Problem(Name, $"A round trip to {other.Name} takes {best.TotalMilliseconds:0.0} to {worst.TotalMilliseconds:0.0} ms; profile {context.Runtime.Profile.Name} allows {context.Runtime.Profile.CommitTime.TotalMilliseconds:0} ms for a whole commit.", "Use a calmer network, or a slower timing profile.")
-            : context.Ok(Name, $"{other.Name} answers in {best.TotalMilliseconds:0.0} to {worst.TotalMilliseconds:0.0} ms."));
+            ? context.Problem(Name, $"A round trip to {other.Name} takes {best.TotalMilliseconds:0.0} to {worst.TotalMilliseconds:0.0} ms; profile {context.Runtime.Profile.Name} allows {context.Runtime.Profile.CommitTime.TotalMilliseconds:0} ms for a whole commit.", "Reduce network latency, or use a slower timing profile.")
+            : context.Ok(Name, $"{other.Name} responds in {best.TotalMilliseconds:0.0} to {worst.TotalMilliseconds:0.0} ms."));
         findings.Add(OfClock(context, other, measure.Ahead));
         findings.AddRange(OfVersions(context, other, measure.Pulse));
         return findings;
     }
 
     private static Finding OfClock(CheckContext context, NodeRecord other, TimeSpan ahead) => ahead.Duration() > ClockTolerance
-        ? context.Warning("clocks", $"The wall clock of {other.Name} is {Math.Abs(ahead.TotalSeconds):0.0} s {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} this one.", "Synchronise time on both (chrony, systemd-timesyncd). No lease depends on it; budgets, windows, certificates and the order of events do.")
+        ? context.Warning("clocks", $"The wall clock of {other.Name} is {Math.Abs(ahead.TotalSeconds):0.0} s {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} this one.", "Synchronize both clocks (chrony, systemd-timesyncd). Leases do not depend on them, but failover limits, time windows, certificates and event order do.")
         : context.Ok("clocks", $"The wall clock of {other.Name} differs by {Math.Abs(ahead.TotalMilliseconds):0} ms.");
 
     private static IEnumerable<Finding> OfVersions(CheckContext context, NodeRecord other, Pulse theirs)
     {
         var ours = context.Here;
         yield return theirs.Version == ours.Version ? context.Ok("versions", $"{other.Name} runs {theirs.Version} too.")
-            : context.Warning("versions", $"{other.Name} runs {theirs.Version}, this node {ours.Version}.", "Bring all nodes to one version, one node after the other.");
+            : context.Warning("versions", $"{other.Name} runs {theirs.Version}, this node {ours.Version}.", "Upgrade all nodes to the same version: holdfast cluster upgrade");
         if (theirs.Etcd is not null && ours.Etcd is not null && theirs.Etcd != ours.Etcd)
-            yield return context.Warning("versions", $"etcd is {theirs.Etcd} on {other.Name} and {ours.Etcd} here.", "Bring all nodes to one version of etcd, one node after the other.");
+            yield return context.Warning("versions", $"etcd is {theirs.Etcd} on {other.Name} and {ours.Etcd} here.", "Upgrade etcd to the same version on all nodes, one node at a time.");
     }
 
     private static async Task<string?> TryConnectAsync(CheckContext context, string address, int port, CancellationToken cancellationToken)
@@ -64,11 +64,11 @@ internal sealed class NetworkCheck : ICheck
         }
         catch (SocketException exception)
         {
-            return exception.SocketErrorCode == SocketError.ConnectionRefused ? "nobody listens there" : exception.Message;
+            return exception.SocketErrorCode == SocketError.ConnectionRefused ? "connection refused" : exception.Message;
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            return $"no answer within {AnswerLimit.TotalSeconds:0} s";
+            return $"no response within {AnswerLimit.TotalSeconds:0} s";
         }
     }
 }

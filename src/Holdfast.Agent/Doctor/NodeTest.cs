@@ -13,11 +13,11 @@ internal sealed class NodeTest(NodeRuntime runtime, Examination examination, Tim
     public async Task<NodeTestAnswer> TestAsync(NodeName name, CancellationToken cancellationToken)
     {
         var node = runtime.Operations.FindNode(name).Value;
-        if (node.Name == runtime.Node || runtime.Peers is not { } peers) return Answer(node, new PulseMeasure(TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, await examination.PulseAsync(cancellationToken)), $"Node {node.Name} is the one that was asked.");
+        if (node.Name == runtime.Node || runtime.Peers is not { } peers) return Answer(node, new PulseMeasure(TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, await examination.PulseAsync(cancellationToken)), $"Node {node.Name} is the node that ran the test.");
         return await PulseMeasure.TakeAsync(peers, node, time, cancellationToken) is { } measure
-            ? Answer(node, measure, $"Node {node.Name} answers {runtime.Node} in {measure.Best.TotalMilliseconds:0.0} to {measure.Worst.TotalMilliseconds:0.0} ms.")
-            : new NodeTestAnswer(node.Name.Value, false, $"Node {node.Name} does not answer {runtime.Node} at {node.Address} port {node.ApiPort} as a node of this cluster.",
-                $"See that it is up, that its agent runs ('systemctl status holdfast' there), and that no firewall on the way drops TCP {node.ApiPort}.", null, null, null, null, []);
+            ? Answer(node, measure, $"Node {node.Name} responds to {runtime.Node} in {measure.Best.TotalMilliseconds:0.0} to {measure.Worst.TotalMilliseconds:0.0} ms.")
+            : new NodeTestAnswer(node.Name.Value, false, $"Node {node.Name} does not respond to {runtime.Node} at {node.Address} port {node.ApiPort} as a node of this cluster.",
+                $"Check that it is up, that its agent is running ('systemctl status holdfast') and that no firewall drops TCP {node.ApiPort}.", null, null, null, null, []);
     }
 
     private static NodeTestAnswer Answer(NodeRecord node, PulseMeasure measure, string sentence) => new(

@@ -21,10 +21,10 @@ internal sealed class PowerCheck : ICheck
         if (!view.Nodes.TryGetValue(context.Runtime.Node, out var own) || own.Value.Kind != NodeKind.Member) return [];
         var tried = await Task.WhenAll(context.Others.Where(node => node.Settings?.Power is not null).Select(async node =>
             await TryAsync(context, switches, node.Name, Planner.IsUp(view, seen, node.Name), cancellationToken) is { } trouble
-                ? context.Problem(Name, $"The power switch of {node.Name} {trouble}.", $"Mend it, or what it is set to: 'holdfast node show {node.Name}'. If {node.Name} were lost now, {context.Runtime.Node} could not switch it off.")
-                : context.Ok(Name, $"The power switch of {node.Name} answers.")));
+                ? context.Problem(Name, $"The fence device of {node.Name} {trouble}.", $"Check the device and its settings: 'holdfast node show {node.Name}'. If {node.Name} failed now, {context.Runtime.Node} could not fence it.")
+                : context.Ok(Name, $"The fence device of {node.Name} responds.")));
         return own.Value.Settings?.Power is null && Relying(view, context.Runtime.Node) is { Count: > 0 } roles
-            ? [.. tried, context.Warning(Name, $"This node has no power switch: if it were lost, {string.Join(", ", roles)} would wait for an operator's word.", $"'holdfast node set {context.Runtime.Node} \"power=fence_… …\"'.")]
+            ? [.. tried, context.Warning(Name, $"This node has no fence device: if it fails, {string.Join(", ", roles)} will wait for manual fencing confirmation.", $"Configure one: 'holdfast node set {context.Runtime.Node} \"power=fence_… …\"'.")]
             : tried;
     }
 
@@ -38,7 +38,7 @@ internal sealed class PowerCheck : ICheck
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"did not answer within {Limit.TotalSeconds:0} s";
+            return $"did not respond within {Limit.TotalSeconds:0} s";
         }
     }
 

@@ -23,16 +23,16 @@ internal sealed class RecordsCheck : ICheck
     /// <summary>What is wrong, and what is left alone for it.</summary>
     public static string Describe(UnreadableRecord record) => $"The record {record.Key} in the store {(record.Revision == 0 ? "is missing" : "cannot be read")}: {record.Problem.TrimEnd('.')}. " + record switch
     {
-        { Role: { } role } => $"Role {role} is left as it is, wherever it is: it is neither started nor stopped nor moved.",
-        { Node: { } node } => $"Roles on {node} are left there, and it is given no others.",
-        { IsSettings: true } => "The settings known before hold until their next change.",
-        _ => "Everything else goes on.",
+        { Role: { } role } => $"Role {role} will not be started, stopped or moved.",
+        { Node: { } node } => $"Node {node} keeps its roles and accepts no new ones.",
+        { IsSettings: true } => "The last known settings remain in effect until they are next changed.",
+        _ => "Nothing else is affected.",
     };
 
     internal static string WhatToDo(ClusterView view, UnreadableRecord record) =>
         record.Role is { } role && record.Key == RegistryKeys.Placement(role)
-            ? $"Make sure that {role} is offline on every node (a node on which it runs: 'holdfast node drain', then 'systemctl stop holdfast' there). Then write this there with the store's own client (etcdctl put, psql): {Encoding.UTF8.GetString(RegistryJson.Encode(Anew(view, role), RegistryJson.Default.Placement).Span)}"
-            : $"{(RestorePlan.Covers(record.Key) ? "'holdfast cluster restore' with the last backup of the configuration puts it back. Or write" : "Write")} it as it was, with the store's own client (etcdctl put, psql); if it is of no use to anybody, delete it there.";
+            ? $"Make sure that {role} is offline on every node (if it is running, use 'holdfast node drain', then 'systemctl stop holdfast' on that node). Then write this value to the key with etcdctl put or psql: {Encoding.UTF8.GetString(RegistryJson.Encode(Anew(view, role), RegistryJson.Default.Placement).Span)}"
+            : $"{(RestorePlan.Covers(record.Key) ? "Restore the latest configuration backup with 'holdfast cluster restore', or write" : "Write")} the original value with etcdctl put or psql. If the record is not needed, delete it.";
 
     private static Placement Anew(ClusterView view, RoleName role)
     {

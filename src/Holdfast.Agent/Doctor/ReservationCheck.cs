@@ -26,8 +26,8 @@ internal sealed class ReservationCheck : ICheck
             {
                 var device = disk.RequiredText("device");
                 findings.Add(await FindAsync(device, cancellationToken) is { } problem
-                    ? context.Problem(Name, $"{device} is reserved for {role.Name} on {status.Value.Node}, and this node {problem}.", $"Were {status.Value.Node} lost, {role.Name} could not start here. Compare 'lsblk --scsi' on both.")
-                    : context.Ok(Name, $"This node could take {device} of {role.Name}."));
+                    ? context.Problem(Name, $"{device} is reserved for {role.Name} on {status.Value.Node}, but this node {problem}.", $"If {status.Value.Node} fails, {role.Name} cannot start here. Compare 'lsblk --scsi' on both nodes.")
+                    : context.Ok(Name, $"This node can take over {device} for {role.Name}."));
             }
         }
 
@@ -36,14 +36,14 @@ internal sealed class ReservationCheck : ICheck
 
     private static async Task<string?> FindAsync(string device, CancellationToken cancellationToken)
     {
-        if (await BlockDevices.FindAsync(device, cancellationToken) is not { } path) return "does not have it";
+        if (await BlockDevices.FindAsync(device, cancellationToken) is not { } path) return "cannot find the device";
         try
         {
             return await DiskReservation.ReadAsync(path, cancellationToken).WaitAsync(Limit, TimeProvider.System, cancellationToken) is null ? "cannot reserve it" : null;
         }
         catch (TimeoutException)
         {
-            return $"gets no answer from it within {Limit.TotalSeconds:0} s";
+            return $"gets no response from it within {Limit.TotalSeconds:0} s";
         }
     }
 }

@@ -15,7 +15,7 @@ internal static class RoleFindings
         var (view, seen) = runtime.Operations.Situation();
         var lost = StatusReport.Roles(runtime, view, seen).Where(role => role.Desired == DesiredState.Online && (role.State == "failed" || role.Blocked)).ToList();
         var findings = lost.Take(Most).Select(role => Problem($"{role.Name} is {role.State}: {role.Reason.TrimEnd('.')}.", $"See 'holdfast role explain {role.Name}'."));
-        return [.. findings, .. lost.Count > Most ? [Problem($"So are {lost.Count - Most} roles more.", "See 'holdfast role list'.")] : (Finding[])[]];
+        return [.. findings, .. lost.Count > Most ? [Problem($"{lost.Count - Most} more roles are affected.", "See 'holdfast role list'.")] : (Finding[])[]];
 
         Finding Problem(string what, string todo) => new(runtime.Node.Value, "roles", FindingLevel.Problem, what, todo);
     }

@@ -16,24 +16,24 @@ internal sealed class StoreCheck : ICheck
     public async Task<IReadOnlyList<Finding>> LookAsync(CheckContext context, CancellationToken cancellationToken)
     {
         var runtime = context.Runtime;
-        if (runtime.Identity.Store == StoreKind.Embedded) return [context.Ok(Name, "The store is a file of this node.")];
+        if (runtime.Identity.Store == StoreKind.Embedded) return [context.Ok(Name, "The cluster store is a local file.")];
         List<Finding> findings = [];
-        if (runtime.Feed.Trouble is { } trouble) findings.Add(context.Problem(Name, $"The store cannot be followed: {trouble}", runtime.EtcdOptions is null ? "Bring back the database, or the way to it." : "Bring back a node or the witness: a majority of the voters has to be up."));
+        if (runtime.Feed.Trouble is { } trouble) findings.Add(context.Problem(Name, $"The cluster store is unreachable: {trouble}", runtime.EtcdOptions is null ? "Check the database and the network connection to it." : "Bring a node or the witness back online: quorum needs a majority of voters."));
         else if (runtime.Feed.Current is { } state) findings.Add(OfQuorum(context, StoreQuorum.Of(state.View)));
         if (runtime is { Identity.Store: StoreKind.Postgres, Keys: { } keys } && PostgresAddress.Parse(keys.LoadStoreAddress()).Exposure is { } exposure)
-            findings.Add(context.Warning(Name, exposure, $"Put sslmode=verify-full into the address in {context.StateDirectory}/trust/store.url on every node, then 'systemctl restart holdfast' there, one node after the other; and change the password."));
+            findings.Add(context.Warning(Name, exposure, $"Add sslmode=verify-full to the URL in {context.StateDirectory}/trust/store.url and run 'systemctl restart holdfast', one node at a time. Then change the database password."));
         if (!runtime.Identity.Voter || runtime.EtcdOptions is not { } options) return findings;
         using var etcd = new EtcdCluster(options);
         try
         {
             var status = await etcd.StatusAsync(options.Endpoints[0], cancellationToken);
-            findings.Add(status.IsFull ? context.Problem(Name, $"The store is full and takes no writes, so no node can keep its lease: the member of etcd here has {status.DatabaseBytes >> 20} MiB, and {EtcdUpkeep.QuotaBytes >> 20} MiB is the most.", "Nothing at first: within a minute old revisions are dropped by themselves. If it stays full, somebody else keeps data in this etcd: delete them with etcdctl, which is still possible.")
-                : status.Errors.IsEmpty ? context.Ok(Name, $"The member of etcd here ({status.Version}) uses {status.DatabaseBytesInUse >> 10} KiB.")
-                : context.Problem(Name, $"The member of etcd here complains: {string.Join(", ", status.Errors)}.", $"See {context.StateDirectory}/log/etcd.log."));
+            findings.Add(status.IsFull ? context.Problem(Name, $"The cluster store is full and rejects writes, so no node can renew its lease. The local etcd member uses {status.DatabaseBytes >> 20} MiB; the quota is {EtcdUpkeep.QuotaBytes >> 20} MiB.", "Wait a minute for automatic compaction. If it stays full, another application is storing data in this etcd; delete that data with etcdctl.")
+                : status.Errors.IsEmpty ? context.Ok(Name, $"The local etcd member ({status.Version}) uses {status.DatabaseBytesInUse >> 10} KiB.")
+                : context.Problem(Name, $"The local etcd member reports errors: {string.Join(", ", status.Errors)}.", $"See {context.StateDirectory}/log/etcd.log."));
         }
         catch (HoldfastException exception)
         {
-            findings.Add(context.Problem(Name, $"The member of etcd here does not answer: {exception.Message}", $"See {context.StateDirectory}/log/etcd.log; the agent starts it again when it ends."));
+            findings.Add(context.Problem(Name, $"The local etcd member is not responding: {exception.Message}", $"See {context.StateDirectory}/log/etcd.log. The agent restarts etcd if it exits."));
         }
 
         return findings;
@@ -41,8 +41,8 @@ internal sealed class StoreCheck : ICheck
 
     private static Finding OfQuorum(CheckContext context, StoreQuorum quorum) => quorum switch
     {
-        { Holds: false } => context.Problem(Name, quorum.ToString(), "Bring back a node or the witness."),
-        { Voters: 1 } => context.Warning(Name, "One node votes: the loss of it stops the cluster.", "Join two more nodes, or a node and a witness."),
+        { Holds: false } => context.Problem(Name, quorum.ToString(), "Bring a node or the witness back online."),
+        { Voters: 1 } => context.Warning(Name, "The cluster has one voter and stops if it fails.", "Join two more nodes, or a node and a witness."),
         { IsBarely: true } => context.Warning(Name, quorum.ToString(), "Bring back the nodes that are down, or join another node or a witness."),
         _ => context.Ok(Name, quorum.ToString()),
     };

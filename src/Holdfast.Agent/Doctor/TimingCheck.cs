@@ -24,16 +24,16 @@ internal sealed class TimingCheck : ICheck
         }
         catch (StoreUnavailableException exception)
         {
-            return [context.Problem(Name, $"A commit to the store was not answered in time: {exception.Message}", "See that a majority of the voters is up; if it is, take load off their disks and processors.")];
+            return [context.Problem(Name, $"A commit to the cluster store timed out: {exception.Message}", "Check that a majority of voters is up. If so, reduce their disk and CPU load.")];
         }
 
         var misfits = TimingFit.Misfits(context.Runtime.Profile, measured);
         var better = TimingFit.Suggest(measured);
         Finding[] unfinished = context.Runtime is { Etcd: not null, StoreProfile.Name: var members } && members != context.Runtime.Profile.Name
-            ? [context.Warning(Name, $"The member of etcd here has the timing {members}, the leases {context.Runtime.Profile.Name}: a change was not finished.", $"Run 'holdfast cluster profile {context.Runtime.Profile.Name}', or the other one to go back.")] : [];
+            ? [context.Warning(Name, $"A timing profile change is unfinished: the local etcd member uses {members}, but leases use {context.Runtime.Profile.Name}.", $"Run 'holdfast cluster profile {context.Runtime.Profile.Name}', or give the other profile to switch to that one.")] : [];
         return misfits.Count == 0
-            ? [context.Ok(Name, $"Profile {context.Runtime.Profile.Name} fits: one commit in ten takes {measured.SlowCommit.TotalMilliseconds:0.0} ms and more, the scheduler was {measured.Jitter.TotalMilliseconds:0.0} ms late at worst{(measured.WorstSweep == TimeSpan.Zero ? "" : $", and ending everything took {measured.WorstSweep.TotalMilliseconds:0.0} ms at worst")}."), .. unfinished]
-            : [.. unfinished, .. misfits.Select(misfit => context.Problem(Name, misfit, better is null ? "This machine or its store is too slow for any profile: take load off it." : $"Take load off it, or change the timing: holdfast cluster profile {better.Name}"))];
+            ? [context.Ok(Name, $"Profile {context.Runtime.Profile.Name} fits: commit latency {measured.SlowCommit.TotalMilliseconds:0.0} ms (90th percentile), maximum scheduling delay {measured.Jitter.TotalMilliseconds:0.0} ms{(measured.WorstSweep == TimeSpan.Zero ? "" : $", maximum time to kill all resources {measured.WorstSweep.TotalMilliseconds:0.0} ms")}."), .. unfinished]
+            : [.. unfinished, .. misfits.Select(misfit => context.Problem(Name, misfit, better is null ? "This machine or the cluster store is too slow for any timing profile. Reduce its load." : $"Reduce the load, or use a slower profile: holdfast cluster profile {better.Name}"))];
     }
 
     /// <summary>Measures what the rules of timing profiles are about.</summary>

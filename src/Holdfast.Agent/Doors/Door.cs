@@ -34,7 +34,7 @@ internal sealed class Door(NodeRuntime runtime, AgentOptions options, Func<WebAp
             }
             catch (IOException taken)
             {
-                if (!said) journal.Add("door.closed", $"The console cannot be reached at this node: {taken.Message}");
+                if (!said) journal.Add("door.closed", $"The console is unavailable on this node: {taken.Message}");
                 said = true;
                 await Task.Delay(Pause, time, cancellationToken);
             }
@@ -57,8 +57,8 @@ internal sealed class Door(NodeRuntime runtime, AgentOptions options, Func<WebAp
         app.Use((http, next) => http.Request.Path.StartsWithSegments("/api") ? spans.ServeAsync(http, next) : next(http));
         app.Run(http => http.Request.Path.Value switch
         {
-            "/health" => HealthAsync(http, runtime.Feed.Trouble is null, runtime.Feed.Trouble ?? "This node has its store."),
-            "/health/leader" => HealthAsync(http, Where() is ManagementPlace.Here, Where() is ManagementPlace.Here ? "This node owns the management service." : "Another node owns the management service, or none."),
+            "/health" => HealthAsync(http, runtime.Feed.Trouble is null, runtime.Feed.Trouble ?? "This node is connected to the cluster store."),
+            "/health/leader" => HealthAsync(http, Where() is ManagementPlace.Here, Where() is ManagementPlace.Here ? "This node owns the management service." : "This node does not own the management service."),
             _ => forwarder.PassAsync(http, Where(), http.Request.Path.Value ?? "/", new Said(AddressOf(http.Connection.RemoteIpAddress), null, http.Request.IsHttps)),
         });
         return app;
@@ -78,7 +78,7 @@ internal sealed class Door(NodeRuntime runtime, AgentOptions options, Func<WebAp
     // Without a certificate (one machine alone) nothing but this machine may be spoken to in the clear.
     private void Secure(ListenOptions listen)
     {
-        if (runtime.Keys is not { } keys) throw new IOException("this node has no certificate to show; it listens on loopback addresses only.");
+        if (runtime.Keys is not { } keys) throw new IOException("this node has no TLS certificate, so it can listen only on loopback addresses.");
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
             OnConnection = _ => ValueTask.FromResult(new SslServerAuthenticationOptions { ServerCertificateContext = keys.DoorCertificate() }), // Each time: it may have been renewed.

@@ -52,7 +52,7 @@ internal sealed class Forwarder : IDisposable
         ManagementPlace.There(var node) when _peers is not null =>
             PassAsync(http, _peers, new Uri($"https://{DoorAddress.At(node.Address, node.ApiPort)}{PeerPrefix}{path}{http.Request.QueryString}"), said),
         ManagementPlace.Nowhere(var reason) => AwayAsync(http, reason),
-        _ => AwayAsync(http, "This node does not speak to others."),
+        _ => AwayAsync(http, "This node cannot forward requests to other nodes."),
     };
 
     /// <inheritdoc/>
@@ -100,7 +100,7 @@ internal sealed class Forwarder : IDisposable
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or IOException)
         {
-            if (!http.RequestAborted.IsCancellationRequested) await AwayAsync(http, "The management service does not answer yet: it is being started, or goes over to another node.");
+            if (!http.RequestAborted.IsCancellationRequested) await AwayAsync(http, "The management service is not responding yet. It is starting or moving to another node.");
             return;
         }
 
@@ -131,13 +131,13 @@ internal sealed class Forwarder : IDisposable
         http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
         http.Response.ContentType = "text/html; charset=utf-8";
         http.Response.Headers.Append("Refresh", "1");
-        return http.Response.WriteAsync($"<!doctype html><html lang=\"en\"><title>Holdfast</title><body style=\"font-family: sans-serif; margin: 4rem\"><p role=\"status\">{WebUtility.HtmlEncode(reason)} This page tries again by itself.</p></body></html>\n", http.RequestAborted);
+        return http.Response.WriteAsync($"<!doctype html><html lang=\"en\"><title>Holdfast</title><body style=\"font-family: sans-serif; margin: 4rem\"><p role=\"status\">{WebUtility.HtmlEncode(reason)} This page reloads automatically.</p></body></html>\n", http.RequestAborted);
     }
 
     private static Task AwayAsync(HttpContext http, string reason)
     {
         http.Response.Headers.RetryAfter = "1";
         if (HttpMethods.IsGet(http.Request.Method) && http.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal)) return PageAsync(http, reason);
-        return NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.Unavailable, "management.away", reason, "Try again in a moment; 'holdfast role explain management' says where it is and why."));
+        return NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.Unavailable, "management.away", reason, "Try again in a moment; 'holdfast role explain management' shows its status."));
     }
 }

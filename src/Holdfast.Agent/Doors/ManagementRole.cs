@@ -35,12 +35,12 @@ public static class ManagementRole
 
     /// <summary>Where the service is.</summary>
     internal static ManagementPlace Where(ClusterView? view, NodeName self) =>
-        view is null ? new ManagementPlace.Nowhere("This node does not know its cluster yet.")
+        view is null ? new ManagementPlace.Nowhere("This node has not loaded the cluster state yet.")
         : !view.Roles.ContainsKey(Name) ? new ManagementPlace.Nowhere("This cluster has no role 'management'.")
-        : view.Placements.TryGetValue(Name, out var failed) && failed.Value.Phase == PlacementPhase.Failed ? new ManagementPlace.Nowhere($"The management service failed and is left alone: {failed.Value.History.FirstOrDefault()?.Because.Sentence ?? "it failed too often."}")
-        : !view.Placements.TryGetValue(Name, out var placement) || placement.Value.IsFree || placement.Value.Owner is not { } owner ? new ManagementPlace.Nowhere("No node owns the management service at this moment.")
+        : view.Placements.TryGetValue(Name, out var failed) && failed.Value.Phase == PlacementPhase.Failed ? new ManagementPlace.Nowhere($"The management service has failed: {failed.Value.History.FirstOrDefault()?.Because.Sentence ?? "it exceeded its failover limit."}")
+        : !view.Placements.TryGetValue(Name, out var placement) || placement.Value.IsFree || placement.Value.Owner is not { } owner ? new ManagementPlace.Nowhere("The management service currently has no owner.")
         : owner == self ? new ManagementPlace.Here()
-        : view.Nodes.TryGetValue(owner, out var node) ? new ManagementPlace.There(node.Value) : new ManagementPlace.Nowhere($"Node {owner}, which owned the management service, is gone.");
+        : view.Nodes.TryGetValue(owner, out var node) ? new ManagementPlace.There(node.Value) : new ManagementPlace.Nowhere($"Node {owner}, which owned the management service, is no longer in the cluster.");
 }
 
 /// <summary>Where the management service is, as a node sees it.</summary>

@@ -97,7 +97,7 @@ internal sealed partial class EventJournal : IAsyncDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "journal.unreadable", $"The journal of node {Node} cannot be read: {exception.Message}", "Look at the disk of its state folder; what it cannot read is asked for again.", exception);
+            throw new HoldfastException(ErrorKind.Unavailable, "journal.unreadable", $"The journal of node {Node} cannot be read: {exception.Message}", "Check the disk that holds its state directory. The read will be retried.", exception);
         }
         finally
         {

@@ -27,7 +27,7 @@ internal sealed class RecordWatch(ClusterFeed feed, EventJournal journal)
         {
             if (_told.TryGetValue(record.Key, out var revision) && revision == record.Revision) continue;
             _told[record.Key] = record.Revision;
-            journal.Add("store.unreadable", $"{RecordsCheck.Describe(record)} 'holdfast doctor' says what to do.", record.Role?.Value);
+            journal.Add("store.unreadable", $"{RecordsCheck.Describe(record)} Run 'holdfast doctor' for repair steps.", record.Role?.Value);
         }
     }
 }

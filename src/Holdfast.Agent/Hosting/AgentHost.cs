@@ -56,7 +56,7 @@ public sealed class AgentHost : IAsyncDisposable
         Journal = new EventJournal(Path.Combine(options.StateDirectory, "events.jsonl"), NodeClock.Instance, _time, loggers.CreateLogger<EventJournal>());
     }
 
-    private ILeash Leash => _control ?? throw new InvalidOperationException("This agent has no control.");
+    private ILeash Leash => _control ?? throw new InvalidOperationException("This agent does not control the leash.");
 
     /// <summary>Gets what this machine runs; null before it belongs to a cluster.</summary>
     internal NodeRuntime? Runtime { get; private set; }
@@ -95,11 +95,11 @@ public sealed class AgentHost : IAsyncDisposable
 
     /// <summary>What runs here.</summary>
     /// <exception cref="HoldfastException">Codes <c>node.unconfigured</c>, <c>node.left-behind</c>, <c>node.suspended</c>, <c>format.too-new</c>.</exception>
-    internal NodeRuntime RequireRuntime() => Runtime is { Suspended: { } why } ? throw new HoldfastException(ErrorKind.Unavailable, "node.suspended", $"Node {Runtime.Node} takes nothing on now: {why}.", "Try again in a while.")
+    internal NodeRuntime RequireRuntime() => Runtime is { Suspended: { } why } ? throw new HoldfastException(ErrorKind.Unavailable, "node.suspended", $"Node {Runtime.Node} is not accepting requests: {why}.", "Try again later.")
         : Runtime is { LeftBehind: { } left }
-        ? throw new HoldfastException(ErrorKind.Conflict, "node.left-behind", left, "Clear this machine's state folder and join it again: 'holdfast cluster token' on a node of the cluster, then 'holdfast node join' here.")
+        ? throw new HoldfastException(ErrorKind.Conflict, "node.left-behind", left, "Clear this machine's state directory and join it again: 'holdfast cluster token' on a node of the cluster, then 'holdfast node join' here.")
         : Runtime is { Feed.Outgrown: { } outgrown } ? throw new HoldfastException(outgrown.Kind, outgrown.Code, outgrown.Message, outgrown.Hint)
-        : Runtime ?? throw new HoldfastException(ErrorKind.Conflict, "node.unconfigured", "This machine does not belong to a cluster yet.", "Make one with 'holdfast cluster create', or join one with 'holdfast node join'.");
+        : Runtime ?? throw new HoldfastException(ErrorKind.Conflict, "node.unconfigured", "This machine does not belong to a cluster yet.", "Create one with 'holdfast cluster create', or join one with 'holdfast node join'.");
 
     /// <summary>Gets what looks at this node and its cluster.</summary>
     /// <exception cref="HoldfastException">Code <c>node.unconfigured</c>.</exception>
@@ -127,7 +127,7 @@ public sealed class AgentHost : IAsyncDisposable
     /// <summary>Joins a cluster.</summary>
     internal Task<string> JoinAsync(JoinRequest request, Func<string, Task> tell, CancellationToken cancellationToken) => BecomeAsync(
         async () => await new NodeJoining(_options, Leash, Journal, _time).JoinAsync(request, tell, cancellationToken),
-        node => $"Node {node.Node} is part of cluster {node.ClusterName}.", cancellationToken);
+        node => $"Node {node.Node} joined cluster {node.ClusterName}.", cancellationToken);
 
     private async Task<string> BecomeAsync(Func<Task<NodeIdentity>> become, Func<NodeIdentity, string> say, CancellationToken cancellationToken)
     {
@@ -135,7 +135,7 @@ public sealed class AgentHost : IAsyncDisposable
         try
         {
             if (Runtime is { } already)
-                throw new HoldfastException(ErrorKind.Conflict, "node.configured", $"This machine already is node {already.Node} of cluster {already.Identity.ClusterName}.", $"To give it to another cluster: 'holdfast node evict {already.Node}' on another node, if there is one; then here 'systemctl stop holdfast', delete what is in {_options.StateDirectory}, and 'systemctl start holdfast'.");
+                throw new HoldfastException(ErrorKind.Conflict, "node.configured", $"This machine is already node {already.Node} of cluster {already.Identity.ClusterName}.", $"To move it to another cluster, run 'holdfast node evict {already.Node}' on another node, if there is one. Then, on this machine, run 'systemctl stop holdfast', empty {_options.StateDirectory} and run 'systemctl start holdfast'.");
             var identity = await become();
             Begin(new StoreFollower(identity, _options));
             await _listening.Task.WaitAsync(ReadyLimit, _time, cancellationToken); // Others may be told to join at once.
@@ -176,7 +176,7 @@ public sealed class AgentHost : IAsyncDisposable
         }
         catch (LeashRefusedException refused)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "store.not-started", $"etcd was not started: {refused.Message}", "Install the package etcd-server and disable its own service; etcd's log is STATE/log/etcd.log.", refused);
+            throw new HoldfastException(ErrorKind.Unavailable, "store.not-started", $"etcd could not be started: {refused.Message}", "Install the package etcd-server and disable its own service; etcd's log is STATE/log/etcd.log.", refused);
         }
         finally
         {

@@ -33,7 +33,7 @@ internal static partial class DurableFile
     {
         var descriptor = open(folder, ReadOnlyFolderCloseOnExec);
         using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
-        if (descriptor < 0 || fsync(descriptor) != 0) throw new IOException($"The names in {folder} could not be made durable: {Marshal.GetLastPInvokeErrorMessage()}", Marshal.GetLastPInvokeError());
+        if (descriptor < 0 || fsync(descriptor) != 0) throw new IOException($"Cannot fsync directory {folder}: {Marshal.GetLastPInvokeErrorMessage()}", Marshal.GetLastPInvokeError());
     }
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)] private static partial int open(string path, int flags);

@@ -29,7 +29,7 @@ internal sealed class Housekeeping(EventJournal journal, TimeProvider time)
             catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
             {
                 if (told != exception.Message || time.GetElapsedTime(begun) > Recovered)
-                    journal.Add("node.housekeeping", $"Node {journal.Node} cannot look after {what} now: {exception.Message.TrimEnd('.')}. It is tried again.");
+                    journal.Add("node.housekeeping", $"Background task '{what}' failed on node {journal.Node}: {exception.Message.TrimEnd('.')}. It will be retried.");
                 told = exception.Message;
             }
 

@@ -76,7 +76,7 @@ internal sealed record NodeIdentity
         if (!File.Exists(path)) return null;
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(path), IdentityJson.Default.NodeIdentity) ?? throw new JsonException("it says nothing");
+            return JsonSerializer.Deserialize(File.ReadAllBytes(path), IdentityJson.Default.NodeIdentity) ?? throw new JsonException("it is empty");
         }
         catch (JsonException exception)
         {

@@ -200,7 +200,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
 
         if (Etcd is { } etcd) await etcd.StopAsync(cancellationToken);
         var held = await _leash.GetStateAsync(cancellationToken);
-        if (held.Incarnation != 0 && !held.Expired) await _leash.ExpireAsync(held.Incarnation, "the cluster went on without this node", cancellationToken);
+        if (held.Incarnation != 0 && !held.Expired) await _leash.ExpireAsync(held.Incarnation, "the cluster was recovered without this node", cancellationToken);
     }
 
     /// <summary>Has this node's member of etcd begin anew as the others announced it, and vote once it has caught up.</summary>
@@ -227,24 +227,24 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         List<Task> loops =
         [
             Keeper.RunAsync(ending.Token), Planner.RunAsync(ending.Token), Runner.RunAsync(ending.Token), _secondKiller.RunAsync(ending.Token),
-            KeepAsync("whether the cluster went on without it", _leftBehind.RunAsync), KeepAsync("the list of voters", FollowVotersAsync), KeepAsync("the timing profile", FollowProfileAsync), KeepAsync("its return after a restart", ActivateAsync),
-            KeepAsync("evicted nodes", new EvictionKeeper(this, _journal, _time).RunAsync),
-            KeepAsync("its health", new HealthMonitor(Node, Registry, Feed, Keeper, LookAtMachine, _time, _journal).RunAsync),
-            KeepAsync("the cluster key", ClusterKey.RunAsync), KeepAsync("its certificate", Certificates.RunAsync), KeepAsync("whom it trusts", new AuthorityKeeper(this, _journal, _time).RunAsync),
-            KeepAsync("the record of its build", new BuildKeeper(this, _journal, _time).RunAsync),
-            KeepAsync("results of jobs", _spool.RunAsync), KeepAsync("records that cannot be read", new RecordWatch(Feed, _journal).RunAsync),
+            KeepAsync("membership check", _leftBehind.RunAsync), KeepAsync("voter list update", FollowVotersAsync), KeepAsync("timing profile update", FollowProfileAsync), KeepAsync("reactivation after restart", ActivateAsync),
+            KeepAsync("evicted node cleanup", new EvictionKeeper(this, _journal, _time).RunAsync),
+            KeepAsync("health monitoring", new HealthMonitor(Node, Registry, Feed, Keeper, LookAtMachine, _time, _journal).RunAsync),
+            KeepAsync("cluster key update", ClusterKey.RunAsync), KeepAsync("certificate renewal", Certificates.RunAsync), KeepAsync("certificate authority update", new AuthorityKeeper(this, _journal, _time).RunAsync),
+            KeepAsync("version reporting", new BuildKeeper(this, _journal, _time).RunAsync),
+            KeepAsync("job result delivery", _spool.RunAsync), KeepAsync("unreadable record check", new RecordWatch(Feed, _journal).RunAsync),
         ];
         if (PowerSwitches is { } switches && !Identity.Client)
         {
-            loops.Add(KeepAsync("lost nodes that have a power switch", new PowerKeeper(Node, Registry, Feed, Keeper, Planner, switches, _time, _journal).RunAsync));
-            loops.Add(KeepAsync("the power switches of others", new PowerWatch(Node, Keeper, Planner, Operations, switches, _time, _journal).RunAsync));
+            loops.Add(KeepAsync("power fencing", new PowerKeeper(Node, Registry, Feed, Keeper, Planner, switches, _time, _journal).RunAsync));
+            loops.Add(KeepAsync("fence device monitoring", new PowerWatch(Node, Keeper, Planner, Operations, switches, _time, _journal).RunAsync));
         }
 
-        if (!Identity.Client) loops.Add(KeepAsync("daily backups of the configuration", new BackupKeeper(Node, Registry.Store, _options.StateDirectory, _journal, _time).RunAsync));
+        if (!Identity.Client) loops.Add(KeepAsync("daily configuration backup", new BackupKeeper(Node, Registry.Store, _options.StateDirectory, _journal, _time).RunAsync));
         if (!Identity.Client && _follower.Store is PostgresClusterStore database && PostgresAddress.Parse(Keys!.LoadStoreAddress()) is { IsFenced: true } address)
-            loops.Add(KeepAsync("the shared database", new PromotedDatabase(database, new PostgresOptions { Address = address }, () => Feed.Current is null ? null : Feed.Position, stop => new ClusterRecovery(this, _options, _leash, _journal, _clock, _time).RecoverAsync(_ => Task.CompletedTask, stop), _journal, _time).RunAsync));
-        if (Etcd is not null) loops.Add(KeepAsync("the database of its member of etcd", new UpkeepKeeper(new EtcdUpkeep(EtcdOptions!), _journal, _time).RunAsync));
-        if (Mark is { } mark) loops.Add(KeepAsync("the mark of its copy of the store", new MarkKeeper(this, mark, _time).RunAsync));
+            loops.Add(KeepAsync("store database monitoring", new PromotedDatabase(database, new PostgresOptions { Address = address }, () => Feed.Current is null ? null : Feed.Position, stop => new ClusterRecovery(this, _options, _leash, _journal, _clock, _time).RecoverAsync(_ => Task.CompletedTask, stop), _journal, _time).RunAsync));
+        if (Etcd is not null) loops.Add(KeepAsync("etcd maintenance", new UpkeepKeeper(new EtcdUpkeep(EtcdOptions!), _journal, _time).RunAsync));
+        if (Mark is { } mark) loops.Add(KeepAsync("store copy tracking", new MarkKeeper(this, mark, _time).RunAsync));
         // The node's own names are a machine's matter; who only tries the product out leaves it as it is.
         if (Environment.IsPrivilegedProcess) loops.Add(KeepAsync("/etc/hosts", new HostsFile("/etc/hosts", Feed, _logger).RunAsync));
         _ = Admission.VoteAsync(ending.Token); // After the keeper has begun: it reads keys and makes a connection, and the lease does not wait.
@@ -300,7 +300,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
                 break;
             case LeashEvent.Clean clean:
                 _secondKiller.OnClean(clean.Incarnation);
-                _journal.Add("lease.clean", $"Everything of incarnation {clean.Incarnation} was verified gone {clean.Took.TotalMilliseconds:0} ms after its end.");
+                _journal.Add("lease.clean", $"All resources of incarnation {clean.Incarnation} were confirmed stopped {clean.Took.TotalMilliseconds:0} ms after its lease ended.");
                 break;
         }
     }
@@ -347,7 +347,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
             var state = Feed.Current;
             if (state?.View.Settings is { } settings && settings.Profile != Keeper.Profile.Name && TimingProfile.All.FirstOrDefault(profile => profile.Name == settings.Profile) is { } profile)
             {
-                _journal.Add("profile.changed", $"Leases of node {Node} have the timing {profile.Name} instead of {Keeper.Profile.Name} from now on.");
+                _journal.Add("profile.changed", $"Leases of node {Node} now use timing profile {profile.Name} instead of {Keeper.Profile.Name}.");
                 Keeper.Profile = profile;
             }
 
@@ -364,7 +364,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         _follower.Keep(known => known with { Profile = profile.Name }, _options.StateDirectory);
         if (Etcd is not { } etcd) return;
         etcd.Profile = profile;
-        await RestartMemberAsync($"with the timing {profile.Name}", () => etcd.EnsureRunningAsync(CancellationToken.None), cancellationToken); // Once stopped it is started, whoever no longer waits.
+        await RestartMemberAsync($"with timing profile {profile.Name}", () => etcd.EnsureRunningAsync(CancellationToken.None), cancellationToken); // Once stopped it is started, whoever no longer waits.
     }
 
     /// <summary>Lets this node's member of etcd be restarted, and waits until it answers and knows a leader. One that does not run is not started: it waits for something, such as proof of its copy.</summary>
@@ -375,7 +375,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         await MemberTurn.WaitAsync(cancellationToken);
         try
         {
-            if (!await Etcd!.IsRunningAsync(cancellationToken)) throw new StoreUnavailableException($"The member of etcd on {Node} does not run{(MemberWaits is { } waits ? $": {waits}" : ".")}");
+            if (!await Etcd!.IsRunningAsync(cancellationToken)) throw new StoreUnavailableException($"The etcd member on {Node} is not running{(MemberWaits is { } waits ? $": {waits}" : ".")}");
             await restart();
         }
         finally
@@ -400,7 +400,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
             {
             }
 
-            if (limit.IsCancellationRequested) throw new StoreUnavailableException($"The member of etcd on {Node} does not answer since it was restarted {restarted}.");
+            if (limit.IsCancellationRequested) throw new StoreUnavailableException($"The etcd member on {Node} has not responded since it was restarted {restarted}.");
             await Task.Delay(TimeSpan.FromMilliseconds(50), _time, cancellationToken);
         }
     }
@@ -480,13 +480,13 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
 
     private static partial class Log // Event ids 2400-2499: the node.
     {
-        [LoggerMessage(2403, LogLevel.Warning, "That this node was left behind could not be written down, so the next agent asks the others again: {Reason}")]
+        [LoggerMessage(2403, LogLevel.Warning, "Could not record that the cluster was recovered without this node; the next agent will check again: {Reason}")]
         public static partial void NotKept(ILogger logger, string reason);
 
-        [LoggerMessage(2402, LogLevel.Critical, "{Left} outlived the lease and could not be ended")]
+        [LoggerMessage(2402, LogLevel.Critical, "{Left} could not be stopped after the lease ended")]
         public static partial void Left(ILogger logger, string left);
 
-        [LoggerMessage(2401, LogLevel.Warning, "Not every role was handed over: {Reason}")]
+        [LoggerMessage(2401, LogLevel.Warning, "Some roles could not be moved off this node: {Reason}")]
         public static partial void NotHandedOver(ILogger logger, string reason);
     }
 }

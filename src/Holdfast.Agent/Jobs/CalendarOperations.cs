@@ -26,11 +26,11 @@ internal sealed class CalendarOperations(NodeRuntime runtime, EventJournal journ
         var view = runtime.Operations.Situation().View;
         if (!view.Calendars.TryGetValue(name, out var calendar)) throw new HoldfastException(ErrorKind.NotFound, "calendar.not-found", $"There is no calendar {name}.", "See 'holdfast calendar list'.");
         if (JobsOf(view, name).ToList() is { Count: > 0 } jobs)
-            throw new HoldfastException(ErrorKind.Conflict, "calendar.in-use", $"Calendar {name} is named by {string.Join(", ", jobs)}, which would not know when to run.", "Declare these jobs without it first.");
+            throw new HoldfastException(ErrorKind.Conflict, "calendar.in-use", $"Calendar {name} is in use by {string.Join(", ", jobs)}.", "Remove it from those jobs first.");
         switch (await runtime.Registry.Store.CommitAsync(new([new(RegistryKeys.Calendar(name), calendar.Revision)], [new(RegistryKeys.Calendar(name), null)]), cancellationToken))
         {
-            case CommitOutcome.Conflict: throw new HoldfastException(ErrorKind.Conflict, "store.conflict", $"Somebody changed calendar {name} at the same moment; nothing was changed.", "Look at it and try again.");
-            case CommitOutcome.Unknown unknown: throw new StoreUnavailableException($"Whether it was removed is unknown: {unknown.Reason}");
+            case CommitOutcome.Conflict: throw new HoldfastException(ErrorKind.Conflict, "store.conflict", $"Calendar {name} was modified concurrently. Nothing was changed.", "Review it and try again.");
+            case CommitOutcome.Unknown unknown: throw new StoreUnavailableException($"The calendar may or may not have been deleted: {unknown.Reason}");
         }
 
         await runtime.Feed.RefreshAsync(cancellationToken);

@@ -73,7 +73,7 @@ internal sealed partial class JobLoop
     public async Task EndAsync(TimeSpan grace, CancellationToken cancellationToken)
     {
         _leaving.Cancel();
-        if (_worker is { } worker) await worker.StopAsync(JobState.Resuming, $"it goes on where the job goes from {_resource.Node}", grace, cancellationToken);
+        if (_worker is { } worker) await worker.StopAsync(JobState.Resuming, $"the job is leaving {_resource.Node}; the run resumes on its next owner", grace, cancellationToken);
         try
         {
             await _running.WaitAsync(Again * 3, _desk.Time, cancellationToken); // What it said last is worth a little time; a store that does not answer is not waited for.
@@ -122,7 +122,7 @@ internal sealed partial class JobLoop
             catch (Exception exception) when (!_leaving.IsCancellationRequested)
             {
                 // The store is away, the leash refused, the disk is full: whatever it was, a job that stood still for it would be worse.
-                if (told != exception.Message) _desk.Journal.Add("job.trouble", $"Job {Job}: {exception.Message} It is tried again.", Job.Value, epoch: _owner.Epoch.ToString());
+                if (told != exception.Message) _desk.Journal.Add("job.trouble", $"Job {Job}: {exception.Message} Retrying.", Job.Value, epoch: _owner.Epoch.ToString());
                 told = exception.Message;
                 await _desk.Time.PauseAsync(Again * 5, _abandoned.Token);
             }
@@ -216,7 +216,7 @@ internal sealed partial class JobLoop
                 return;
             }
 
-            Tell($"Run {row.Id} of job {Job} is at work on {_resource.Node}, attempt {attempt.Number}: {start.Reason}.", row);
+            Tell($"Run {row.Id} of job {Job} started on {_resource.Node}, attempt {attempt.Number}: {start.Reason}.", row);
         }
         catch (Exception exception) when (exception is HoldfastException or LeashRefusedException { Code: "leash.failed" } or IOException or System.ComponentModel.Win32Exception)
         {
@@ -288,7 +288,7 @@ internal sealed partial class JobLoop
         {
             // What it says cannot be read. It may live, and nothing else of the job may begin before it does not.
             await _desk.Leash.StopAsync(_resource.Unit, SignalNames.Kill, TimeSpan.Zero, _abandoned.Token);
-            return new WorkerEnd(null, null, $"what its worker said could not be read: {exception.Message.TrimEnd('.')}");
+            return new WorkerEnd(null, null, $"the worker's output could not be read: {exception.Message.TrimEnd('.')}");
         }
     }
 

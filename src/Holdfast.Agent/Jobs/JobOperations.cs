@@ -49,7 +49,7 @@ internal sealed class JobOperations(NodeRuntime runtime, EventJournal journal, T
         var (job, _) = Require(view, name);
         var (begin, end) = (from ?? now - TimeSpan.FromDays(1), to ?? now + TimeSpan.FromDays(7));
         if (end < begin) throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"to ({end:O}) is before from ({begin:O}).", "Give the earlier time as from.");
-        if (end - begin > LongestCalendar) throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"From {begin:O} to {end:O} is longer than a year.", "Ask for the parts one after the other.");
+        if (end - begin > LongestCalendar) throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"The period from {begin:O} to {end:O} exceeds one year.", "Request a shorter period.");
         var ledger = view.Ledgers.TryGetValue(name, out var known) ? known.Value : JobLedger.New(name, now);
         var past = ledger.Runs.Where(run => run.Due >= begin && run.Due <= end)
             .Select(run => new CalendarRun(run.Id, run.Due, run.Started, run.State, run.Reason, Past: true, run.Attempt?.Node.Value));
@@ -64,7 +64,7 @@ internal sealed class JobOperations(NodeRuntime runtime, EventJournal journal, T
     {
         var run = $"{JobRun.IdOf(time.GetUtcNow())}-{Guid.NewGuid().ToString("N")[..6]}";
         if (Traces.Parent is { } parent) await _jobs.KeepTraceAsync(name, new RunTrace(run, parent), cancellationToken); // Before its owner hears of it.
-        return new JobRunAnswer(run, await WantAsync(name, ledger => ledger.Ask(run), $"is asked for run {run}", cancellationToken));
+        return new JobRunAnswer(run, await WantAsync(name, ledger => ledger.Ask(run), $"has queued run {run}", cancellationToken));
     }
 
     /// <summary>Records what somebody wants of a job.</summary>
@@ -75,7 +75,7 @@ internal sealed class JobOperations(NodeRuntime runtime, EventJournal journal, T
         switch (await _jobs.WantAsync(name, want, time.GetUtcNow(), cancellationToken))
         {
             case JobOutcome.Refused refused: throw new HoldfastException(ErrorKind.Conflict, "job.refused", $"Job {name}: {refused.Reason}", $"See 'holdfast job show {name}'.");
-            case JobOutcome.CouldNotAsk unknown: throw new StoreUnavailableException($"Whether it was recorded is unknown: {unknown.Reason}");
+            case JobOutcome.CouldNotAsk unknown: throw new StoreUnavailableException($"The change may or may not have been saved: {unknown.Reason}");
         }
 
         await runtime.Feed.RefreshAsync(cancellationToken);
@@ -102,11 +102,11 @@ internal sealed class JobOperations(NodeRuntime runtime, EventJournal journal, T
             JobDecision.Wait wait => (wait.State, wait.Reason, wait.Until),
             JobDecision.Start start => (ledger.Open?.Attempt is null ? JobState.Waiting : JobState.Resuming, start.Reason, now),
             JobDecision.Await due => (JobState.Waiting, due.Reason, null),
-            JobDecision.Stop stop => (JobState.Running, $"it is being stopped: {stop.Reason}", now),
-            _ => (ledger.Open?.State ?? JobState.Waiting, "its ledger is being brought up to date", (DateTimeOffset?)now),
+            JobDecision.Stop stop => (JobState.Running, $"stopping: {stop.Reason}", now),
+            _ => (ledger.Open?.State ?? JobState.Waiting, "updating its run history", (DateTimeOffset?)now),
         };
         if (view.ClientOf(view.Roles[job.Name].Value) is { } client && !view.IsThere(client.Name))
-            (state, reason, owner) = (ledger.Open is null ? JobState.Waiting : JobState.Resuming, $"waiting to start: machine {client.Name} is not there; {reason}", null);
+            (state, reason, owner) = (ledger.Open is null ? JobState.Waiting : JobState.Resuming, $"waiting to start: machine {client.Name} is offline; {reason}", null);
         else if (owner is null) (state, reason) = (ledger.Open?.State ?? JobState.Waiting, $"{WhyNowhere(view, job.Name)}; {reason}");
         var last = ledger.Runs.FirstOrDefault(run => !run.IsOpen);
         return new JobInfo(
@@ -120,10 +120,10 @@ internal sealed class JobOperations(NodeRuntime runtime, EventJournal journal, T
     private static string WhyNowhere(ClusterView view, RoleName job)
     {
         var role = view.Roles[job].Value;
-        if (role.Desired == DesiredState.Offline) return $"it is switched off ('holdfast role start {job}' switches it on)";
-        if (view.Placements.TryGetValue(job, out var placement) && placement.Value.Phase == PlacementPhase.Failed) return "no node runs it: its role failed";
-        if (role.Affinity.FirstOrDefault(other => other.Required) is { } company && (!view.Placements.TryGetValue(company.Role, out var there) || there.Value.IsFree)) return $"{company.Role}, which it goes with, is on no node";
-        return role.PossibleOwners.IsEmpty ? "no node runs it now" : $"no node runs it now; it may run on {string.Join(", ", role.PossibleOwners)} alone";
+        if (role.Desired == DesiredState.Offline) return $"disabled (enable it with 'holdfast role start {job}')";
+        if (view.Placements.TryGetValue(job, out var placement) && placement.Value.Phase == PlacementPhase.Failed) return "not assigned to a node: its role failed";
+        if (role.Affinity.FirstOrDefault(other => other.Required) is { } company && (!view.Placements.TryGetValue(company.Role, out var there) || there.Value.IsFree)) return $"colocated role {company.Role} has no owner";
+        return role.PossibleOwners.IsEmpty ? "not assigned to a node" : $"not assigned to a node; it can run only on {string.Join(", ", role.PossibleOwners)}";
     }
 
     private static (JobSpec Job, ResourceSpec Resource) Require(ClusterView view, RoleName name) =>

@@ -37,9 +37,9 @@ internal static partial class JobReading
         var wrong = complaints = [];
         var known = KindOf(resource);
         if (known is null)
-            wrong.Add(("run", NearestName.Sentence("kind of job", resource.Text("run") ?? "", Enum.GetValues<JobKind>().Select(WordOf))));
+            wrong.Add(("run", NearestName.Sentence("job kind", resource.Text("run") ?? "", Enum.GetValues<JobKind>().Select(WordOf))));
         var zone = TimeZoneInfo.Utc;
-        if (resource.Text("zone") is { } id && !TimeZoneInfo.TryFindSystemTimeZoneById(id, out zone!)) wrong.Add(("zone", $"'{id}' is no time zone that is known here; write one as Europe/Berlin, and see that tzdata is installed."));
+        if (resource.Text("zone") is { } id && !TimeZoneInfo.TryFindSystemTimeZoneById(id, out zone!)) wrong.Add(("zone", $"'{id}' is not a known time zone; use a name such as Europe/Berlin, and check that tzdata is installed."));
         zone ??= TimeZoneInfo.Utc;
 
         foreach (var (needed, why) in known is { } wanted ? Needed(wanted, resource) : [])
@@ -60,9 +60,9 @@ internal static partial class JobReading
             Retries = Retries(resource, wrong), Caps = Caps(resource, wrong),
             RemoveAfter = resource.Text("remove-after") is { } after ? Span(after, TimeSpan.Zero, "remove-after", TimeSpan.FromSeconds(1), MostInterval, wrong) : null,
         };
-        if (job is { RemoveAfter: not null, Schedule: not JobSchedule.OnDemand }) wrong.Add(("remove-after", "is for a job that is wanted once; this one has a schedule."));
+        if (job is { RemoveAfter: not null, Schedule: not JobSchedule.OnDemand }) wrong.Add(("remove-after", "applies only to on-demand jobs; this job has a schedule."));
         job = Missed(job, resource, wrong);
-        if (resource.Text("bandwidth") is { } rate && BytesOf(rate) is null) wrong.Add(("bandwidth", $"'{rate}' is no number of bytes; write one such as 10MiB, at least 1KiB."));
+        if (resource.Text("bandwidth") is { } rate && BytesOf(rate) is null) wrong.Add(("bandwidth", $"'{rate}' is not a valid size; use a value such as 10MiB, at least 1KiB."));
         return wrong.Count == 0 ? job : null;
     }
 
@@ -77,19 +77,19 @@ internal static partial class JobReading
     private static IEnumerable<(string Property, string Why)> Needed(JobKind kind, ResourceSpec resource) => kind switch
     {
         JobKind.Command => [("command", "is missing; a command job needs the program and its arguments.")],
-        JobKind.Backup => [("vault", "is missing; a backup job needs a vault."), ("password-file", "is missing; a backup job needs the file with the vault's password."), ("paths", "is missing; a backup job needs what it protects.")],
+        JobKind.Backup => [("vault", "is missing; a backup job needs a vault."), ("password-file", "is missing; a backup job needs the vault's password file."), ("paths", "is missing; a backup job needs paths to back up.")],
         JobKind.Image => [.. NeededOfVault, ("path", "is missing; an image job needs the device or the image file.")],
-        JobKind.Database => [.. NeededOfVault, ("database", "is missing; a database job needs what the database is called in the vault."), .. NeededOfDatabase(resource)],
-        JobKind.Prune => [.. NeededOfVault, ("keep", "is missing; a prune job needs what it keeps.")],
-        JobKind.Proof => [.. NeededOfVault, ("scratch", "is missing; a proof job needs a folder to restore to.")],
+        JobKind.Database => [.. NeededOfVault, ("database", "is missing; a database job needs the database's name in the vault."), .. NeededOfDatabase(resource)],
+        JobKind.Prune => [.. NeededOfVault, ("keep", "is missing; a prune job needs retention rules.")],
+        JobKind.Proof => [.. NeededOfVault, ("scratch", "is missing; a verification job needs a directory to restore to.")],
         _ => NeededOfVault,
     };
 
     private static (string Property, string Why)[] NeededOfDatabase(ResourceSpec resource) => resource.Text("type") == "log"
-        ? [("spool", "is missing; a database job of type log needs the folder that the log is archived to.")]
-        : [("data", "is missing; a database job needs the server's data folder.")];
+        ? [("spool", "is missing; a database job of type log needs the log archive directory.")]
+        : [("data", "is missing; a database job needs the server's data directory.")];
 
-    private static (string Property, string Why)[] NeededOfVault => [("vault", "is missing; the job needs a vault."), ("password-file", "is missing; the job needs the file with the vault's password.")];
+    private static (string Property, string Why)[] NeededOfVault => [("vault", "is missing; the job needs a vault."), ("password-file", "is missing; the job needs the vault's password file.")];
 
     private static JobSchedule Schedule(string text, TimeZoneInfo zone, List<(string, string)> wrong)
     {
@@ -116,7 +116,7 @@ internal static partial class JobReading
     private static RetryPolicy Retries(ResourceSpec resource, List<(string, string)> wrong)
     {
         var (map, usual) = (resource.Map("retries"), RetryPolicy.Usual);
-        foreach (var key in map.Keys.Except(["transient", "permanent", "back-off"])) wrong.Add(($"retries.{key}", NearestName.Sentence("key of retries", key, ["transient", "permanent", "back-off"])));
+        foreach (var key in map.Keys.Except(["transient", "permanent", "back-off"])) wrong.Add(($"retries.{key}", NearestName.Sentence("retries key", key, ["transient", "permanent", "back-off"])));
         return new RetryPolicy(
             Count("transient", usual.Transient), Count("permanent", usual.Permanent),
             Span(map.GetValueOrDefault("back-off"), usual.BackOff, "retries.back-off", TimeSpan.FromSeconds(1), RetryPolicy.LongestBackOff, wrong));
@@ -135,7 +135,7 @@ internal static partial class JobReading
         var late = Span(resource.Text("late"), job.Late, "late", LeastLate, MostLate, wrong);
         if (resource.Text("missed")?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not ["run-within", var within])
             return job with { Missed = Choice(resource, "missed", wrong, ("run-once", MissedPolicy.RunOnce), ("skip", MissedPolicy.Skip), ("run-within AGE", MissedPolicy.Skip)), Late = late };
-        if (resource.Text("late") is not null) wrong.Add(("late", "says how late a run may start, and so does missed: run-within; leave one of them out."));
+        if (resource.Text("late") is not null) wrong.Add(("late", "cannot be combined with missed: run-within; remove one of them."));
         return job with { Missed = MissedPolicy.Skip, Late = Span(within, late, "missed", LeastLate, MostLate, wrong) };
     }
 
@@ -152,7 +152,7 @@ internal static partial class JobReading
         {
             if (!EntityName.IsValid(group)) wrong.Add(($"caps.{group}", DeclarationReader.InvalidName("group", group)));
             else if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var most) && most is >= 1 and <= 100) caps[group] = most;
-            else wrong.Add(($"caps.{group}", $"is '{text}'; it must be a number from 1 to 100: how many may be at work at once."));
+            else wrong.Add(($"caps.{group}", $"is '{text}'; it must be a number from 1 to 100 (the maximum number of concurrent runs)."));
         }
 
         return caps.ToImmutable();

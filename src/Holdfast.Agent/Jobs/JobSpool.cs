@@ -41,7 +41,7 @@ internal sealed class JobSpool(string directory, JobRegistry jobs, EventJournal 
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or HoldfastException or JsonException)
             {
-                if (told != exception.Message) journal.Add("job.spool-trouble", $"Results of jobs are kept on this node: {exception.Message}"); // None is lost by that, and nothing else of the node ends for it.
+                if (told != exception.Message) journal.Add("job.spool-trouble", $"Job results could not be delivered and remain queued on this node: {exception.Message}"); // None is lost by that, and nothing else of the node ends for it.
                 told = exception.Message;
             }
 
@@ -82,7 +82,7 @@ internal sealed class JobSpool(string directory, JobRegistry jobs, EventJournal 
         if (Read(path) is not { } spooled)
         {
             File.Move(path, path + ".damaged", overwrite: true); // Nothing that was written here whole: not delivered, and not thrown away.
-            journal.Add("job.spool-damaged", $"{path} cannot be read and was put aside.");
+            journal.Add("job.spool-damaged", $"{path} cannot be read and was set aside.");
             return;
         }
 
@@ -96,7 +96,7 @@ internal sealed class JobSpool(string directory, JobRegistry jobs, EventJournal 
                 File.Delete(path);
                 break;
             case JobOutcome.Refused refused:
-                journal.Add("job.result-late", $"The result of run {spooled.Run} of job {spooled.Job} ({spooled.Result.Reason}) came too late: {refused.Reason}", spooled.Job.Value, epoch: spooled.Attempt.Epoch.ToString());
+                journal.Add("job.result-late", $"The result of run {spooled.Run} of job {spooled.Job} ({spooled.Result.Reason}) arrived too late to be recorded: {refused.Reason}", spooled.Job.Value, epoch: spooled.Attempt.Epoch.ToString());
                 File.Delete(path);
                 break;
         }

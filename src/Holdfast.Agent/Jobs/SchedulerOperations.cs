@@ -30,8 +30,8 @@ internal sealed class SchedulerOperations(NodeRuntime runtime, JobOperations job
     {
         Require(node);
         await CommitAsync(new StoreWrite(RegistryKeys.Scheduler(node), null), cancellationToken);
-        journal.Add("scheduler.started", $"The scheduler of {node} takes jobs again.");
-        return $"The scheduler of {node} takes jobs again.";
+        journal.Add("scheduler.started", $"The scheduler of {node} accepts jobs again.");
+        return $"The scheduler of {node} accepts jobs again.";
     }
 
     /// <summary>Has a node take no schedules: its jobs go to others, and go on there; those that cannot go wait.</summary>
@@ -42,7 +42,7 @@ internal sealed class SchedulerOperations(NodeRuntime runtime, JobOperations job
         var stop = new SchedulerStop(node, time.GetUtcNow(), string.IsNullOrWhiteSpace(reason) ? null : reason.Trim());
         await CommitAsync(new StoreWrite(RegistryKeys.Scheduler(node), RegistryJson.Encode(stop, RegistryJson.Default.SchedulerStop)), cancellationToken);
         journal.Add("scheduler.stopped", $"The scheduler of {node} is stopped{(stop.Reason is null ? "" : $": {stop.Reason}")}.");
-        return $"The scheduler of {node} is stopped: its jobs go to other nodes. It stays so until 'holdfast scheduler start {node}'.";
+        return $"The scheduler of {node} is stopped; its jobs move to other eligible nodes. Start it again with 'holdfast scheduler start {node}'.";
     }
 
     private static SchedulerInfo Describe(NodeName node, ClusterView view, string? unavailable, IReadOnlyList<JobInfo> jobs) =>
@@ -57,7 +57,7 @@ internal sealed class SchedulerOperations(NodeRuntime runtime, JobOperations job
     // Whatever it was: the last word counts, and the same word twice does no harm.
     private async Task CommitAsync(StoreWrite write, CancellationToken cancellationToken)
     {
-        if (await runtime.Registry.Store.CommitAsync(new([], [write]), cancellationToken) is CommitOutcome.Unknown unknown) throw new StoreUnavailableException($"Whether it was recorded is unknown: {unknown.Reason}");
+        if (await runtime.Registry.Store.CommitAsync(new([], [write]), cancellationToken) is CommitOutcome.Unknown unknown) throw new StoreUnavailableException($"The change may or may not have been saved: {unknown.Reason}");
         await runtime.Feed.RefreshAsync(cancellationToken);
     }
 }

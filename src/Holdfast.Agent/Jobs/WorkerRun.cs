@@ -52,7 +52,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
     public async Task StartAsync(WorkerAssignment assignment, StartRequest request, Resources.Processes.Account account, CancellationToken abandoned)
     {
         var told = JsonSerializer.SerializeToUtf8Bytes(assignment, WorkerJson.Default.WorkerAssignment);
-        if (told.Length >= WorkerPipe.Capacity) throw Resources.ResourceFailure.Of("job-too-large", $"What the worker of {job} would have to be told is {told.Length} bytes.", $"Shorten its lists; {WorkerPipe.Capacity} bytes are the most.");
+        if (told.Length >= WorkerPipe.Capacity) throw Resources.ResourceFailure.Of("job-too-large", $"The worker configuration for job {job} is too large: {told.Length} bytes.", $"Shorten the job's lists; the limit is {WorkerPipe.Capacity} bytes.");
         desk.Files.Prepare(job);
         _pipe = WorkerPipe.Create(desk.Files.Input(job, attempt.Nonce), account);
         // Before the start: the pipe holds it until the worker reads.
@@ -73,7 +73,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
     /// <param name="assignment">What it is to do. It may not have opened its pipe before that agent ended, and a pipe that nobody has open keeps nothing.</param>
     public void Adopt(int processId, WorkerAssignment? assignment, CancellationToken abandoned)
     {
-        if (processId == 0) _exit = "it ended while no agent watched";
+        if (processId == 0) _exit = "it exited while the agent was not running";
         else
         {
             _pipe = WorkerPipe.Open(desk.Files.Input(job, attempt.Nonce));
@@ -116,7 +116,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
 
     private void End(int code)
     {
-        _exit ??= code is > 128 and <= 128 + 64 ? $"it was ended by signal {code - 128}" : $"it exited with {code}";
+        _exit ??= code is > 128 and <= 128 + 64 ? $"it was killed by signal {code - 128}" : $"it exited with code {code}";
         _exited.Set();
     }
 
@@ -135,8 +135,8 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
                 abandoned.ThrowIfCancellationRequested();
             }
 
-            var why = _lastLog.Length == 0 ? _exit : $"{_exit}; its last words: {_lastLog}";
-            return new WorkerEnd(_result, _result is null ? _stopped?.As : null, _stopped?.Reason ?? $"its worker left no result: {why}");
+            var why = _lastLog.Length == 0 ? _exit : $"{_exit}; last output: {_lastLog}";
+            return new WorkerEnd(_result, _result is null ? _stopped?.As : null, _stopped?.Reason ?? $"the worker reported no result: {why}");
         }
         finally
         {
@@ -159,7 +159,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
                 break;
             case WorkerMessage.Party { Name: var name }:
                 var isOver = AttemptName.TryParse(name, out var other) && other.Cluster == desk.Feed.Current?.View.Settings?.Id && await desk.Jobs.IsOverAsync(other, abandoned);
-                if (isOver) Note($"the lock of an attempt at run {other!.Run} of job {other.Job} is removed: that attempt is over");
+                if (isOver) Note($"removing a stale vault lock left by run {other!.Run} of job {other.Job}");
                 Answer(new WorkerAnswer(null, isOver, Party: name));
                 break;
             case WorkerMessage.Result result:
@@ -172,7 +172,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
                 Note(log.Text);
                 break;
             case WorkerMessage.Checkpoint { Number: var number }:
-                Note($"a checkpoint of more than {JobCheckpoint.MostBytes} bytes was not kept");
+                Note($"discarded a checkpoint larger than {JobCheckpoint.MostBytes} bytes");
                 if (number is not null) Answer(new WorkerAnswer(null, Granted: true, Checkpoint: number)); // More is done again, no harm else.
                 break;
             default:
@@ -191,7 +191,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
                     Answer(new WorkerAnswer(snapshot, Granted: true));
                     return;
                 case JobOutcome.Refused refused:
-                    desk.Journal.Add("job.claim-refused", $"Attempt {attempt.Number} at run {run} of job {job} may not write snapshot {snapshot}: {refused.Reason}", job.Value, epoch: attempt.Epoch.ToString());
+                    desk.Journal.Add("job.claim-refused", $"Attempt {attempt.Number} of run {run} of job {job} is not allowed to write snapshot {snapshot}: {refused.Reason}", job.Value, epoch: attempt.Epoch.ToString());
                     Answer(new WorkerAnswer(snapshot, Granted: false, refused.Reason));
                     return;
             }

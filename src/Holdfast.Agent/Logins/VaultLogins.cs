@@ -25,8 +25,8 @@ internal sealed class VaultLogins(ClusterRegistry registry, Func<CancellationTok
     /// <exception cref="StoreUnavailableException">The store cannot be asked.</exception>
     public async Task SetAsync(string place, VaultLogin? login, CancellationToken cancellationToken)
     {
-        if (!VaultPlace.IsOnServer(place)) throw Invalid("vault: is on no server, so that nobody asks for a login.");
-        if (VaultPlace.Split(place).Login is not null) throw Invalid("vault: has a login in it.");
+        if (!VaultPlace.IsOnServer(place)) throw Invalid("vault: is a local directory and needs no server credentials.");
+        if (VaultPlace.Split(place).Login is not null) throw Invalid("vault: must not contain credentials.");
         if (login is { User: null or "" } or { Password: null or "" }) throw Invalid("login: needs user and password.");
         var name = NameOf(place);
         for (var attempt = 1; attempt <= Attempts; attempt++)
@@ -38,10 +38,10 @@ internal sealed class VaultLogins(ClusterRegistry registry, Func<CancellationTok
             // A key that is rotated at this moment would not open it.
             var outcome = await registry.Store.CommitAsync(new([new(RegistryKeys.Secrets + name, present?.Revision ?? 0), new(RegistryKeys.ClusterKey, revision)], [new(RegistryKeys.Secrets + name, value)]), cancellationToken);
             if (outcome is CommitOutcome.Committed) return;
-            if (outcome is CommitOutcome.Unknown unknown) throw new StoreUnavailableException($"Whether the login was stored is unknown: {unknown.Reason}");
+            if (outcome is CommitOutcome.Unknown unknown) throw new StoreUnavailableException($"The credentials may or may not have been saved: {unknown.Reason}");
         }
 
-        throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "Somebody changed the same record at the same moment.", "Try again.");
+        throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "The record was modified concurrently.", "Try again.");
     }
 
     /// <summary>The logins that are known of some places, by those.</summary>
@@ -60,7 +60,7 @@ internal sealed class VaultLogins(ClusterRegistry registry, Func<CancellationTok
             }
             catch (CryptographicException exception)
             {
-                throw new HoldfastException(ErrorKind.Conflict, "vault-login.sealed", $"The login for {place} is sealed with another key than this cluster's.", "Give it anew, where the vault is made known.", exception);
+                throw new HoldfastException(ErrorKind.Conflict, "vault-login.sealed", $"The credentials for {place} are encrypted with a different cluster key.", "Enter them again with 'holdfast vault set' or in the console.", exception);
             }
         }
 

@@ -61,7 +61,7 @@ internal sealed partial class LogKeeper(string folder, TimeProvider time, ILogge
 
     private static partial class Log // Event ids 2050-2059: the logs of what runs here.
     {
-        [LoggerMessage(2050, LogLevel.Warning, "The logs in {Folder} cannot be kept small: {Reason}")]
+        [LoggerMessage(2050, LogLevel.Warning, "Cannot rotate the logs in {Folder}: {Reason}")]
         public static partial void NotShortened(ILogger logger, string folder, string reason);
     }
 }

@@ -40,7 +40,7 @@ internal static class NodeLook
                 "restore", .. vault, "--dry-run", "--target", Given(request.Target, "target"),
                 .. (request.Paths ?? []).SelectMany(path => (string[])["--include", path]), "--", Given(request.Snapshot, "snapshot"),
             ],
-            _ => throw new HoldfastException(ErrorKind.Invalid, "look.invalid", "kind: there is no such thing to look at."),
+            _ => throw new HoldfastException(ErrorKind.Invalid, "look.invalid", "kind: is not supported."),
         };
     }
 
@@ -55,6 +55,6 @@ internal static class NodeLook
         if (missing is not [var first, ..]) return;
         throw new HoldfastException(
             ErrorKind.Conflict, "look.incomplete", $"{(missing.Count == 1 ? "A snapshot" : $"{missing.Count} snapshots")} cannot be read: {first.Replace("warning: ", "", StringComparison.Ordinal).TrimEnd('.')}.",
-            "What was known stays as it was. 'holdfast check' on the vault says what is damaged.");
+            "The previous snapshot list is kept. Run 'holdfast vault check' to find the damage.");
     }
 }

@@ -38,7 +38,7 @@ internal static class OwnCommand
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "look.timeout", $"The command took longer than {Limit.TotalMinutes:0} minutes.", "Run it on the node itself with the command line.");
+            throw new HoldfastException(ErrorKind.Unavailable, "look.timeout", $"The command took longer than {Limit.TotalMinutes:0} minutes.", "Run the command directly on the node.");
         }
         finally
         {
@@ -72,7 +72,7 @@ internal static class OwnCommand
             await to.WriteAsync(first.AsMemory(0, read), cancellationToken);
             await from.CopyToAsync(to, cancellationToken);
             await process.WaitForExitAsync(cancellationToken);
-            if (process.ExitCode != 0) throw new IOException($"The command ended with {process.ExitCode}: {await problem}");
+            if (process.ExitCode != 0) throw new IOException($"The command exited with code {process.ExitCode}: {await problem}");
         }
         finally
         {
@@ -85,7 +85,7 @@ internal static class OwnCommand
         var start = new ProcessStartInfo(Environment.ProcessPath!) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true, WorkingDirectory = "/" };
         foreach (var argument in arguments) start.ArgumentList.Add(argument);
         LoginInput.Announce(start, logins);
-        return Process.Start(start) ?? throw new InvalidOperationException("The product's own command did not start.");
+        return Process.Start(start) ?? throw new InvalidOperationException("Could not start the holdfast command.");
     }
 
     private static async Task<byte[]> ReadAsync(Stream stream, CancellationToken cancellationToken)
@@ -94,7 +94,7 @@ internal static class OwnCommand
         var buffer = new byte[64 << 10];
         while (await stream.ReadAsync(buffer, cancellationToken) is > 0 and var read)
         {
-            if (answer.Length + read > LongestAnswer) throw new HoldfastException(ErrorKind.Conflict, "look.too-long", $"There is more than {LongestAnswer >> 20} MiB to tell.", "Look on the node itself with the command line.");
+            if (answer.Length + read > LongestAnswer) throw new HoldfastException(ErrorKind.Conflict, "look.too-long", $"The output exceeds {LongestAnswer >> 20} MiB.", "Run the command directly on the node.");
             answer.Write(buffer, 0, read);
         }
 
@@ -113,6 +113,6 @@ internal static class OwnCommand
         {
         }
 
-        return new HoldfastException(ErrorKind.Unavailable, "look.failed", $"The command ended with {exitCode}: {text.Trim()}", "Look on the node itself with the command line.");
+        return new HoldfastException(ErrorKind.Unavailable, "look.failed", $"The command exited with code {exitCode}: {text.Trim()}", "Run the command directly on the node.");
     }
 }

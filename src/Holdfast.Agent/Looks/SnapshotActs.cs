@@ -19,7 +19,7 @@ internal static class SnapshotActs
     internal static string[] ArgumentsOf(string snapshot, SnapshotActRequest request)
     {
         // A name such as latest is another snapshot's as soon as there is a newer one.
-        if (snapshot.Length == 0 || !snapshot.All(char.IsAsciiHexDigit)) throw Invalid("snapshot: is no id.");
+        if (snapshot.Length == 0 || !snapshot.All(char.IsAsciiHexDigit)) throw Invalid("snapshot: is not a valid ID.");
         if (string.IsNullOrEmpty(request.Vault)) throw Invalid("vault: is missing.");
         if (string.IsNullOrEmpty(request.PasswordFile)) throw Invalid("passwordFile: is missing.");
         string[] vault = ["--json", "--vault", request.Vault, "--password-file", request.PasswordFile, "--", snapshot];
@@ -29,7 +29,7 @@ internal static class SnapshotActs
             SnapshotAct.Forget when request.Delay is { } delay => ["vault", "forget", "--delay", Durations.Format(delay), .. vault],
             SnapshotAct.Forget => ["vault", "forget", .. vault],
             SnapshotAct.BringBack => ["vault", "forget", "--undo", .. vault],
-            _ => throw Invalid("act: there is nothing such to do."),
+            _ => throw Invalid("act: is not a supported action."),
         };
     }
 

@@ -23,12 +23,12 @@ internal static class VaultActs
         return request.Act switch
         {
             VaultAct.Create => ["vault", "init", .. vault, .. request.Like is { } like ? ["--copy-chunker-params-from", like, "--from-password-file", Given(request.LikePasswordFile, "likePasswordFile")] : (string[])[]],
-            VaultAct.AddKey when request.Password is null == request.NewPasswordFile is null => throw Invalid("password: give it, or newPasswordFile, and not both."),
+            VaultAct.AddKey when request.Password is null == request.NewPasswordFile is null => throw Invalid("password: set exactly one of password and newPasswordFile."),
             VaultAct.AddKey when request.Password is { } password && string.IsNullOrWhiteSpace(password) => throw Invalid("password: is empty."),
             VaultAct.AddKey => ["vault", "key", "add", .. vault, "--new-password-file", request.NewPasswordFile ?? FromInput],
             VaultAct.RemoveKey => ["vault", "key", "remove", .. vault, "--", Given(request.Key, "key")],
             VaultAct.Unlock => ["vault", "unlock", .. vault, .. request.All ? (string[])["--remove-all"] : []],
-            _ => throw Invalid("act: there is nothing such to do."),
+            _ => throw Invalid("act: is not a supported action."),
         };
     }
 

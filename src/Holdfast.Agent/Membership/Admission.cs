@@ -27,7 +27,7 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
     public async Task<TokenResponse> IssueTokenAsync(TimeSpan lifetime, CancellationToken cancellationToken)
     {
         if (lifetime < TimeSpan.FromMinutes(1) || lifetime > TimeSpan.FromDays(7))
-            throw new HoldfastException(ErrorKind.Invalid, "token.lifetime", $"A token cannot live {lifetime}.", "Use from one minute to seven days.");
+            throw new HoldfastException(ErrorKind.Invalid, "token.lifetime", $"A token lifetime of {lifetime} is out of range.", "Use from one minute to seven days.");
         var keys = RequireKeys();
         var token = JoinToken.Create(ClusterAuthority.FingerprintOf(keys.Authority()), runtime.Identity.Address, runtime.Identity.ApiPort);
         var expires = time.GetUtcNow() + lifetime;
@@ -48,7 +48,7 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
         await runtime.Feed.RefreshAsync(cancellationToken); // Two nodes that join through different members must not get the same place.
         var view = runtime.Operations.Situation().View;
         if (view.Settings is { } settings && request.Format < settings.Format)
-            throw new HoldfastException(ErrorKind.Conflict, "node.outdated", $"Node {node} runs a build that reads no record format above {request.Format}, and this cluster's records have format {settings.Format}.", $"Install {InstalledBuild.Own} or a later one on it, then join it.");
+            throw new HoldfastException(ErrorKind.Conflict, "node.outdated", $"Node {node} supports record formats up to {request.Format}, but this cluster uses format {settings.Format}.", $"Install {InstalledBuild.Own} or later on it, then join it.");
         var tokenKey = RegistryKeys.Tokens + request.TokenId;
         var token = await runtime.Registry.FindAsync(tokenKey, RegistryJson.Default.TokenRecord, cancellationToken);
         var known = view.Nodes.GetValueOrDefault(node);
@@ -58,7 +58,7 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
             throw new HoldfastException(ErrorKind.Conflict, "node.address-taken", $"Node {same.Name} already has the address {request.Address}.", "Give the address of the joining machine itself.");
 
         if (known.Value is { Intent: NodeIntent.Evicted } && PowerFencing.WaitingToHearOf(view, node) is { } waiting)
-            throw new HoldfastException(ErrorKind.Conflict, "node.end-unknown", $"Whether the machine that was node {node} before really stopped is known to nobody, and role {waiting} waits to hear that it did.", $"Make sure that it is off, then: holdfast node confirm-down {node}. Or join this machine under another name.");
+            throw new HoldfastException(ErrorKind.Conflict, "node.end-unknown", $"The previous node {node} has not been fenced, and role {waiting} is waiting for manual fencing confirmation.", $"Make sure that it is powered off, then: holdfast node confirm-down {node}. Or join this machine under another name.");
 
         var authority = await LoadAuthorityAsync(keys, clusterKey, cancellationToken);
         var publicKey = Convert.ToBase64String(ClusterAuthority.KeyOf(request.CertificateRequest));
@@ -66,9 +66,9 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
         var voters = others.Where(other => other.Voter).ToList();
         var shared = runtime.Identity.Store == StoreKind.Postgres;
         if (shared && request.Witness)
-            throw new HoldfastException(ErrorKind.Conflict, "node.no-votes", "The store of this cluster is a database: nobody votes, and it needs no witness.", "Join the machine as a member, or not at all.");
+            throw new HoldfastException(ErrorKind.Conflict, "node.no-votes", "This cluster uses a database as its store, so it has no voters and needs no witness.", "Omit --witness to join as a member.");
         if (request is { Witness: true, Client: true })
-            throw new HoldfastException(ErrorKind.Invalid, "join.request-invalid", $"Node {node} cannot be both a witness, which votes, and a client, which never does.", "Join it with --witness or with --client.");
+            throw new HoldfastException(ErrorKind.Invalid, "join.request-invalid", $"Node {node} cannot be both a witness and a client.", "Join it with --witness or with --client.");
         var votes = !shared && !request.Client && (request.Witness || voters.Count < Voters);
         var record = new NodeRecord
         {
@@ -97,7 +97,7 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
         await runtime.Feed.RefreshAsync(cancellationToken);
         var view = runtime.Operations.Situation().View;
         var record = runtime.Operations.FindNode(node).Value;
-        if (!record.Voter || record.Intent == NodeIntent.Evicted) throw new HoldfastException(ErrorKind.Conflict, "etcd.no-member", $"Node {node} does not vote.", "Evict the node and join it again.");
+        if (!record.Voter || record.Intent == NodeIntent.Evicted) throw new HoldfastException(ErrorKind.Conflict, "etcd.no-member", $"Node {node} is not a voter.", "Evict the node and join it again.");
         var voters = view.Nodes.Values.Select(other => other.Value).Where(other => other is { Voter: true, Intent: not NodeIntent.Evicted });
         return new(await AnnounceMemberAsync(node, record.Address, cancellationToken), [.. voters.Select(voter => voter.Address)]);
     }
@@ -138,7 +138,7 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
             {
                 if (await FindMemberAsync(etcd, runtime.Identity.Address, cancellationToken) is not { IsLearner: true } learner) return;
                 await etcd.PromoteAsync(learner.Id, cancellationToken);
-                journal.Add("node.votes", $"The member of etcd of node {runtime.Node} has everything and votes.");
+                journal.Add("node.votes", $"The etcd member of node {runtime.Node} has caught up and is now a voter.");
                 return;
             }
             catch (HoldfastException)
@@ -169,7 +169,7 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
                 var (keyUnchanged, keyWrites) = await runtime.ClusterKey.RotateAsync(node, stop);
                 return ([.. unchanged, .. keyUnchanged], [.. writes, .. keyWrites]);
             },
-            " The cluster key was rotated. If it may have copied the key of the certificate authority before, make that worthless: holdfast cluster authority replace", cancellationToken);
+            " The cluster key was rotated. If the certificate authority's key may have been copied, also run: holdfast cluster authority replace", cancellationToken);
     }
 
     private async Task<string> PutOutAsync(NodeName node, Func<NodeRecord, CancellationToken, Task<(StoreCondition[] Unchanged, StoreWrite[] Writes)>> revoke, string more, CancellationToken cancellationToken)
@@ -191,7 +191,7 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
             }
         }
 
-        return $"Node {node} is evicted; its roles go to others once its lease is over.{more}";
+        return $"Node {node} is evicted; its roles fail over when its lease expires.{more}";
     }
 
     /// <summary>A new certificate for this node.</summary>
@@ -231,7 +231,7 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
     }
 
     private NodeKeys RequireKeys() => runtime.Keys
-        ?? throw new HoldfastException(ErrorKind.Conflict, "cluster.single-node", "This cluster of one machine keeps its records in a file of its own; no other node can join it.", "Create a cluster with 'holdfast cluster create --address …' instead.");
+        ?? throw new HoldfastException(ErrorKind.Conflict, "cluster.single-node", "Nodes cannot join a single-node cluster with an embedded store.", "Migrate the store with 'holdfast cluster move-store', or create a cluster with 'holdfast cluster create --address …'.");
 
     private async Task<(StoreCondition[] Unchanged, StoreWrite[] Writes)> RevokeAsync(NodeRecord node, CancellationToken cancellationToken)
     {
@@ -252,7 +252,7 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
     private async Task<ClusterAuthority> LoadAuthorityAsync(NodeKeys keys, byte[] clusterKey, CancellationToken cancellationToken)
     {
         var secret = await runtime.Registry.FindAsync(RegistryKeys.AuthorityKey, RegistryJson.Default.SealedSecret, cancellationToken)
-            ?? throw new HoldfastException(ErrorKind.Unavailable, "trust.no-authority", "The store does not hold the key of the cluster's authority.", "Restore the store from a backup.");
+            ?? throw new HoldfastException(ErrorKind.Unavailable, "trust.no-authority", "The certificate authority's key is missing from the cluster store.", "Restore the store from a backup.");
         return keys.OpenAuthority(clusterKey, secret.Value);
     }
 
@@ -271,9 +271,9 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
         switch (await commit)
         {
             case CommitOutcome.Conflict:
-                throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "Somebody changed the same record at the same moment.", "Try again.");
+                throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "The record was modified concurrently.", "Try again.");
             case CommitOutcome.Unknown unknown:
-                throw new StoreUnavailableException($"Whether the change was stored is unknown: {unknown.Reason}");
+                throw new StoreUnavailableException($"The change may or may not have been saved: {unknown.Reason}");
         }
     }
 }

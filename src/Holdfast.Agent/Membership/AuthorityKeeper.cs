@@ -35,7 +35,7 @@ internal sealed class AuthorityKeeper(NodeRuntime runtime, EventJournal journal,
             }
             catch (Exception exception) when (exception is HoldfastException or CryptographicException or IOException or UnauthorizedAccessException or LeashRefusedException)
             {
-                if (_trouble != exception.Message) journal.Add("authority.not-followed", $"Node {runtime.Node} could not do its part in replacing the cluster's authority: {exception.Message} It is tried again.");
+                if (_trouble != exception.Message) journal.Add("authority.not-followed", $"Node {runtime.Node} could not complete its step of the certificate authority replacement: {exception.Message} Retrying.");
                 _trouble = exception.Message;
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -48,7 +48,7 @@ internal sealed class AuthorityKeeper(NodeRuntime runtime, EventJournal journal,
     private async Task FollowAsync(ClusterView view, NodeKeys keys, CancellationToken cancellationToken)
     {
         if (view.Authority is not { Value: var record } || !view.Nodes.TryGetValue(runtime.Node, out var own) || own.Value.Intent == NodeIntent.Evicted) return;
-        if (keys.InstallAuthorities(record)) journal.Add("authority.trusted", $"Node {runtime.Node} trusts {(record.Trusted().Count() == 1 ? "the new certificate authority alone" : "both certificate authorities")} from now on.");
+        if (keys.InstallAuthorities(record)) journal.Add("authority.trusted", $"Node {runtime.Node} now trusts {(record.Trusted().Count() == 1 ? "only the new certificate authority" : "both certificate authorities")}.");
         if (SignerOf(keys) != record.Present.Fingerprint) await runtime.Certificates.RenewAsync(cancellationToken);
         var said = view.Trusts.GetValueOrDefault(runtime.Node);
         var mine = new NodeTrust { Node = runtime.Node, Agent = keys.Trust(), Member = await runtime.MemberTrust.TellAsync(said.Value?.Member, cancellationToken), SignedBy = SignerOf(keys) };

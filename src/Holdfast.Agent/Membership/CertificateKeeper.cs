@@ -41,7 +41,7 @@ internal sealed class CertificateKeeper(NodeRuntime runtime, EventJournal journa
             catch (Exception exception) when (exception is HoldfastException or CryptographicException or IOException)
             {
                 Trouble = exception.Message;
-                journal.Add("certificate.not-renewed", $"The certificate of node {runtime.Node} could not be renewed: {exception.Message} It is tried again.");
+                journal.Add("certificate.not-renewed", $"The certificate of node {runtime.Node} could not be renewed: {exception.Message} Retrying.");
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {
@@ -56,7 +56,7 @@ internal sealed class CertificateKeeper(NodeRuntime runtime, EventJournal journa
         await _one.WaitAsync(cancellationToken);
         try
         {
-            var keys = runtime.Keys ?? throw new HoldfastException(ErrorKind.Conflict, "cluster.single-node", "This cluster of one machine has no certificates: it speaks to nobody.", "Nothing is to be done.");
+            var keys = runtime.Keys ?? throw new HoldfastException(ErrorKind.Conflict, "cluster.single-node", "A single-node cluster with an embedded store has no certificates.", "No action is needed.");
             using var old = keys.LoadCertificate();
             using var certificate = await runtime.Admission.SignAsync(keys.Request(runtime.Node), cancellationToken);
             // One that was still being replaced is not waited for.
@@ -68,8 +68,8 @@ internal sealed class CertificateKeeper(NodeRuntime runtime, EventJournal journa
             await time.PauseAsync(HearingTime, cancellationToken); // The others hear of it before they are shown it.
             keys.InstallCertificate(certificate.ExportCertificatePem());
             Trouble = null;
-            journal.Add("certificate.renewed", $"The certificate of node {runtime.Node} was renewed and is good until {certificate.NotAfter.ToUniversalTime():yyyy-MM-dd}.");
-            return $"The certificate of node {runtime.Node} was renewed; it is good until {certificate.NotAfter.ToUniversalTime():yyyy-MM-dd}.";
+            journal.Add("certificate.renewed", $"The certificate of node {runtime.Node} was renewed and is valid until {certificate.NotAfter.ToUniversalTime():yyyy-MM-dd}.");
+            return $"The certificate of node {runtime.Node} was renewed; it is valid until {certificate.NotAfter.ToUniversalTime():yyyy-MM-dd}.";
         }
         finally
         {

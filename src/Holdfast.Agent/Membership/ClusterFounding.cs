@@ -39,7 +39,7 @@ internal sealed class ClusterFounding(AgentOptions options, ILeash leash, EventJ
         StoreWrite[] first = request.Management ? [new(RegistryKeys.Role(ManagementRole.Name), RegistryJson.Encode(ManagementRole.Declared(request.ManagementAddress), RegistryJson.Default.RoleSpec))] : [];
 
         var database = request.Store is null ? null : PostgresAddress.Parse(request.Store);
-        if (database is not null && request.SingleNode) throw new HoldfastException(ErrorKind.Invalid, "store.two", "A cluster of one machine has a store of its own; it cannot have a database too.", "Leave one of the two out.");
+        if (database is not null && request.SingleNode) throw new HoldfastException(ErrorKind.Invalid, "store.two", "--single-node and --store cannot be used together.", "Remove one of them.");
         var kind = request.SingleNode ? StoreKind.Embedded : database is null ? StoreKind.Etcd : StoreKind.Postgres;
         var identity = new NodeIdentity
         {
@@ -109,15 +109,15 @@ internal sealed class ClusterFounding(AgentOptions options, ILeash leash, EventJ
     private async Task FoundOnEtcdAsync(NodeIdentity identity, NodeName node, TimingProfile profile, StoreWrite[] first, Func<string, Task> tell, CancellationToken cancellationToken)
     {
         var (keys, certificate, trust) = MakeTrust(options, identity, time.GetUtcNow());
-        await tell("made the cluster's certificate authority");
+        await tell("created the cluster's certificate authority");
 
         await new EtcdSupervisor(identity, keys, options.StateDirectory, profile, leash, time, journal).EnsureRunningAsync(cancellationToken);
         await using var store = new EtcdClusterStore(StoreFollower.OptionsFor(identity, keys, identity.Voters));
         await WaitForStoreAsync(store, time, StoreLimit, cancellationToken);
-        await tell("started the first member of etcd");
+        await tell("started the first etcd member");
 
         await WriteFirstRecordsAsync(store, identity, node, certificate, [.. trust, .. first], cancellationToken);
-        await tell("wrote the cluster's first records");
+        await tell("initialized the cluster store");
     }
 
     private async Task FoundOnPostgresAsync(NodeIdentity identity, NodeName node, PostgresAddress database, StoreWrite[] first, Func<string, Task> tell, CancellationToken cancellationToken)
@@ -128,11 +128,11 @@ internal sealed class ClusterFounding(AgentOptions options, ILeash leash, EventJ
         if (database.Exposure is { } exposure) await tell($"warning: {exposure}");
         var (keys, certificate, trust) = MakeTrust(options, identity, time.GetUtcNow());
         keys.InstallStoreAddress(database.Text);
-        await tell("made the cluster's certificate authority");
+        await tell("created the cluster's certificate authority");
 
         await using var store = new PostgresClusterStore(postgres);
         await WriteFirstRecordsAsync(store, identity, node, certificate, [.. trust, .. first], cancellationToken);
-        await tell("wrote the cluster's first records");
+        await tell("initialized the cluster store");
     }
 
     /// <summary>Makes the cluster's authority and keys, and this node's certificate.</summary>
@@ -171,6 +171,6 @@ internal sealed class ClusterFounding(AgentOptions options, ILeash leash, EventJ
             .. trust,
         ];
         if (await store.CommitAsync(new([new(RegistryKeys.Settings, 0)], [.. writes]), cancellationToken) is not CommitOutcome.Committed)
-            throw new HoldfastException(ErrorKind.Conflict, "cluster.exists", "The store already holds a cluster, or did not take the first records.", "Join the cluster instead, or clear the state folder (for a database: its schema holdfast).");
+            throw new HoldfastException(ErrorKind.Conflict, "cluster.exists", "The store already contains a cluster, or could not be initialized.", "Join the cluster instead, or clear the state directory (for a database: its schema holdfast).");
     }
 }

@@ -62,7 +62,7 @@ internal sealed class ClusterKeyKeeper(NodeRuntime runtime, TimeProvider time)
             var key = keys.LoadClusterKey();
             if (record is not { } present || SHA256.HashData(key).AsSpan().SequenceEqual(present.Value.KeyHash)) return (key, record?.Revision ?? 0);
             if (!present.Value.Envelopes.TryGetValue(runtime.Node.Value, out var envelope))
-                throw new HoldfastException(ErrorKind.Conflict, "trust.no-key", $"The cluster key was rotated, and node {runtime.Node} was not given the new one.", "Evict this node on another one, and join it again.");
+                throw new HoldfastException(ErrorKind.Conflict, "trust.no-key", $"The cluster key was rotated, but node {runtime.Node} did not receive the new key.", "Evict this node from another node, then join it again.");
             key = keys.OpenEnvelope(envelope, EnvelopeName(runtime.Node));
             keys.InstallClusterKey(key);
             return (key, present.Revision);
@@ -81,7 +81,7 @@ internal sealed class ClusterKeyKeeper(NodeRuntime runtime, TimeProvider time)
         await runtime.Feed.RefreshAsync(cancellationToken); // A node that joined just now shall have it too.
         var staying = runtime.Operations.Situation().View.Nodes.Values.Select(node => node.Value).Where(node => node.Name != without && node.Intent != NodeIntent.Evicted).ToList();
         if (staying.FirstOrDefault(node => node.PublicKey is null) is { } unknown)
-            throw new HoldfastException(ErrorKind.Conflict, "trust.no-public-key", $"Nothing can be sealed to node {unknown.Name}, whose public key is not on record.", $"Let the agent of {unknown.Name} run once with this version of Holdfast, or evict that node first.");
+            throw new HoldfastException(ErrorKind.Conflict, "trust.no-public-key", $"Cannot encrypt the cluster key for node {unknown.Name}: its public key is not registered.", $"Start the agent on {unknown.Name} once with this version of Holdfast, or evict that node first.");
 
         var next = RandomNumberGenerator.GetBytes(KeyBytes);
         var envelopes = staying.ToImmutableSortedDictionary(node => node.Name.Value, node => SealedToNode.Seal(Convert.FromBase64String(node.PublicKey!), next, EnvelopeName(node.Name)), StringComparer.Ordinal);
@@ -98,7 +98,7 @@ internal sealed class ClusterKeyKeeper(NodeRuntime runtime, TimeProvider time)
 
         // A few more belong to the commit: the node, its lease, the list of revoked certificates.
         if (writes.Count > StoreTransaction.MaxOperations - 8)
-            throw new HoldfastException(ErrorKind.Conflict, "trust.too-much", $"{writes.Count - 1} secrets cannot be sealed anew in one commit.", "Remove secrets that nothing uses.");
+            throw new HoldfastException(ErrorKind.Conflict, "trust.too-much", $"{writes.Count - 1} secrets are too many to re-encrypt in one transaction.", "Remove unused secrets.");
         return ([.. unchanged], [.. writes]);
     }
 

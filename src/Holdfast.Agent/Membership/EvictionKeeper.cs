@@ -67,7 +67,7 @@ internal sealed class EvictionKeeper(NodeRuntime runtime, EventJournal journal, 
     {
         var cut = await Tool.RunAsync("ss", ["--kill", "--tcp", "--numeric", "--no-header", "state", "connected", $"( sport = :{EtcdSupervisor.ClientPort} and not dst 127.0.0.0/8 and not dst {DoorAddress.HostOf(runtime.Identity.Address)} )"], CutLimit, time, cancellationToken);
         if (cut is not { ExitCode: 0 })
-            journal.Add("etcd.connections-left", $"Connections that were open to the store on node {runtime.Node} could not be ended after a certificate was revoked (ss --kill{(cut is null ? " is not there or did not answer" : $" exited with {cut.ExitCode}")}). Whoever has one keeps it until it is closed: restart this node's agent and leash.");
+            journal.Add("etcd.connections-left", $"Could not close existing cluster store connections on node {runtime.Node} after a certificate was revoked (ss --kill{(cut is null ? " is not installed or timed out" : $" exited with {cut.ExitCode}")}). The revoked node may still be connected: restart this node's agent and leash.");
     }
 
     private async Task<bool> AreOutAsync(EtcdOptions options, TimeSpan waited, CancellationToken cancellationToken)

@@ -13,11 +13,11 @@ internal static class LocalAddress
     {
         var own = NetworkInterface.GetAllNetworkInterfaces().SelectMany(card => card.GetIPProperties().UnicastAddresses).Select(a => a.Address)
             .Where(a => !IPAddress.IsLoopback(a) && !a.IsIPv6LinkLocal).ToList();
-        var choices = own.Count > 0 ? $"This machine has {string.Join(", ", own)}." : "This machine has no address but loopback: give an interface one first.";
+        var choices = own.Count > 0 ? $"This machine has {string.Join(", ", own)}." : "This machine has only loopback addresses. Configure a network interface first.";
         if (!IPAddress.TryParse(address, out var parsed))
             throw new HoldfastException(ErrorKind.Invalid, "address.invalid", $"'{address}' is not an IP address.", choices);
         if ($"{parsed}" != address) // Addresses of nodes are compared as texts.
-            throw new HoldfastException(ErrorKind.Invalid, "address.invalid", $"The address '{address}' is written in another way than everywhere else.", $"Write it as {parsed}.");
+            throw new HoldfastException(ErrorKind.Invalid, "address.invalid", $"The address '{address}' is not in canonical form.", $"Write it as {parsed}.");
         if (!own.Contains(parsed))
             throw new HoldfastException(ErrorKind.Invalid, "address.not-local", $"No interface of this machine has the address {address}.", choices);
     }

@@ -16,9 +16,9 @@ internal static class ManagementAddress
     internal static void Require(string address, IReadOnlyList<InterfaceState> interfaces)
     {
         if (!IpPrefix.TryParse(address, out var prefix))
-            throw Refused($"The management address '{address}' has to be an address with the prefix length of its subnet.", "Write it like 10.0.0.10/24.");
+            throw Refused($"The management address '{address}' must be an IP address with a prefix length.", "For example: 10.0.0.10/24.");
         if (InterfaceTable.FindHolder(prefix.Address, interfaces) is { } holder)
-            throw Refused($"{prefix.Address} is the address of this machine's {holder.Name}; the management service needs one of its own, which follows it from node to node.", "Choose a free one in the same subnet, or leave out --management-address: the console is on every node too.");
+            throw Refused($"{prefix.Address} is already assigned to this machine's {holder.Name}. The management service needs its own virtual address.", "Choose an unused address in the same subnet, or omit --management-address: every node also serves the console.");
         if (InterfaceTable.FindFor(prefix, null, interfaces) is null)
             throw Refused($"No interface of this machine has an address in the subnet of {prefix}, so the management service could not start here.", $"This machine has {string.Join(", ", interfaces.Where(nic => !nic.IsLoopback).SelectMany(nic => nic.Addresses).Where(own => !own.IsIPv6LinkLocal))}.");
     }

@@ -57,7 +57,7 @@ internal sealed class NodeJoining(AgentOptions options, ILeash leash, EventJourn
         }
 
         // Not cancelled with the command that asked: it is a node now, whoever still waits for it.
-        await SayAsync($"was admitted to cluster {identity.ClusterName} as {node}");
+        await SayAsync($"joined cluster {identity.ClusterName} as {node}");
         if (identity.Voter) await StartMemberAsync(identity, keys, token, SayAsync);
         return identity;
 
@@ -103,11 +103,11 @@ internal sealed class NodeJoining(AgentOptions options, ILeash leash, EventJourn
             await PeerClient.SendAsync(http, new Uri($"https://{token.Address}/v1/peer/promote"), new PeerPromoteRequest(identity.Node), PeerJson.Default.PeerPromoteRequest, ApiJson.Default.Done, CancellationToken.None);
             await using var store = new EtcdClusterStore(StoreFollower.OptionsFor(identity, keys, identity.Voters));
             await ClusterFounding.WaitForStoreAsync(store, time, TimeSpan.FromSeconds(30), CancellationToken.None);
-            await tell("started this node's member of etcd, and it votes");
+            await tell("started this node's etcd member as a voter");
         }
         catch (Exception exception) when (exception is HoldfastException or LeashRefusedException or OperationCanceledException)
         {
-            await tell($"could not wait until this node's member of etcd votes ({exception.Message.TrimEnd('.')}); the agent goes on trying");
+            await tell($"this node's etcd member is not yet confirmed as a voter ({exception.Message.TrimEnd('.')}); the agent will keep retrying");
         }
     }
 }

@@ -20,16 +20,16 @@ internal static class TokenUse
     public static TokenRecord By(NodeName node, TokenRecord? token, byte[] secret, byte[] publicKey, NodeRecord? known, DateTimeOffset now)
     {
         if (token is null || !CryptographicOperations.FixedTimeEquals(SHA256.HashData(secret), token.SecretHash))
-            throw new HoldfastException(ErrorKind.Forbidden, "token.unknown", "This cluster did not make this join token.", "Make a new one with 'holdfast cluster token'.");
+            throw new HoldfastException(ErrorKind.Forbidden, "token.unknown", "This join token was not issued by this cluster.", "Create a new one with 'holdfast cluster token'.");
         var key = SHA256.HashData(publicKey);
         if (token.UsedBy is { } user)
         {
             if (user == node.Value && token.UsedByKey.AsSpan().SequenceEqual(key) && known is { Intent: not NodeIntent.Evicted }) return token;
-            throw new HoldfastException(ErrorKind.Forbidden, "token.used", $"This join token was already used, by {user}.", "Make a new one for each node with 'holdfast cluster token'.");
+            throw new HoldfastException(ErrorKind.Forbidden, "token.used", $"This join token was already used, by {user}.", "Create a new one for each node with 'holdfast cluster token'.");
         }
 
         if (token.Expires <= now)
-            throw new HoldfastException(ErrorKind.Forbidden, "token.expired", $"This join token expired at {token.Expires:u}.", "Make a new one with 'holdfast cluster token'.");
+            throw new HoldfastException(ErrorKind.Forbidden, "token.expired", $"This join token expired at {token.Expires:u}.", "Create a new one with 'holdfast cluster token'.");
         if (known is { Intent: not NodeIntent.Evicted })
             throw new HoldfastException(ErrorKind.Conflict, "node.exists", $"There is already a node {node} in this cluster, at {known.Address}.", $"Choose another name with --node, or evict the old one first: holdfast node evict {node}");
         return token with { UsedBy = node.Value, UsedByKey = key };

@@ -29,7 +29,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     /// <summary>What is known now.</summary>
     /// <exception cref="HoldfastException">Code <c>store.unavailable</c>: nothing was read yet.</exception>
     public (ClusterView View, Observations Seen) Situation() =>
-        planner.Situation() ?? throw new StoreUnavailableException("This node has not reached the store yet.");
+        planner.Situation() ?? throw new StoreUnavailableException("This node has not connected to the cluster store yet.");
 
     /// <summary>Moves a role.</summary>
     public async Task<string> MoveAsync(RoleName role, NodeName? to, CancellationToken cancellationToken)
@@ -38,8 +38,8 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         await CommitAsync(
             (view, seen) => [done = Planner.PlanMove(view, seen, role, to)],
             cancellationToken);
-        journal.Add("role.move-asked", $"A move of role {role} was asked for.", role.Value);
-        return $"Role {role} leaves {done!.Next.Owner}{(done.Next.Target is { } target ? $" for {target}" : "")}.";
+        journal.Add("role.move-asked", $"A move of role {role} was requested.", role.Value);
+        return $"Role {role} is moving from {done!.Next.Owner}{(done.Next.Target is { } target ? $" to {target}" : "")}.";
     }
 
     /// <summary>Takes a role back to a more preferred owner, or says that it stays.</summary>
@@ -48,7 +48,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         PlanStep.Place? done = null;
         await CommitAsync((view, seen) => [done = stay ? Planner.PlanStay(view, seen, role) : Planner.PlanFailback(view, seen, role)], cancellationToken);
         journal.Add(stay ? "role.stay-asked" : "role.failback-agreed", done!.Because.Sentence, role.Value);
-        return stay ? $"Role {role} stays on {done.Next.Owner}." : $"Role {role} leaves {done.Next.Owner} for {done.Next.Target}.";
+        return stay ? $"Role {role} stays on {done.Next.Owner}." : $"Role {role} is moving from {done.Next.Owner} to {done.Next.Target}.";
     }
 
     /// <summary>Wants a role online; a failed one gets a new chance.</summary>
@@ -58,16 +58,16 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         static IEnumerable<RoleName> Failed(ClusterView view, RoleName role) => view.Placements.Values.Where(placement => placement.Value.Role.Role == role && placement.Value.Phase == PlacementPhase.Failed).Select(placement => placement.Value.Role);
         if (Failed(Situation().View, role).Any())
             await CommitAsync((view, seen) => [.. Failed(view, role).Select(failed => Planner.PlanRestartAfterFailure(view, failed, seen.Wall))], cancellationToken);
-        journal.Add("role.start-asked", $"Role {role} is wanted online.", role.Value);
-        return $"Role {role} is wanted online.";
+        journal.Add("role.start-asked", $"Role {role} is set to online.", role.Value);
+        return $"Role {role} is set to online.";
     }
 
     /// <summary>Wants a role offline.</summary>
     public async Task<string> StopAsync(RoleName role, CancellationToken cancellationToken)
     {
         await UpdateRoleAsync(role, spec => spec with { Desired = DesiredState.Offline }, cancellationToken, byHand: true);
-        journal.Add("role.stop-asked", $"Role {role} is wanted offline.", role.Value);
-        return $"Role {role} is wanted offline; it stays so until 'holdfast role start {role}'.";
+        journal.Add("role.stop-asked", $"Role {role} is set to offline.", role.Value);
+        return $"Role {role} is set to offline until you run 'holdfast role start {role}'.";
     }
 
     /// <summary>Removes a role as soon as it is offline.</summary>
@@ -75,8 +75,8 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     {
         if (Situation().View.Settings?.Maintenance?.IsInEffect(time.GetUtcNow()) == true) Planner.RequireNoMaintenance(Situation().View, role, time.GetUtcNow());
         await UpdateRoleAsync(role, spec => spec with { Desired = DesiredState.Offline, Deleting = true, Maintenance = null }, cancellationToken); // Its own maintenance ends with it.
-        journal.Add("role.delete-asked", $"Role {role} is taken offline and removed.", role.Value);
-        return $"Role {role} is taken offline and removed.";
+        journal.Add("role.delete-asked", $"Role {role} will be stopped and deleted.", role.Value);
+        return $"Role {role} will be stopped and deleted.";
     }
 
     /// <summary>Begins a maintenance of a role, or of every role when none is named; one that is under way is replaced.</summary>
@@ -84,7 +84,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     {
         var maintenance = Maintenance.Begin(time.GetUtcNow(), duration, reason);
         await SetMaintenanceAsync(role, maintenance, cancellationToken);
-        var message = $"{(role is { } name ? $"Role {name}" : "The cluster")} is in maintenance until {maintenance.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC{(maintenance.Reason is { } why ? $" ({why})" : "")}: what fails is told and left alone.";
+        var message = $"{(role is { } name ? $"Role {name}" : "The cluster")} is in maintenance until {maintenance.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC{(maintenance.Reason is { } why ? $" ({why})" : "")}: failures are reported, but automatic recovery is disabled.";
         journal.Add("maintenance.begun", message, role?.Value);
         return message;
     }
@@ -94,7 +94,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     public async Task<string> EndMaintenanceAsync(RoleName? role, CancellationToken cancellationToken)
     {
         await SetMaintenanceAsync(role, null, cancellationToken);
-        var message = $"{(role is { } name ? $"Role {name}" : "The cluster")} is out of maintenance again, as was asked for.";
+        var message = $"{(role is { } name ? $"Role {name}" : "The cluster")} was taken out of maintenance.";
         journal.Add("maintenance.ended", message, role?.Value);
         return message;
     }
@@ -110,7 +110,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             var view = Situation().View;
-            var settings = view.Settings ?? throw new StoreUnavailableException("The cluster is not fully made yet.");
+            var settings = view.Settings ?? throw new StoreUnavailableException("The cluster is still being created.");
             if (settings.Maintenance is null && maintenance is null) throw NoMaintenance("The cluster");
             if (await TryAsync(await registry.PutAsync(RegistryKeys.Settings, settings with { Maintenance = maintenance }, RegistryJson.Default.ClusterSettings, view.SettingsRevision, cancellationToken), cancellationToken)) return;
         }
@@ -118,7 +118,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         throw Contended("the settings");
     }
 
-    private static HoldfastException NoMaintenance(string what) => new(ErrorKind.Conflict, "maintenance.none", $"{what} is in no maintenance.", "See 'holdfast cluster status'.");
+    private static HoldfastException NoMaintenance(string what) => new(ErrorKind.Conflict, "maintenance.none", $"{what} is not in maintenance.", "See 'holdfast cluster status'.");
 
     /// <summary>Changes one resource of a role.</summary>
     public Task UpdateResourceAsync(RoleName role, ResourceName resource, Func<ResourceSpec, ResourceSpec> change, CancellationToken cancellationToken) =>
@@ -179,15 +179,15 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
 
         var declaration = new StoreTransaction(conditions.ToImmutable(), writes.ToImmutable());
         if (TransactionRules.IsTooLarge(declaration))
-            throw new HoldfastException(ErrorKind.Invalid, "declaration.too-large", $"{roles.Count} roles would change, which is more than can be stored as one; nothing was changed.", "Split the declaration and apply the parts one after the other: a thousand roles with few resources fit into one.");
+            throw new HoldfastException(ErrorKind.Invalid, "declaration.too-large", $"Changes to {roles.Count} roles exceed the size limit of one transaction. Nothing was changed.", "Split the file and apply each part separately. About a thousand small roles fit in one transaction.");
         var outcome = await registry.Store.CommitAsync(declaration, cancellationToken);
         switch (outcome)
         {
             case CommitOutcome.Conflict:
                 await feed.RefreshAsync(cancellationToken);
-                throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "Somebody changed one of these roles at the same moment; nothing was changed.", "Look at 'holdfast diff' and apply again.");
+                throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "One of these roles was modified concurrently. Nothing was changed.", "Review 'holdfast diff' and apply again.");
             case CommitOutcome.Unknown unknown:
-                throw new StoreUnavailableException($"Whether the declaration was stored is unknown: {unknown.Reason}");
+                throw new StoreUnavailableException($"The configuration may or may not have been saved: {unknown.Reason}");
         }
 
         await SeeDoneAsync(outcome, cancellationToken);
@@ -241,7 +241,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         {
             await feed.RefreshAsync(cancellationToken);
             var view = Situation().View;
-            var settings = view.Settings ?? throw new StoreUnavailableException("The cluster is not fully made yet.");
+            var settings = view.Settings ?? throw new StoreUnavailableException("The cluster is still being created.");
             var next = UpgradeRules.Raise(view, settings, format);
             if (next == settings) return false;
             // A node that is admitted advances the planner's key, so that it is either seen here or judged by the new settings there.
@@ -262,7 +262,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             var view = Situation().View;
-            var settings = view.Settings ?? throw new StoreUnavailableException("The cluster is not fully made yet.");
+            var settings = view.Settings ?? throw new StoreUnavailableException("The cluster is still being created.");
             if (settings.Profile == profile || await TryAsync(await registry.PutAsync(RegistryKeys.Settings, settings with { Profile = profile }, RegistryJson.Default.ClusterSettings, view.SettingsRevision, cancellationToken), cancellationToken)) return;
         }
 
@@ -283,7 +283,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
             if (next == record?.Value || await TryAsync(await registry.PutAsync(RegistryKeys.Access, next, RegistryJson.Default.AccessRecord, record?.Revision ?? 0, cancellationToken), cancellationToken)) return;
         }
 
-        throw Contended("who may do what");
+        throw Contended("the access grants");
     }
 
     /// <summary>Finds a node.</summary>
@@ -326,9 +326,9 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
             var view = Situation().View;
             if (!view.Leases.TryGetValue(node, out var lease)) throw new HoldfastException(ErrorKind.NotFound, "node.not-found", $"Node {node} has never had a lease.", "See 'holdfast node list'.");
             if (lease.Value.State != LeaseState.Ended)
-                throw new HoldfastException(ErrorKind.Conflict, "node.still-up", $"The lease of node {node} has not ended: it may still be at work.", "Use this only for a machine that is down; 'holdfast node evict' or 'drain' is for one that is up.");
+                throw new HoldfastException(ErrorKind.Conflict, "node.still-up", $"The lease of node {node} has not ended: it may still be running.", "Confirm only a machine that is down. For a running node, use 'holdfast node drain' or 'holdfast node evict'.");
             if (!await TryAsync(await registry.RenewLeaseAsync(lease.Value with { ConfirmedDown = true, PowerCut = null }, lease.Revision, cancellationToken), cancellationToken)) continue;
-            journal.Add("node.confirmed-down", $"An operator confirmed that node {node} is off.");
+            journal.Add("node.confirmed-down", $"An operator confirmed that node {node} is powered off.");
             return;
         }
 
@@ -339,7 +339,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     private async Task CommitAsync(Func<ClusterView, Observations, IReadOnlyList<PlanStep>> judge, CancellationToken cancellationToken)
     {
         // What was known before the store was lost is no ground for an answer: who is cut off sees everybody else as lost.
-        if (feed.Trouble is { } trouble) throw new StoreUnavailableException($"The store cannot be reached: {trouble}");
+        if (feed.Trouble is { } trouble) throw new StoreUnavailableException($"The cluster store is unreachable: {trouble}");
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             var (view, seen) = Situation();
@@ -363,7 +363,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
                 await Task.Delay(TimeSpan.FromMilliseconds(Dice.Next(1, 15)), time, cancellationToken);
                 return false;
             case CommitOutcome.Unknown unknown:
-                throw new StoreUnavailableException($"Whether the change was stored is unknown: {unknown.Reason}");
+                throw new StoreUnavailableException($"The change may or may not have been saved: {unknown.Reason}");
             default:
                 return false;
         }
@@ -384,5 +384,5 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     private static HoldfastException NoRole(RoleName role, ClusterView view) => NearestName.NotFound("role", role.Value, view.Roles.Keys.Select(known => known.Value));
 
     private static HoldfastException Contended(string what) =>
-        new(ErrorKind.Conflict, "store.contended", $"Others kept changing {what} at the same time.", "Try again.");
+        new(ErrorKind.Conflict, "store.contended", $"Could not update {what} because of repeated concurrent changes.", "Try again.");
 }

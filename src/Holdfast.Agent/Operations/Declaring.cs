@@ -38,7 +38,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
             if (present is { Value.Deleting: true })
                 throw new HoldfastException(ErrorKind.Conflict, "role.being-deleted", $"Role {role.Name} is being deleted.", "Wait until it is gone ('holdfast role list'), then apply again.");
             if (present is { } other && other.Value.Mode != role.Mode && view.Placements.Values.Any(placement => placement.Value.Role.Role == role.Name && !placement.Value.IsFree))
-                throw new HoldfastException(ErrorKind.Conflict, "role.mode-change", $"Role {role.Name} is {PolicyText.Format(other.Value.Mode)} and cannot become {PolicyText.Format(role.Mode)} while it runs.", $"Stop it first: holdfast role stop {role.Name} --wait");
+                throw new HoldfastException(ErrorKind.Conflict, "role.mode-change", $"Role {role.Name} cannot change from mode {PolicyText.Format(other.Value.Mode)} to {PolicyText.Format(role.Mode)} while it is running.", $"Stop it first: holdfast role stop {role.Name} --wait");
             roles.Add((present?.Value, declared.Over(present?.Value, role), present?.Revision ?? 0));
         }
 
@@ -90,7 +90,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         var known = role.Resources.FirstOrDefault(other => other.Name == resource) ?? throw new HoldfastException(ErrorKind.NotFound, "resource.not-found", $"Role {name} has no resource {resource}.", $"'holdfast role show {name}' lists them.");
         var named = known with { Properties = known.Properties.SetItem(ComputerName.Rule.Name, PropertyValue.Of("yes")) };
         await ApplyAsync(DeclarationWriter.Write(role with { Resources = role.Resources.Replace(known, named) }), dryRun: false, cancellationToken);
-        return $"{name}/{resource} takes the network name of {name} for the name of its machine from its restart on.";
+        return $"{name}/{resource} will use the network name of {name} as its host name after it restarts.";
     }
 
     /// <summary>Checks roles with this node's own eyes, for itself or for the node that was asked.</summary>
@@ -156,11 +156,11 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         }
         catch (YamlDotNet.Core.YamlException exception)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "declaration.invalid", $"The resource cannot be read: {exception.Message}", "Give it as 'name: {type: process, command: […]}'.", exception);
+            throw new HoldfastException(ErrorKind.Invalid, "declaration.invalid", $"The resource cannot be read: {exception.Message}", "Use the form 'name: {type: process, command: […]}'.", exception);
         }
 
         if (added.Documents is not [{ RootNode: YamlMappingNode { Children.Count: 1 } root }] || root.Children[0].Key is not YamlScalarNode { Value: { } name })
-            throw new HoldfastException(ErrorKind.Invalid, "declaration.invalid", "One resource is needed, as one key with its properties.", "Give it as 'name: {type: process, command: […]}'.");
+            throw new HoldfastException(ErrorKind.Invalid, "declaration.invalid", "Expected exactly one resource: a name followed by its properties.", "Use the form 'name: {type: process, command: […]}'.");
         var roles = (YamlMappingNode)((YamlMappingNode)whole.Documents[0].RootNode).Children[new YamlScalarNode("roles")];
         var declared = (YamlMappingNode)roles.Children[new YamlScalarNode(role.Value)];
         var key = new YamlScalarNode("resources");

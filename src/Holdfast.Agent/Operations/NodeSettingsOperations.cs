@@ -43,9 +43,9 @@ internal sealed class NodeSettingsOperations(ClusterOperations operations, Event
         var isKept = settings.PowerPassword is { } named && named == known.Settings?.PowerPassword;
         if (isKept && settings.Power is null) settings = settings with { PowerPassword = null };
         problems.AddRange(NodeSettingsRules.Validate(settings, known.Kind, Profile));
-        if (clusterKey is null && settings.Power is not null) problems.Add(("power", "needs another node that could use it; this cluster is one machine."));
+        if (clusterKey is null && settings.Power is not null) problems.Add(("power", "is not available in a single-node cluster: fencing needs another node."));
         if (problems.Count > 0)
-            throw new HoldfastException(ErrorKind.Invalid, "node.settings-invalid", $"Node {node} cannot be set so:\n{string.Join('\n', problems.Select(problem => $"{problem.Name} {problem.Message}".TrimStart()))}", "Nothing was changed.");
+            throw new HoldfastException(ErrorKind.Invalid, "node.settings-invalid", $"Invalid settings for node {node}:\n{string.Join('\n', problems.Select(problem => $"{problem.Name} {problem.Message}".TrimStart()))}", "Nothing was changed.");
         var password = isKept ? null : settings.PowerPassword;
         if (password is not null) settings = settings with { PowerPassword = Sealed + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(4)) };
         var difference = "";
@@ -63,9 +63,9 @@ internal sealed class NodeSettingsOperations(ClusterOperations operations, Event
             cancellationToken,
             password is not null ? cancellation => SealAsync(node, password, cancellation)
                 : settings.PowerPassword is null && known.Settings?.PowerPassword is not null ? _ => Task.FromResult<(StoreCondition[], StoreWrite[])>(([], [new(RegistryKeys.PowerPassword(node), null)])) : null);
-        if (difference.Length == 0) return $"Node {node} is set so already; nothing changed.";
-        journal.Add("node.set", $"Node {node} was set: {difference}.");
-        return $"Node {node} is set: {difference}.";
+        if (difference.Length == 0) return $"Node {node} already has these settings; nothing changed.";
+        journal.Add("node.set", $"Node {node} was updated: {difference}.");
+        return $"Node {node} was updated: {difference}.";
     }
 
     private async Task<(StoreCondition[] Unchanged, StoreWrite[] Writes)> SealAsync(NodeName node, string password, CancellationToken cancellationToken)

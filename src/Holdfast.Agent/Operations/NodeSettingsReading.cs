@@ -14,7 +14,7 @@ internal static class NodeSettingsReading
         var wrong = problems = [];
         if (asked.ValueKind != JsonValueKind.Object)
         {
-            wrong.Add(("settings", "are one object, such as { \"jobs\": 2 }."));
+            wrong.Add(("settings", "must be an object, such as { \"jobs\": 2 }."));
             return NodeSettings.None;
         }
 
@@ -41,7 +41,7 @@ internal static class NodeSettingsReading
         string? Text(JsonProperty item)
         {
             if (item.Value.ValueKind is JsonValueKind.String) return item.Value.GetString()!.Trim() is { Length: > 0 } text ? text : null;
-            if (item.Value.ValueKind is not JsonValueKind.Null) wrong.Add((item.Name, item.Name == "powerPassword" ? "is not a text." : $"is {item.Value}; it must be a text."));
+            if (item.Value.ValueKind is not JsonValueKind.Null) wrong.Add((item.Name, item.Name == "powerPassword" ? "must be a string." : $"is {item.Value}; it must be a string."));
             return null;
         }
 

@@ -13,7 +13,7 @@ internal static class Outlooks
     /// <exception cref="HoldfastException">Code <c>node.not-found</c>, <c>what-if.nothing</c>.</exception>
     public static WhatIfAnswer Lost(ClusterView view, Observations seen, IReadOnlyList<string> names)
     {
-        if (names.Count == 0) throw new HoldfastException(ErrorKind.Invalid, "what-if.nothing", "No node is named.", "Name those that would be lost: holdfast what-if --down b,c");
+        if (names.Count == 0) throw new HoldfastException(ErrorKind.Invalid, "what-if.nothing", "No nodes were specified.", "List the nodes that fail: holdfast what-if --down b,c");
         var outcome = WhatIf.NodesLost(view, seen, [.. names.Select(name => new NodeName(name)).Distinct()]);
         var moved = outcome.Moved.Where(role => outcome.Placements[role] is { IsFree: false, Owner: not null }).ToHashSet();
         return new WhatIfAnswer(
@@ -28,9 +28,9 @@ internal static class Outlooks
         var outlook = WhatIf.Reboot(view, seen, node);
         List<string> reasons = [];
         if (!outlook.Quorum.Holds) reasons.Add(outlook.Quorum.ToString());
-        else if (outlook.Quorum.IsBarely) reasons.Add($"While {node} is away, one more voter lost stops the cluster.");
+        else if (outlook.Quorum.IsBarely) reasons.Add($"While {node} is down, the cluster loses quorum if one more voter fails.");
         reasons.AddRange(outlook.Stay.Values.Select(because => because.Sentence));
-        if (outlook.HasNone.Count > 0) reasons.Add($"Nobody could take over {string.Join(", ", outlook.HasNone)} already now.");
+        if (outlook.HasNone.Count > 0) reasons.Add($"These roles already have no standby: {string.Join(", ", outlook.HasNone)}.");
         return new RebootAnswer(
             node.Value, outlook.Yes, reasons,
             [
@@ -56,7 +56,7 @@ internal static class Outlooks
     {
         var from = view.Placements.TryGetValue(role.Name, out var placement) && !placement.Value.IsFree ? placement.Value.Owner : null;
         if (outcome.Waiting.TryGetValue(role.Name, out var because)) return new(role.Name.Value, from?.Value, null, "waits", null, because.Sentence);
-        if (!moved.Contains(role.Name)) return new(role.Name.Value, from?.Value, from?.Value, "stays", null, "Its owner is not lost.");
+        if (!moved.Contains(role.Name)) return new(role.Name.Value, from?.Value, from?.Value, "stays", null, "Its owner is not affected.");
         var to = outcome.Placements[role.Name].Owner!.Value;
         var told = TakeoverForecast.OfLoss(view, role.Name, to).After(LowerTiers(view, moved, role));
         return new(role.Name.Value, from?.Value, to.Value, "moves", told.Expected?.TotalMilliseconds, told.Basis);

@@ -45,7 +45,7 @@ public sealed class ProbeRunner(TimeProvider time) : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Failed(probe, $"no answer within {Durations.Format(probe.Timeout)}");
+            return Failed(probe, $"no response within {Durations.Format(probe.Timeout)}");
         }
     }
 
@@ -104,7 +104,7 @@ public sealed class ProbeRunner(TimeProvider time) : IDisposable
                 Directory = context.RunAs.Directory,
                 Timeout = probe.Timeout,
             }, cancellationToken);
-            return result.TimedOut ? $"no answer within {Durations.Format(probe.Timeout)}"
+            return result.TimedOut ? $"no response within {Durations.Format(probe.Timeout)}"
                 : result.ExitCode != 0 ? $"exit {result.ExitCode.ToString(CultureInfo.InvariantCulture)}: {ResourceFailure.LastLine(result.Output)}"
                 : null;
         }
@@ -126,9 +126,9 @@ public sealed class ProbeRunner(TimeProvider time) : IDisposable
     private static string Describe(SocketError error) => error switch
     {
         SocketError.ConnectionRefused => "connection refused",
-        SocketError.HostUnreachable => "no route to the host",
+        SocketError.HostUnreachable => "no route to host",
         SocketError.NetworkUnreachable => "network unreachable",
-        SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain => "the name has no address",
+        SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain => "the host name could not be resolved",
         SocketError.TimedOut => "connection timed out",
         SocketError.ConnectionReset => "connection reset",
         _ => new SocketException((int)error).Message,

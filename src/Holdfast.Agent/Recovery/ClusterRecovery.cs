@@ -34,11 +34,11 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
     {
         if (runtime is { Identity.Store: StoreKind.Postgres, Keys: { } trusted }) return await RecoverDatabaseAsync(new PostgresOptions { Address = PostgresAddress.Parse(trusted.LoadStoreAddress()) }, tell, cancellationToken);
         if (runtime is not { Etcd: { } etcd, Keys: { } keys })
-            throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {runtime.Node} has no copy of the store.", $"Run this on a node that votes: {string.Join(", ", runtime.Identity.Voters)}.");
+            throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {runtime.Node} has no copy of the store.", $"Run this on a voter: {string.Join(", ", runtime.Identity.Voters)}.");
         await RequireLostAsync(cancellationToken);
-        await tell($"the store did not answer for {SilentFor.TotalSeconds:0} s");
+        await tell($"the store did not respond for {SilentFor.TotalSeconds:0} s");
         await EndIncarnationAsync(cancellationToken);
-        await tell("made sure that nothing runs on this node");
+        await tell("confirmed that no resources are running on this node");
 
         await runtime.MemberTurn.WaitAsync(cancellationToken); // Not given back when it succeeds: nobody may start a member of the old store any more.
         var ran = await etcd.IsRunningAsync(CancellationToken.None);
@@ -49,7 +49,7 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
         {
             var old = await ReadCopyAsync(etcd, copy, cancellationToken);
             var view = ViewBuilder.From(old);
-            var settings = view.Settings ?? throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", "This node's copy of the store holds no cluster.", "Recover on another voter, or create a cluster anew and restore a backup into it.");
+            var settings = view.Settings ?? throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", "This node's copy of the store contains no cluster.", "Recover on another voter, or create a new cluster and restore a backup into it.");
             await tell($"read this node's copy of the store, {old.Records.Count} records as of revision {old.Revision}");
 
             var lost = view.Nodes.Values.Select(node => node.Value).Where(node => node is { Voter: true, Intent: not NodeIntent.Evicted } && node.Name != runtime.Node).ToList();
@@ -62,14 +62,14 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
             };
             var shutFor = StoreRebirth.ShutFor(old, runtime.Profile);
             while (clock.Now.ObservedSince(shutSince) < shutFor) await Task.Delay(Poll, time, cancellationToken);
-            await tell($"kept the store shut until every lease was over, {shutFor.TotalMilliseconds:0} ms");
+            await tell($"waited {shutFor.TotalMilliseconds:0} ms for all leases to expire");
 
             var identity = FreshEtcd.IdentityOf(runtime.Identity, generation);
             await new FreshEtcd(options, leash, journal, time).FillAsync(identity, keys, runtime.Profile, rebirth, old, cancellationToken);
             keys.InstallRevocations(revoked.List);
             identity.Save(options.StateDirectory); // From here on this is the store.
             journal.Add("cluster.recovered", $"The cluster was recovered from this node's copy of the store, in generation {generation}, without {Names(lost)}.");
-            return $"The cluster goes on with {runtime.Node} as its only voter, in generation {generation}. {Names(lost)} {(lost.Count == 1 ? "is" : "are")} not part of it any more: clear their state folders and join them again. Roles whose disk needs an operator's word wait for 'holdfast node confirm-down'.";
+            return $"The cluster was recovered with {runtime.Node} as its only voter, in generation {generation}. {Names(lost)} {(lost.Count == 1 ? "is" : "are")} evicted: clear their state directories and join them again. Roles that need manual fencing confirmation wait for 'holdfast node confirm-down'.";
         }
         catch
         {
@@ -88,22 +88,22 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
     private async Task<string> RecoverDatabaseAsync(PostgresOptions database, Func<string, Task> tell, CancellationToken cancellationToken)
     {
         await RequireLostAsync(cancellationToken);
-        await tell($"the store could not be used for {SilentFor.TotalSeconds:0} s");
+        await tell($"the store was unavailable for {SilentFor.TotalSeconds:0} s");
         await EndIncarnationAsync(cancellationToken);
-        await tell("made sure that nothing runs on this node");
+        await tell("confirmed that no resources are running on this node");
 
         var shutSince = clock.Now;
         var old = await PostgresDatabase.ReadRefusedAsync(database, cancellationToken);
         if (ViewBuilder.From(old).Settings is not { } settings)
-            throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", $"The database {database.Address} holds no cluster.", "Restore the database from a backup of its own, or create a cluster anew and restore a backup into it.");
+            throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", $"The database {database.Address} contains no cluster.", "Restore the database from a database backup, or create a new cluster and restore a configuration backup into it.");
         var generation = Generations.Fresh(Math.Max(settings.Generation, runtime.Identity.Generation), time.GetUtcNow());
         var shutFor = StoreRebirth.ShutFor(old, runtime.Profile);
         while (clock.Now.ObservedSince(shutSince) < shutFor) await Task.Delay(Poll, time, cancellationToken);
-        await tell($"kept the store shut until every lease was over, {shutFor.TotalMilliseconds:0} ms");
+        await tell($"waited {shutFor.TotalMilliseconds:0} ms for all leases to expire");
 
         await PostgresDatabase.AdoptAsync(database, old, new StoreRebirth(runtime.Node, generation).Records(old), cancellationToken);
-        journal.Add("cluster.recovered", $"The database {database.Address} was taken for the cluster's store as it is now, in generation {generation}.");
-        return $"The cluster goes on with the database as it is now, in generation {generation}. Roles whose disk needs an operator's word wait for 'holdfast node confirm-down'.";
+        journal.Add("cluster.recovered", $"The cluster was recovered from the current contents of database {database.Address}, in generation {generation}.");
+        return $"The cluster was recovered from the current database contents, in generation {generation}. Roles that need manual fencing confirmation wait for 'holdfast node confirm-down'.";
     }
 
     private async Task RequireLostAsync(CancellationToken cancellationToken)
@@ -114,7 +114,7 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
             try
             {
                 await runtime.Registry.Store.ReadAsync(RegistryKeys.Settings, cancellationToken);
-                throw new HoldfastException(ErrorKind.Conflict, "recover.not-needed", "The store answers: most of its voters are there.", "To take a node out that is gone, use 'holdfast node evict'.");
+                throw new HoldfastException(ErrorKind.Conflict, "recover.not-needed", "The cluster store is available, so no recovery is needed.", "To remove a failed node, use 'holdfast node evict'.");
             }
             catch (StoreUnavailableException)
             {
@@ -126,9 +126,9 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
         // A node that is cut off from the store must not take the others for lost when only etcd's ports are in the way.
         var (answers, replacedAt) = await LeftBehind.AskAsync(runtime, TimeSpan.FromSeconds(3), cancellationToken);
         if (answers.FirstOrDefault(answer => answer.Standing.Quorate).Address is { } quorate)
-            throw new HoldfastException(ErrorKind.Conflict, "recover.cut-off", $"The voter at {quorate} reaches the store: it is this node that is cut off.", $"Mend the way from here to {quorate}, ports {EtcdSupervisor.ClientPort} and {EtcdSupervisor.PeerPort}.");
+            throw new HoldfastException(ErrorKind.Conflict, "recover.cut-off", $"The voter at {quorate} still has quorum; this node is partitioned from it.", $"Restore connectivity to {quorate}, ports {EtcdSupervisor.ClientPort} and {EtcdSupervisor.PeerPort}.");
         if (LeftBehind.Explain(runtime, replacedAt) is { } without)
-            throw new HoldfastException(ErrorKind.Conflict, "recover.locked-out", without, "If no cluster is there any more, switch off what answers at that address, then try again.");
+            throw new HoldfastException(ErrorKind.Conflict, "recover.locked-out", without, "If that cluster no longer exists, shut down the node at that address and try again.");
     }
 
     private async Task EndIncarnationAsync(CancellationToken cancellationToken)
@@ -138,7 +138,7 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
         using var limit = new CancellationTokenSource(StartLimit, time);
         while (await leash.GetStateAsync(cancellationToken) is { Incarnation: not 0, Clean: false })
         {
-            if (limit.IsCancellationRequested) throw new HoldfastException(ErrorKind.Conflict, "recover.not-clean", "Something that this node ran for the cluster could not be ended.", "See 'holdfast events'; restart the machine and try again.");
+            if (limit.IsCancellationRequested) throw new HoldfastException(ErrorKind.Conflict, "recover.not-clean", "A resource on this node could not be stopped.", "See 'holdfast events'; restart the machine and try again.");
             await Task.Delay(Poll, time, cancellationToken);
         }
     }
@@ -173,5 +173,5 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
         foreach (var file in Directory.EnumerateFiles(from)) File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
     }
 
-    private static string Names(IReadOnlyCollection<NodeRecord> nodes) => nodes.Count == 0 ? "nobody" : string.Join(" and ", nodes.Select(node => node.Name));
+    private static string Names(IReadOnlyCollection<NodeRecord> nodes) => nodes.Count == 0 ? "no other node" : string.Join(" and ", nodes.Select(node => node.Name));
 }

@@ -43,7 +43,7 @@ internal sealed class FreshEtcd(AgentOptions options, ILeash leash, EventJournal
                 foreach (var transaction in rebirth.Transactions(old))
                 {
                     if (await store.CommitAsync(transaction, cancellationToken) is not CommitOutcome.Committed)
-                        throw new StoreUnavailableException("The new store did not take the records of the old one.");
+                        throw new StoreUnavailableException("The records could not be copied to the new store.");
                 }
             }
 

@@ -79,7 +79,7 @@ internal sealed class LeftBehind(NodeRuntime runtime, TimeProvider time)
 
     /// <summary>What to do about a voter that says that the cluster's authority was replaced without this node; null when none does.</summary>
     public static string? Explain(NodeRuntime runtime, string? replacedAt) => replacedAt is null ? null
-        : $"Cluster {runtime.Identity.ClusterName} replaced its certificate authority without node {runtime.Node}, says {replacedAt}. This node is no part of it any more: clear its state folder and join it again.";
+        : $"Cluster {runtime.Identity.ClusterName} replaced its certificate authority without node {runtime.Node}, according to {replacedAt}. This node is no longer a member: clear its state directory and join it again.";
 
     /// <summary>Asks once, also before a member of etcd is started: one that runs was asked before, and an agent that restarts has no time for it.</summary>
     /// <returns>What was answered.</returns>
@@ -91,7 +91,7 @@ internal sealed class LeftBehind(NodeRuntime runtime, TimeProvider time)
         foreach (var (address, standing) in heard.Answers)
         {
             if (!Shows(standing, runtime.Identity.ClusterId, generation, store)) continue;
-            await runtime.LeaveBehindAsync($"Cluster {runtime.Identity.ClusterName} was recovered without this node: {address} follows generation {standing.Generation} of it, and this node's data is of generation {generation}.", cancellationToken);
+            await runtime.LeaveBehindAsync($"Cluster {runtime.Identity.ClusterName} was recovered without this node: {address} is at generation {standing.Generation}, but this node's data is from generation {generation}.", cancellationToken);
             break;
         }
 

@@ -21,9 +21,9 @@ internal sealed class PromotedDatabase(PostgresClusterStore store, PostgresOptio
     /// <param name="found">What the database has.</param>
     /// <param name="last">The last revision that this node saw before.</param>
     internal static string? Doubt((bool WaitedForStandby, long Revision) found, long? last) =>
-        !found.WaitedForStandby ? "its commits had not waited for a standby, so what it lost nobody knows"
-        : last is null ? "this node has started since, and does not know what there was before"
-        : found.Revision < last ? $"it ends at revision {found.Revision}, and {last} was there before, as in a backup that was restored" : null;
+        !found.WaitedForStandby ? "replication was not synchronous, so commits may have been lost"
+        : last is null ? "this node has restarted and does not know the previous revision"
+        : found.Revision < last ? $"it is at revision {found.Revision} but had reached {last}, so it may be a restored backup" : null;
 
     /// <summary>Looks after the database; returns when the store was begun anew, so that this agent has to end.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -41,11 +41,11 @@ internal sealed class PromotedDatabase(PostgresClusterStore store, PostgresOptio
                 }
                 else if (await DoubtAsync(cancellationToken) is { } doubt)
                 {
-                    Tell("store.promoted-unsure", $"The database {options.Address} is not the one that was last written, and this node does not go on with it by itself: {doubt}. It is used again after 'holdfast cluster recover'.");
+                    Tell("store.promoted-unsure", $"The database {options.Address} was promoted or replaced, and automatic recovery is unsafe: {doubt}. To use it, run 'holdfast cluster recover'.");
                 }
                 else
                 {
-                    Tell("store.promoted", $"The database {options.Address} has failed over. Every commit had waited for a standby, and whatever promoted it has fenced the one before, as its address says: the cluster goes on with it.");
+                    Tell("store.promoted", $"The database {options.Address} has failed over. Replication was synchronous and its URL sets failover=fenced, so the cluster recovers automatically.");
                     await recover(cancellationToken);
                     return;
                 }
@@ -53,7 +53,7 @@ internal sealed class PromotedDatabase(PostgresClusterStore store, PostgresOptio
             catch (HoldfastException failed)
             {
                 // Another node was faster, or it is not there yet: the next look shows.
-                if (failed.Code is not ("store.conflict" or "recover.not-needed" or "store.postgres-unreachable")) Tell(failed.Code, $"The cluster does not go on with the database yet: {failed.Message}");
+                if (failed.Code is not ("store.conflict" or "recover.not-needed" or "store.postgres-unreachable")) Tell(failed.Code, $"Recovery after the database failover has not succeeded yet: {failed.Message}");
             }
         }
 

@@ -26,9 +26,9 @@ internal sealed class StoreMove(NodeRuntime runtime, AgentOptions options, ILeas
     public void Require(MoveStoreRequest request)
     {
         if (runtime.Identity.Store != StoreKind.Embedded)
-            throw new HoldfastException(ErrorKind.Conflict, "store.not-embedded", $"Cluster {runtime.Identity.ClusterName} has a shared store already.", "Back it up, create a cluster on the other store, and restore the backup there.");
+            throw new HoldfastException(ErrorKind.Conflict, "store.not-embedded", $"Cluster {runtime.Identity.ClusterName} already has a shared store.", "Back it up, create a cluster on the other store, and restore the backup there.");
         if (options.Development)
-            throw new HoldfastException(ErrorKind.Conflict, "store.development", "A cluster that 'holdfast dev' made stays on its one machine.", "Back it up, create a cluster, and restore the backup there.");
+            throw new HoldfastException(ErrorKind.Conflict, "store.development", "The store of a 'holdfast dev' cluster cannot be moved.", "Back it up, create a cluster, and restore the backup there.");
         LocalAddress.Require(request.Address);
         if (request.Store is { } database) PostgresAddress.Parse(database);
     }
@@ -39,11 +39,11 @@ internal sealed class StoreMove(NodeRuntime runtime, AgentOptions options, ILeas
         runtime.Suspend("its store is being moved");
         await runtime.Keeper.EndCleanAsync(cancellationToken);
         var shutSince = clock.Now;
-        await tell("stopped everything that ran on this node");
+        await tell("stopped all roles on this node");
 
         var before = await runtime.Registry.Store.ReadAsync("", cancellationToken);
         var view = ViewBuilder.From(before);
-        var settings = view.Settings ?? throw new StoreUnavailableException("The store holds no cluster yet.");
+        var settings = view.Settings ?? throw new StoreUnavailableException("The cluster store is not initialized yet.");
         var generation = Generations.Fresh(settings.Generation, time.GetUtcNow());
         var at = runtime.Identity with { Address = request.Address };
         var identity = request.Store is null ? FreshEtcd.IdentityOf(at, generation) : at with { Store = StoreKind.Postgres, Voter = false, Voters = [], Generation = generation, StoreId = null };
@@ -59,7 +59,7 @@ internal sealed class StoreMove(NodeRuntime runtime, AgentOptions options, ILeas
                     Replaced = records.Append(new(RegistryKeys.Node(runtime.Node), RegistryJson.Encode(ClusterFounding.FirstNode(identity, certificate) with { Settings = view.Nodes.GetValueOrDefault(runtime.Node).Value?.Settings }, RegistryJson.Default.NodeRecord)))
                         .ToImmutableDictionary(write => write.Key, write => write.Value!.Value),
                 };
-                await tell("made the cluster's certificate authority");
+                await tell("created the cluster's certificate authority");
                 var shutFor = StoreRebirth.ShutFor(before, runtime.Profile);
                 while (clock.Now.ObservedSince(shutSince) < shutFor) await Task.Delay(Poll, time, cancellationToken);
 
@@ -67,7 +67,7 @@ internal sealed class StoreMove(NodeRuntime runtime, AgentOptions options, ILeas
                 else await FillDatabaseAsync(PostgresAddress.Parse(request.Store), rebirth, before, cancellationToken);
                 if (request.Store is { } database) keys.InstallStoreAddress(database);
                 if ((await runtime.Registry.Store.ReadAsync("", cancellationToken)).Revision != before.Revision)
-                    throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "Somebody changed the configuration while it was moved; nothing was moved.", "Try again.");
+                    throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "The configuration changed during the migration. The store was not moved.", "Try again.");
             }
 
             identity.Save(options.StateDirectory); // From here on that is the store.
@@ -79,7 +79,7 @@ internal sealed class StoreMove(NodeRuntime runtime, AgentOptions options, ILeas
         }
 
         journal.Add("store.moved", $"The cluster's {before.Records.Count} records were moved to {(request.Store is null ? "etcd" : "the database")}, in generation {generation}.");
-        return $"Cluster {identity.ClusterName} keeps its records in {(request.Store is null ? "etcd on this node" : "the database")} now; other nodes can join it at {identity.Address}. The old store is left in {Path.Combine(options.StateDirectory, "store.db")}: delete it when everything is well.";
+        return $"Cluster {identity.ClusterName} now stores its records in {(request.Store is null ? "etcd on this node" : "the database")}; other nodes can join it at {identity.Address}. The old store remains in {Path.Combine(options.StateDirectory, "store.db")}; delete it after you have checked the cluster.";
     }
 
     private static async Task FillDatabaseAsync(PostgresAddress address, StoreRebirth rebirth, StoreView before, CancellationToken cancellationToken)
@@ -90,7 +90,7 @@ internal sealed class StoreMove(NodeRuntime runtime, AgentOptions options, ILeas
         foreach (var transaction in rebirth.Transactions(before))
         {
             if (await store.CommitAsync(transaction, cancellationToken) is not CommitOutcome.Committed)
-                throw new HoldfastException(ErrorKind.Conflict, "cluster.exists", $"The database {address} already holds a cluster, or did not take the records.", "Use another database, or drop its schema holdfast.");
+                throw new HoldfastException(ErrorKind.Conflict, "cluster.exists", $"The database {address} already contains a cluster, or the records could not be written.", "Use another database, or drop its schema holdfast.");
         }
     }
 }

@@ -48,7 +48,7 @@ internal sealed class RequestSpans(string server, Func<string?> node, bool begin
         }
 
         span.SetTag("http.response.status_code", http.Response.StatusCode);
-        if (http.Response.StatusCode >= 500) span.Fail($"It was answered with {http.Response.StatusCode}.");
+        if (http.Response.StatusCode >= 500) span.Fail($"HTTP status {http.Response.StatusCode}.");
     }
 
     private static bool IsStream(HttpRequest request) => request.Path.Value is { } path && (path.EndsWith("/stream", StringComparison.Ordinal) || path.EndsWith("/watch", StringComparison.Ordinal)) || request.Query["follow"] == "true";

@@ -22,7 +22,7 @@ public sealed class TracedHandler(HttpMessageHandler inner, string name) : Deleg
         {
             var answer = await base.SendAsync(request, cancellationToken);
             span.SetTag("http.response.status_code", (int)answer.StatusCode);
-            if ((int)answer.StatusCode >= 500) span.Fail($"It answered {(int)answer.StatusCode}.");
+            if ((int)answer.StatusCode >= 500) span.Fail($"HTTP status {(int)answer.StatusCode}.");
             return answer;
         }
         catch (Exception exception)

@@ -43,7 +43,7 @@ internal sealed class ClusterAuthority(X509Certificate2 certificate, ECDsa key)
         var key = ECDsa.Create();
         key.ImportPkcs8PrivateKey(pkcs8, out _);
         var wanted = key.ExportSubjectPublicKeyInfo();
-        return new(certificates.FirstOrDefault(known => known.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(wanted)) ?? throw new CryptographicException("No authority that this node trusts has the key that the store holds."), key);
+        return new(certificates.FirstOrDefault(known => known.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(wanted)) ?? throw new CryptographicException("The key in the cluster store matches no certificate authority that this node trusts."), key);
     }
 
     /// <summary>The SHA-256 fingerprint of a certificate.</summary>

@@ -30,7 +30,7 @@ internal sealed record JoinToken(string Id, byte[] Secret, string AuthorityFinge
 
     /// <summary>The refusal of a token that names an authority which was replaced.</summary>
     public static HoldfastException AuthorityReplaced() =>
-        new(ErrorKind.Forbidden, AuthorityReplacedCode, "The cluster's certificate authority was replaced after this join token was made.", "Make a new one with 'holdfast cluster token'.");
+        new(ErrorKind.Forbidden, AuthorityReplacedCode, "The cluster's certificate authority was replaced after this join token was created.", "Create a new one with 'holdfast cluster token'.");
 
     /// <summary>Reads a token's text.</summary>
     /// <exception cref="HoldfastException">Code <c>token.malformed</c>.</exception>
@@ -47,7 +47,7 @@ internal sealed record JoinToken(string Id, byte[] Secret, string AuthorityFinge
         {
         }
 
-        throw new HoldfastException(ErrorKind.Invalid, "token.malformed", "The join token cannot be read: it is not complete, or something was added to it.", "Copy it whole from 'holdfast cluster token'.");
+        throw new HoldfastException(ErrorKind.Invalid, "token.malformed", "The join token is truncated or malformed.", "Copy the complete token from 'holdfast cluster token'.");
     }
 
     private static bool IsAddress(string text) =>

@@ -184,7 +184,7 @@ internal sealed class NodeKeys(string directory)
     /// <exception cref="CryptographicException">It was sealed with another key or under another name, or was changed.</exception>
     public static byte[] Open(byte[] clusterKey, SealedSecret secret, string name)
     {
-        if (secret.Tag.Length != TagBytes) throw new CryptographicException($"The seal of {name} has {secret.Tag.Length} bytes instead of {TagBytes}."); // A shorter one is easier to forge.
+        if (secret.Tag.Length != TagBytes) throw new CryptographicException($"The authentication tag of {name} has {secret.Tag.Length} bytes instead of {TagBytes}."); // A shorter one is easier to forge.
         var plain = new byte[secret.CipherText.Length];
         using var aes = new AesGcm(clusterKey, TagBytes);
         aes.Decrypt(secret.Nonce, secret.CipherText, secret.Tag, plain, System.Text.Encoding.UTF8.GetBytes(name));

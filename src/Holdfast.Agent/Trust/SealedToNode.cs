@@ -34,7 +34,7 @@ internal static class SealedToNode
     /// <exception cref="CryptographicException">It was sealed to another node or under another name, or was changed.</exception>
     public static byte[] Open(string privateKeyPem, SealedEnvelope envelope, string name)
     {
-        if (envelope.Tag.Length != TagBytes) throw new CryptographicException($"The seal of {name} has {envelope.Tag.Length} bytes instead of {TagBytes}."); // A shorter one is easier to forge.
+        if (envelope.Tag.Length != TagBytes) throw new CryptographicException($"The authentication tag of {name} has {envelope.Tag.Length} bytes instead of {TagBytes}."); // A shorter one is easier to forge.
         using var node = ECDiffieHellman.Create();
         node.ImportFromPem(privateKeyPem);
         using var once = ECDiffieHellman.Create();

@@ -39,7 +39,7 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
     public async Task<string> RunAsync(Func<string, Task> tell, CancellationToken cancellationToken)
     {
         var keys = RequireKeys();
-        await tell(AuthorityChange.IsUnderWay(fleet.View) ? "goes on with the replacement that was begun before" : await BeginAsync(keys, cancellationToken));
+        await tell(AuthorityChange.IsUnderWay(fleet.View) ? "resuming the unfinished replacement" : await BeginAsync(keys, cancellationToken));
         var since = time.GetTimestamp();
         while (true)
         {
@@ -55,8 +55,8 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
             }
         }
 
-        host.Journal.Add("cluster.authority-replaced", "The cluster's certificate authority was replaced; certificates of the one before are refused.");
-        return $"The cluster has a new certificate authority, good until {keys.Authority().NotAfter.ToUniversalTime():yyyy-MM-dd}. Certificates and join tokens of the one before are refused.{Late(AuthorityChange.Behind(fleet.View))}";
+        host.Journal.Add("cluster.authority-replaced", "The cluster's certificate authority was replaced; certificates issued by the old one are now rejected.");
+        return $"The cluster has a new certificate authority, valid until {keys.Authority().NotAfter.ToUniversalTime():yyyy-MM-dd}. Certificates and join tokens issued by the old one are now rejected.{Late(AuthorityChange.Behind(fleet.View))}";
     }
 
     /// <summary>Does what comes next. Returns whether something was done; null when nothing is left to do.</summary>
@@ -67,11 +67,11 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
         {
             case AuthorityStep.Member member:
                 if (!await TryRestartMemberAsync(member.Node, view.Authority!.Value, cancellationToken)) return false;
-                await tell($"{member.Node}: its member of etcd trusts {(view.Authority.Value.Value.Trusted().Count() == 1 ? "the new one alone" : "both")}");
+                await tell($"{member.Node}: its etcd member trusts {(view.Authority.Value.Value.Trusted().Count() == 1 ? "only the new authority" : "both")}");
                 return true;
             case AuthorityStep.Advance advance:
                 if (!await TryAdvanceAsync(view, advance.Record, cancellationToken)) return false;
-                await tell(advance.Record.Former is null ? "every node has a certificate of the new one; the old one is trusted no more" : "every node trusts both; the new one signs from now on");
+                await tell(advance.Record.Former is null ? "every node has a new certificate; the old authority is no longer trusted" : "every node trusts both authorities; the new one now issues certificates");
                 return true;
             case AuthorityStep.Wait wait:
                 RequireProgress(wait, view.Authority!.Value.Value, waited);
@@ -100,7 +100,7 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
                 new(RegistryKeys.AuthorityKey, RegistryJson.Encode(present.Value, RegistryJson.Default.SealedSecret)),
             ],
             cancellationToken);
-        return isBegun ? "made the new authority, which signs nothing yet" : throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "Somebody changed the cluster's trust at the same moment; nothing was changed by this.", "Try again.");
+        return isBegun ? "created the new certificate authority (not yet active)" : throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "The certificate authority settings were modified concurrently. This command changed nothing.", "Try again.");
     }
 
     /// <summary>Commits the next record, if everything that it was judged by still is so. What nodes said of themselves only goes forward, but for one that is admitted at this moment, which advances the planner's key.</summary>
@@ -123,13 +123,13 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
     private async Task<bool> TryCommitAsync(StoreCondition[] judged, StoreWrite[] writes, CancellationToken cancellationToken)
     {
         var outcome = await Runtime.Registry.Store.CommitAsync(new([.. judged], [.. writes]), cancellationToken);
-        if (outcome is CommitOutcome.Unknown unknown) throw new StoreUnavailableException($"Whether the change was stored is unknown: {unknown.Reason}");
+        if (outcome is CommitOutcome.Unknown unknown) throw new StoreUnavailableException($"The change may or may not have been saved: {unknown.Reason}");
         await Runtime.Feed.RefreshAsync(cancellationToken);
         return outcome is CommitOutcome.Committed;
     }
 
     private async Task<Versioned<SealedSecret>> FindKeyAsync(string key, CancellationToken cancellationToken) => await Runtime.Registry.FindAsync(key, RegistryJson.Default.SealedSecret, cancellationToken)
-        ?? throw new HoldfastException(ErrorKind.Unavailable, "trust.no-authority", "The store does not hold the key of the cluster's authority.", "Restore the store from a backup.");
+        ?? throw new HoldfastException(ErrorKind.Unavailable, "trust.no-authority", "The certificate authority's key is missing from the cluster store.", "Restore the store from a backup.");
 
     /// <summary>Restarts a member of etcd, unless somebody else begins with another one at the same moment.</summary>
     private async Task<bool> TryRestartMemberAsync(NodeName node, Versioned<AuthorityRecord> authority, CancellationToken cancellationToken)
@@ -158,18 +158,18 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
         var open = record switch
         {
             { Next: not null } => $"{(isOne ? "does" : "do")} not trust the new authority yet",
-            { Former: not null } => $"{(isOne ? "has" : "have")} no certificate of the new authority yet",
+            { Former: not null } => $"{(isOne ? "has" : "have")} no certificate from the new authority yet",
             _ => "would still trust the old authority",
         };
         throw new HoldfastException(ErrorKind.Conflict, "authority.node-down", $"{names} {(isOne ? "is" : "are")} down and {open}.",
-            $"Bring {names} back, or evict what will not come back ('holdfast node evict'), then run the command again. Until then everything goes on.");
+            $"Bring {names} back online, or evict permanently failed nodes ('holdfast node evict'), then run the command again. The cluster keeps running in the meantime.");
     }
 
     private static HoldfastException NotFollowed(IEnumerable<NodeName> nodes) => new(
-        ErrorKind.Unavailable, "authority.not-followed", $"{string.Join(", ", nodes)} did not do their part within {Limit.TotalSeconds:0} s; nothing that they need was taken away.",
-        "See 'holdfast events' for why, and that they run this build of Holdfast; then run the command again.");
+        ErrorKind.Unavailable, "authority.not-followed", $"{string.Join(", ", nodes)} did not complete the current step within {Limit.TotalSeconds:0} s. Their certificates remain valid.",
+        "Check 'holdfast events' and that they run this version of Holdfast, then run the command again.");
 
-    private static string Late(IReadOnlyCollection<NodeName> away) => away.Count == 0 ? "" : $" {string.Join(", ", away)} {(away.Count == 1 ? "follows" : "follow")} when up again.";
+    private static string Late(IReadOnlyCollection<NodeName> away) => away.Count == 0 ? "" : $" {string.Join(", ", away)} will be updated when back online.";
 
     private static AuthorityInfo InfoOf(Authority authority)
     {
@@ -177,5 +177,5 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
         return new(authority.Fingerprint, certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
     }
 
-    private NodeKeys RequireKeys() => Runtime.Keys ?? throw new HoldfastException(ErrorKind.Conflict, "cluster.single-node", "This cluster of one machine has no certificate authority: it speaks to nobody.", "Nothing is to be done.");
+    private NodeKeys RequireKeys() => Runtime.Keys ?? throw new HoldfastException(ErrorKind.Conflict, "cluster.single-node", "A single-node cluster with an embedded store has no certificate authority.", "No action is needed.");
 }

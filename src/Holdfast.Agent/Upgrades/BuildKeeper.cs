@@ -46,7 +46,7 @@ internal sealed class BuildKeeper(NodeRuntime runtime, Events.EventJournal journ
     /// </summary>
     private async Task StandDownAsync(string why)
     {
-        journal.Add("node.outdated", $"{why} Node {runtime.Node} gives its roles away.");
+        journal.Add("node.outdated", $"{why} Node {runtime.Node} is releasing its roles.");
         using var limit = new CancellationTokenSource(EndLimit, time);
         try
         {
@@ -54,7 +54,7 @@ internal sealed class BuildKeeper(NodeRuntime runtime, Events.EventJournal journ
         }
         catch (Exception exception) when (exception is OperationCanceledException or StoreUnavailableException or Leash.Protocol.LeashRefusedException)
         {
-            journal.Add("node.outdated", $"The lease of node {runtime.Node} could not be marked as ended ({exception.Message}); it runs out.");
+            journal.Add("node.outdated", $"The lease of node {runtime.Node} could not be marked as ended ({exception.Message}); it will expire.");
         }
     }
 }

@@ -42,7 +42,7 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
     /// <exception cref="HoldfastException">Codes <c>upgrade.*</c>, <c>node.not-found</c>, <c>node.unreachable</c>.</exception>
     public async Task<string?> RunAsync(NodeName? only, bool finish, Func<string, Task> tell, CancellationToken cancellationToken)
     {
-        var wanted = InstalledBuild.Look().Installed ?? throw new HoldfastException(ErrorKind.Conflict, "upgrade.unknown", $"What is installed on {Runtime.Node} cannot be told.", "Install the new build here first.");
+        var wanted = InstalledBuild.Look().Installed ?? throw new HoldfastException(ErrorKind.Conflict, "upgrade.unknown", $"Cannot determine which version is installed on {Runtime.Node}.", "Install the new version on this node first.");
         var nodes = await RequireInstalledAsync(only, wanted, cancellationToken);
         var online = Online(fleet.View).ToHashSet();
         // Perhaps they have just come back, from this walk or one that was interrupted.
@@ -54,21 +54,21 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
             await EmptyAsync(node, nodes.First(known => known.Node == node).Running, wanted, tell, cancellationToken);
             if (node == Runtime.Node)
             {
-                await tell($"{node}: restarts; this goes on when it is back");
+                await tell($"{node}: restarting; the upgrade resumes when it is back");
                 return null;
             }
 
             await RestartAsync(node, cancellationToken);
-            await tell($"{node}: restarts");
+            await tell($"{node}: restarting");
             await SettleAsync(node, wanted, tell, cancellationToken);
             await fleet.UntilAsync(() => Task.FromResult(online.IsSubsetOf(Online(fleet.View))), BackLimit, () => new HoldfastException(ErrorKind.Conflict, "upgrade.role-offline",
-                $"{string.Join(", ", online.Except(Online(fleet.View)))} did not come online again after the restart of {node}; no other node is touched.", "See 'holdfast role explain', then run the command again."), cancellationToken);
+                $"{string.Join(", ", online.Except(Online(fleet.View)))} did not come back online after {node} restarted. The upgrade has stopped.", "See 'holdfast role explain', then run the command again."), cancellationToken);
             nodes = await RequireInstalledAsync(only, wanted, cancellationToken);
         }
 
         if (finish) return await FinishAsync(wanted, cancellationToken);
         var open = only is null && fleet.View.Settings is { } settings && settings.Format < RecordFormat.Newest;
-        return $"{(only is { } one ? $"Node {one} runs" : "Every node runs")} {Short(wanted)}.{(open ? $" Until 'holdfast cluster upgrade --finish' the records keep format {fleet.View.Settings!.Format}, and the build before can be put back." : "")}";
+        return $"{(only is { } one ? $"Node {one} runs" : "Every node runs")} {Short(wanted)}.{(open ? $" The cluster keeps record format {fleet.View.Settings!.Format}, and you can downgrade, until you run 'holdfast cluster upgrade --finish'." : "")}";
     }
 
     /// <summary>Ends this node's processes once it has no roles, so that what is installed is started.</summary>
@@ -82,22 +82,22 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
     private async Task<string> FinishAsync(string wanted, CancellationToken cancellationToken)
     {
         var raised = await Runtime.Operations.RaiseFormatAsync(RecordFormat.Newest, cancellationToken);
-        if (raised) host.Journal.Add("cluster.format-raised", $"The cluster's records have format {RecordFormat.Newest} from now on; older builds cannot read them.");
-        return raised ? $"Every node runs {Short(wanted)}, and the records have format {RecordFormat.Newest} from now on: builds that read no more than the one before are refused." : $"Every node runs {Short(wanted)}; the records have format {RecordFormat.Newest} already.";
+        if (raised) host.Journal.Add("cluster.format-raised", $"The cluster now uses record format {RecordFormat.Newest}, which older versions cannot read.");
+        return raised ? $"Every node runs {Short(wanted)}, and the cluster now uses record format {RecordFormat.Newest}. Versions that do not support it are rejected." : $"Every node runs {Short(wanted)}; the cluster already uses record format {RecordFormat.Newest}.";
     }
 
     private async Task EmptyAsync(NodeName node, string running, string wanted, Func<string, Task> tell, CancellationToken cancellationToken)
     {
         var roles = UpgradeRules.RolesOf(fleet.View, node).ToList();
         await Runtime.Operations.DrainForRestartAsync(node, cancellationToken);
-        await tell($"{node}: {Short(running)} to {Short(wanted)}; {(roles.Count == 0 ? "it owns nothing" : $"{string.Join(", ", roles)} {(roles.Count == 1 ? "moves" : "move")} away")}");
+        await tell($"{node}: {Short(running)} to {Short(wanted)}; {(roles.Count == 0 ? "it owns no roles" : $"{string.Join(", ", roles)} {(roles.Count == 1 ? "moves" : "move")} away")}");
         await fleet.UntilAsync(() => Task.FromResult(!UpgradeRules.RolesOf(fleet.View, node).Any()), EmptyLimit, () => new HoldfastException(ErrorKind.Conflict, "upgrade.not-empty",
-            $"{string.Join(", ", UpgradeRules.RolesOf(fleet.View, node))} did not leave {node}; it was not restarted.", $"See 'holdfast role explain'. To leave {node} as it is: holdfast node resume {node}"), cancellationToken);
+            $"{string.Join(", ", UpgradeRules.RolesOf(fleet.View, node))} did not move off {node}, so the node was not restarted.", $"See 'holdfast role explain'. To stop draining {node}: holdfast node resume {node}"), cancellationToken);
     }
 
     private async Task RestartAsync(NodeName node, CancellationToken cancellationToken)
     {
-        if (Runtime.Peers is not { } peers) throw new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"Node {node} cannot be asked.", "This cluster has one node.");
+        if (Runtime.Peers is not { } peers) throw new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"Node {node} is unreachable.", "This cluster has one node.");
         await peers.RestartAsync(Runtime.Operations.FindNode(node).Value, cancellationToken);
     }
 
@@ -107,14 +107,14 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
         NodeBuildAnswer? last = null;
         await fleet.UntilAsync(
             async () => (last = await fleet.BuildOfAsync(Runtime.Operations.FindNode(node).Value, cancellationToken)) is { Holds: true } build && build.Running == wanted && build.Guard == wanted && IsMember(node),
-            BackLimit, () => new HoldfastException(ErrorKind.Unavailable, "upgrade.not-back", $"Node {node} did not come back on {Short(wanted)}{(last is { } seen ? $": its agent is {Short(seen.Running)}, its leash {Short(seen.Guard)}{(seen.Holds ? "" : ", and it holds no lease")}" : ": its agent does not answer")}. No other node is touched.",
-                $"See 'journalctl -u holdfast' on {node}; when it is well, run the command again."), cancellationToken);
+            BackLimit, () => new HoldfastException(ErrorKind.Unavailable, "upgrade.not-back", $"Node {node} did not come back on {Short(wanted)}{(last is { } seen ? $": its agent is {Short(seen.Running)}, its leash {Short(seen.Guard)}{(seen.Holds ? "" : ", and it holds no lease")}" : ": its agent is not responding")}. The upgrade has stopped.",
+                $"Check 'journalctl -u holdfast' on {node}, fix the cause and run the command again."), cancellationToken);
         IReadOnlyList<Finding> problems = [];
         await fleet.UntilAsync(
             async () => (problems = [.. (await ExamineAsync(node, cancellationToken)).Where(finding => finding.Level == FindingLevel.Problem)]).Count == 0,
-            WellLimit, () => new HoldfastException(ErrorKind.Conflict, "upgrade.unwell", $"Node {node} runs {Short(wanted)} and is not well: {string.Join(" ", problems.Select(problem => problem.What))} No other node is touched.",
+            WellLimit, () => new HoldfastException(ErrorKind.Conflict, "upgrade.unwell", $"Node {node} runs {Short(wanted)} but failed its health checks: {string.Join(" ", problems.Select(problem => problem.What))} The upgrade has stopped.",
                 $"{string.Join(" ", problems.Select(problem => problem.Do).OfType<string>().Distinct())} Then run the command again."), cancellationToken);
-        await tell($"{node}: runs {Short(wanted)}, and its doctor finds nothing that cannot work");
+        await tell($"{node}: runs {Short(wanted)} and passed its health checks");
     }
 
     private bool IsMember(NodeName node) => fleet.IsUp(node) && fleet.View.Nodes.TryGetValue(node, out var record) && !record.Value.ShuttingDown;
@@ -123,7 +123,7 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
     {
         if (node == Runtime.Node) return await host.Examination.OfNodeAsync(cancellationToken);
         return Runtime.Peers is { } peers && await peers.TryAskAsync(Runtime.Operations.FindNode(node).Value, "v1/peer/doctor", ApiJson.Default.IReadOnlyListFinding, DoctorLimit, cancellationToken) is { } findings ? findings
-            : [new Finding(node.Value, "network", FindingLevel.Problem, $"{node} could not be asked to look at itself.", $"Run 'holdfast doctor' on {node}.")];
+            : [new Finding(node.Value, "network", FindingLevel.Problem, $"Could not run the health checks on {node}.", $"Run 'holdfast doctor' on {node}.")];
     }
 
     private async Task<IReadOnlyList<NodeUpgradeState>> RequireInstalledAsync(NodeName? only, string wanted, CancellationToken cancellationToken)
@@ -133,7 +133,7 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
         if (asked.Where(node => node.Build is null).Select(node => node.Name).ToList() is { Count: > 0 } silent)
             throw Fleet.Unreachable(silent);
         if (asked.Where(node => node.Build!.Installed != wanted).ToList() is { Count: > 0 } others)
-            throw new HoldfastException(ErrorKind.Conflict, "upgrade.not-installed", $"{string.Join(", ", others.Select(node => $"{node.Name} has {Short(node.Build!.Installed)} installed"))}, and {Runtime.Node} has {Short(wanted)}; nothing was restarted by this.", "Install the same build on every node (./install, or the package), then run the command again.");
+            throw new HoldfastException(ErrorKind.Conflict, "upgrade.not-installed", $"{string.Join(", ", others.Select(node => $"{node.Name} has {Short(node.Build!.Installed)} installed"))}, but {Runtime.Node} has {Short(wanted)}. This command restarted no nodes.", "Install the same build on every node (./install, or the package), then run the command again.");
         return [.. asked.Select(node => new NodeUpgradeState(node.Name, node.Build!.Running, node.Build.Guard, node.Build.Installed))];
     }
 
@@ -150,7 +150,7 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
     }
 
     // Enough of the commit to tell two builds of one version apart.
-    private static string Short(string? version) => version is null ? "nothing that can be told" : version.IndexOf('+', StringComparison.Ordinal) is var plus and > 0 && version.Length > plus + 13 ? version[..(plus + 13)] : version;
+    private static string Short(string? version) => version is null ? "an unknown version" : version.IndexOf('+', StringComparison.Ordinal) is var plus and > 0 && version.Length > plus + 13 ? version[..(plus + 13)] : version;
 
     private static IEnumerable<RoleName> Online(ClusterView view) =>
         view.Placements.Values.Where(placement => placement.Value.Phase == PlacementPhase.Assigned && placement.Value.Role.Node is null

@@ -63,5 +63,5 @@ internal sealed class Fleet(AgentHost host, TimeProvider time)
 
     /// <summary>The error that some nodes do not answer.</summary>
     public static HoldfastException Unreachable(params IEnumerable<NodeName> nodes) => new(
-        ErrorKind.Unavailable, "node.unreachable", $"{string.Join(", ", nodes)} cannot be asked; nothing was changed by this.", "Bring every node back, or evict those that will not come back, then run the command again.");
+        ErrorKind.Unavailable, "node.unreachable", $"Cannot reach {string.Join(", ", nodes)}. This command changed nothing.", "Bring all nodes back online, or evict permanently failed ones, then run the command again.");
 }

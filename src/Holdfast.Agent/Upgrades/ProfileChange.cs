@@ -28,7 +28,7 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
         var target = TimingProfile.Find(name);
         if (target.BrokenRules() is [var broken, ..]) throw new HoldfastException(ErrorKind.Invalid, "profile.impossible", broken, "Choose another profile.");
         await RequireFitAsync(target, cancellationToken);
-        await tell($"every node can keep the timing {name}");
+        await tell($"every node is fast enough for profile {name}");
         while (true)
         {
             RequireAllUp();
@@ -38,15 +38,15 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
                 case TimingStep.Leases:
                     await Runtime.Operations.UseProfileAsync(target.Name, cancellationToken);
                     await UntilLeasesAsync(target, cancellationToken);
-                    await tell($"every node's lease lives {target.LeaseDuration.TotalMilliseconds:0} ms");
+                    await tell($"every node's lease duration is {target.LeaseDuration.TotalMilliseconds:0} ms");
                     break;
                 case TimingStep.Member member:
                     await RestartMemberAsync(member.Node, target, cancellationToken);
-                    await tell($"{member.Node}: its member of etcd runs with a heartbeat of {target.EtcdHeartbeat.TotalMilliseconds:0} ms and an election timeout of {target.EtcdElection.TotalMilliseconds:0} ms");
+                    await tell($"{member.Node}: its etcd member runs with a heartbeat of {target.EtcdHeartbeat.TotalMilliseconds:0} ms and an election timeout of {target.EtcdElection.TotalMilliseconds:0} ms");
                     break;
                 default:
-                    host.Journal.Add("cluster.profile-changed", $"The cluster's timing is {name}.");
-                    return $"The cluster's timing is {name}.";
+                    host.Journal.Add("cluster.profile-changed", $"The cluster's timing profile is {name}.");
+                    return $"The cluster's timing profile is {name}.";
             }
         }
     }
@@ -69,7 +69,7 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
         }
 
         if (misfits.Count > 0)
-            throw new HoldfastException(ErrorKind.Conflict, "profile.unfit", $"The timing {target.Name} cannot be kept here, so nothing was changed by this. {string.Join(" ", misfits)}", "Take load off the nodes and their network and ask again, or choose a slower profile.");
+            throw new HoldfastException(ErrorKind.Conflict, "profile.unfit", $"The cluster is too slow for timing profile {target.Name}. This command changed nothing. {string.Join(" ", misfits)}", "Reduce the load on the nodes and network and try again, or choose a slower profile.");
     }
 
     /// <summary>A voter that is down would come back with the old timing, at any moment.</summary>
@@ -77,7 +77,7 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
     {
         var down = fleet.Nodes.Select(node => node.Name).Where(node => !fleet.IsUp(node, patience: true)).ToList();
         if (down.Count > 0)
-            throw new HoldfastException(ErrorKind.Conflict, "profile.node-down", $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} not up, and the timing of a cluster is changed on all of its nodes.", "Bring every node back, or evict those that will not come back, then run the command again.");
+            throw new HoldfastException(ErrorKind.Conflict, "profile.node-down", $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down. All nodes must be up to change the timing profile.", "Bring all nodes back online, or evict permanently failed ones, then run the command again.");
     }
 
     private async Task<ImmutableArray<(NodeName Node, TimingProfile Profile)>> MembersAsync(CancellationToken cancellationToken)
@@ -96,7 +96,7 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
     private async Task RestartMemberAsync(NodeName node, TimingProfile target, CancellationToken cancellationToken)
     {
         if (StoreQuorum.Of(fleet.View, node) is { Holds: false, Voters: > 1 } quorum)
-            throw new HoldfastException(ErrorKind.Conflict, "profile.quorum", $"The member of etcd on {node} cannot be restarted now: without it {quorum}", "Bring back the voters that are down, then run the command again.");
+            throw new HoldfastException(ErrorKind.Conflict, "profile.quorum", $"The etcd member on {node} cannot be restarted now: without it {quorum}", "Bring back the voters that are down, then run the command again.");
         if (node == Runtime.Node) await Runtime.UseStoreProfileAsync(target, cancellationToken);
         else if (Runtime.Peers is { } peers) await peers.UseStoreProfileAsync(Runtime.Operations.FindNode(node).Value, target.Name, cancellationToken);
         else throw Fleet.Unreachable(node);
@@ -105,7 +105,7 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
     private Task UntilLeasesAsync(TimingProfile target, CancellationToken cancellationToken)
     {
         return fleet.UntilAsync(() => Task.FromResult(Others().Count == 0), LeaseLimit, () => new HoldfastException(ErrorKind.Unavailable, "profile.not-followed",
-            $"{string.Join(", ", Others())} did not take up the timing {target.Name}; no member of etcd is touched.", "Run the command again when they are well."), cancellationToken);
+            $"{string.Join(", ", Others())} did not switch to timing profile {target.Name}. The change has stopped.", "Run the command again when those nodes are healthy."), cancellationToken);
 
         List<NodeName> Others() => [.. fleet.View.Leases.Values.Select(lease => lease.Value).Where(lease => lease.State == LeaseState.Live && !fleet.View.IsClient(lease.Node) && lease.Duration != target.LeaseDuration).Select(lease => lease.Node)];
     }

@@ -29,15 +29,15 @@ public sealed partial record AccessRecord
     public AccessRecord With(AccessGrant grant)
     {
         if (!Shape().IsMatch(grant.Subject))
-            throw new HoldfastException(ErrorKind.Invalid, "access.subject", $"'{grant.Subject}' is nobody that access can be granted to.", "Use user:NAME, group:NAME or certificate:SHA256.");
-        if (grant.Level == AccessLevel.None) throw new HoldfastException(ErrorKind.Invalid, "access.level", "A grant of nothing is no grant.", "Use viewer, operator or admin; 'holdfast access revoke' takes a grant back.");
+            throw new HoldfastException(ErrorKind.Invalid, "access.subject", $"'{grant.Subject}' is not a valid subject.", "Use user:NAME, group:NAME or certificate:SHA256.");
+        if (grant.Level == AccessLevel.None) throw new HoldfastException(ErrorKind.Invalid, "access.level", "A grant needs an access level.", "Use viewer, operator or admin; 'holdfast access revoke' removes a grant.");
         return this with { Grants = [.. Grants.Where(known => known.Subject != grant.Subject).Append(grant).OrderBy(known => known.Subject, StringComparer.Ordinal)] };
     }
 
     /// <summary>The record without a subject's grant.</summary>
     /// <exception cref="HoldfastException">Code <c>access.not-found</c>.</exception>
     public AccessRecord Without(string subject) => Find(subject) is { } grant ? this with { Grants = Grants.Remove(grant) }
-        : throw new HoldfastException(ErrorKind.NotFound, "access.not-found", $"Nothing is granted to '{subject}'.", "'holdfast access list' shows what is.");
+        : throw new HoldfastException(ErrorKind.NotFound, "access.not-found", $"'{subject}' has no access grant.", "'holdfast access list' shows all grants.");
 
     /// <inheritdoc/>
     public bool Equals(AccessRecord? other) => other is not null && Grants.SequenceEqual(other.Grants);

@@ -80,5 +80,5 @@ internal static class DayRuleText
     private static int? DateOfYear(string text) => text.Length == 5 && Date($"2024-{text}") is { } date ? (date.Month * 100) + date.Day : null;
 
     private static FormatException Wrong(string text) =>
-        new($"'{text}' is no day; write mon-fri, 2026-12-24, 2026-12-24..2027-01-02, 12-24 (every year), 'last friday of month', 'first workday of month', 'day 15 of month' or 'calendar NAME'");
+        new($"'{text}' is not a valid day rule; use mon-fri, 2026-12-24, 2026-12-24..2027-01-02, 12-24 (every year), 'last friday of month', 'first workday of month', 'day 15 of month' or 'calendar NAME'");
 }

@@ -30,10 +30,10 @@ public sealed record NamedCalendar
     public IEnumerable<(string Field, string Message)> Problems()
     {
         if (!Naming.EntityName.IsValid(Name)) yield return ("name", $"'{Name}' is not a valid calendar name; use 1 to 63 of a-z, 0-9 and '-', starting and ending with a letter or digit.");
-        if (Days.IsEmpty && Except.IsEmpty) yield return ("days", "is missing, and so is except: a calendar needs days.");
+        if (Days.IsEmpty && Except.IsEmpty) yield return ("days", "is missing; a calendar needs days or except.");
         foreach (var (field, rules) in new[] { ("days", Days), ("except", Except) })
         {
-            if (rules.Length > MostRules) yield return (field, $"has {rules.Length} rules; {MostRules} are the most.");
+            if (rules.Length > MostRules) yield return (field, $"has {rules.Length} rules; the limit is {MostRules}.");
             foreach (var rule in rules.Take(MostRules))
             {
                 if (Complaint(rule) is { } complaint) yield return (field, complaint);
@@ -51,7 +51,7 @@ public sealed record NamedCalendar
     {
         try
         {
-            return DayRule.Parse(rule) is DayRule.Named ? $"'{rule}' names a calendar; a calendar cannot be made of others." : null;
+            return DayRule.Parse(rule) is DayRule.Named ? $"'{rule}' refers to a calendar; calendars cannot be nested." : null;
         }
         catch (FormatException exception)
         {

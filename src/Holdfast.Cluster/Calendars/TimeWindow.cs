@@ -19,7 +19,7 @@ public sealed record TimeWindow(DayRule? Day, TimeSpan From, TimeSpan To)
         var last = trimmed[(at + 1)..];
         if (!last.Contains(':', StringComparison.Ordinal)) return new(DayRule.Parse(trimmed), TimeSpan.Zero, OneDay);
         if (last.Split('-') is not [var first, var second] || Time(first) is not { } from || Time(second) is not { } to || from == to || from == OneDay)
-            throw new FormatException($"'{last}' is not a time of day with two different ends; write 22:00-06:00, with the days before it if it is not for all of them");
+            throw new FormatException($"'{last}' is not a valid time range; use different start and end times, such as 22:00-06:00 or mon-fri 22:00-06:00");
         return new(at < 0 ? null : DayRule.Parse(trimmed[..at]), from, to > from ? to : to + OneDay);
     }
 

@@ -88,17 +88,17 @@ public static class PowerFencing
     /// <param name="canGoElsewhere">Whether another node could take it now.</param>
     internal static Because WhyWaiting(ClusterView view, RoleState role, NodeName owner, OwnerFate fate, bool canGoElsewhere)
     {
-        var byHand = $"Make sure that the machine is off, then: holdfast node confirm-down {owner}";
+        var byHand = $"Make sure that the machine is powered off, then: holdfast node confirm-down {owner}";
         var lease = view.Leases[owner].Value;
         if (!role.Spec.FencedByPower)
-            return Because.Of("unconfirmed-end", $"Whether node {owner} really stopped is known to nobody, and {role.Name} holds a disk that only the lease protects. {byHand}", fate.Evidence);
+            return Because.Of("unconfirmed-end", $"Node {owner} may still be running, so {role.Name} waits for manual fencing confirmation. {byHand}", fate.Evidence);
         if (!Covers(view, role.Spec, owner))
-            return Because.Of("unconfirmed-end", $"Whether node {owner} really stopped is known to nobody, and it has no power switch by which it could be switched off before {role.Name} starts elsewhere ('holdfast node set {owner} power=…'). {byHand}", fate.Evidence);
+            return Because.Of("unconfirmed-end", $"Node {owner} may still be running and has no fence device, so {role.Name} waits for manual fencing confirmation (add a device with 'holdfast node set {owner} power=…'). {byHand}", fate.Evidence);
         if (lease.PowerCut is { Trouble: { } trouble })
-            return Because.Of("unconfirmed-end", $"Node {owner} could not be switched off, and is tried again ({trouble.TrimEnd('.')}). If you know that it is off: holdfast node confirm-down {owner}", fate.Evidence);
+            return Because.Of("unconfirmed-end", $"Fencing node {owner} failed and will be retried ({trouble.TrimEnd('.')}). If you know that it is powered off: holdfast node confirm-down {owner}", fate.Evidence);
         return !canGoElsewhere || !role.IsWantedOnline || IsOfEarlierStore(lease)
-            ? Because.Of("unconfirmed-end", $"Whether node {owner} really stopped is known to nobody, and it is not switched off for {role.Name} now: {(IsOfEarlierStore(lease) ? "nobody saw its lease run out, the store began anew" : role.IsWantedOnline ? "no other node could take it" : "it shall be offline")}. {byHand}", fate.Evidence)
-            : Because.Of(Rule, $"Node {owner} is switched off{(lease.PowerCut is { } cut ? $" by {cut.By}" : "")} before {role.Name} starts elsewhere, because whether it really stopped is known to nobody.", fate.Evidence);
+            ? Because.Of("unconfirmed-end", $"Node {owner} may still be running, but is not being fenced for {role.Name}: {(IsOfEarlierStore(lease) ? "its lease was ended by a cluster store recovery" : role.IsWantedOnline ? "no other node can run the role" : "the role is set to offline")}. {byHand}", fate.Evidence)
+            : Because.Of(Rule, $"Node {owner} may still be running and is being fenced{(lease.PowerCut is { } cut ? $" by {cut.By}" : "")} before {role.Name} starts elsewhere.", fate.Evidence);
     }
 
     /// <summary>The rule by which a role waits for what the cluster does by itself.</summary>

@@ -22,8 +22,8 @@ public sealed record PowerSwitch(string Agent, ImmutableArray<KeyValuePair<strin
     public static PowerSwitch? Read(string text, out string? problem)
     {
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        problem = text.Length > Longest ? $"has {text.Length} characters; {Longest} are the most."
-            : text.Any(char.IsControl) ? "has a line break or another control character; it is one line."
+        problem = text.Length > Longest ? $"has {text.Length} characters; the limit is {Longest}."
+            : text.Any(char.IsControl) ? "must be one line without control characters."
             : words is not [var first, ..] || !IsAgent(first) ? $"is '{text}'; it must begin with a fence agent, such as fence_ipmilan, followed by its options as NAME=VALUE."
             : words.Skip(1).Select(WhyNot).FirstOrDefault(wrong => wrong is not null);
         return problem is null ? new(words[0], [.. words.Skip(1).Select(word => word.Split('=', 2)).Select(pair => KeyValuePair.Create(pair[0], pair[1]))]) : null;
@@ -44,10 +44,10 @@ public sealed record PowerSwitch(string Agent, ImmutableArray<KeyValuePair<strin
 
     private static string? WhyNot(string option) => option.Split('=', 2) switch
     {
-        not [{ Length: > 0 }, _] => $"has '{option}', which is no option; write NAME=VALUE.",
-        ["action" or "option", _] => "names an action; which one is asked for follows from what has to be done.",
+        not [{ Length: > 0 }, _] => $"has the invalid option '{option}'; use NAME=VALUE.",
+        ["action" or "option", _] => "must not set an action; Holdfast chooses it.",
         // Everybody who may look at the cluster sees these.
-        [var name, _] when name.Contains("passw", StringComparison.OrdinalIgnoreCase) && !name.EndsWith("_script", StringComparison.Ordinal) => $"has {name}, which all could read here; set powerPassword instead.",
+        [var name, _] when name.Contains("passw", StringComparison.OrdinalIgnoreCase) && !name.EndsWith("_script", StringComparison.Ordinal) => $"contains {name}, which would be visible to all viewers; set powerPassword instead.",
         _ => null,
     };
 }

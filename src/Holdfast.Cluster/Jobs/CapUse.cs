@@ -18,9 +18,9 @@ public sealed record CapUse(string Group, int Most, ImmutableArray<RoleName> Oth
 
     /// <summary>Gets why nothing begins, one sentence.</summary>
     public string Sentence =>
-        $"it waits to start: {string.Join(", ", Others.Take(3))}{(Others.Length > 3 ? $" and {Others.Length - 3} others" : "")} {(Others.Length == 1 ? "is" : "are")} at work {Limit}";
+        $"waiting to start: {string.Join(", ", Others.Take(3))}{(Others.Length > 3 ? $" and {Others.Length - 3} others" : "")} {(Others.Length == 1 ? "is" : "are")} running {Limit}";
 
-    private string Limit => Set is { } node ? $"on {node}, whose settings let {Most} {(Most == 1 ? "job" : "jobs")} run at once" : $"{(Group == Node ? "on its node" : $"in group {Group}")}, and {Most} may be at once";
+    private string Limit => Set is { } node ? $"on {node}, which is limited to {Most} concurrent {(Most == 1 ? "job" : "jobs")}" : $"{(Group == Node ? "on its node" : $"in group {Group}")}, and the concurrency limit is {Most}";
 
     /// <inheritdoc/>
     public bool Equals(CapUse? other) => other is not null && Group == other.Group && Most == other.Most && Set == other.Set && Others.SequenceEqual(other.Others);

@@ -41,7 +41,7 @@ internal readonly record struct CronField(ulong Bits, bool IsAny)
                 [var first, var last] => (Number(first, name, least, most), Number(last, name, least, most)),
                 _ => throw Wrong(part, name, least, most),
             };
-            if (from > to) throw new FormatException($"the range '{range}' of the {name} goes backwards");
+            if (from > to) throw new FormatException($"the {name} range '{range}' is reversed");
             for (var value = from; value <= to; value += step) bits |= 1UL << value;
         }
 
@@ -61,5 +61,5 @@ internal readonly record struct CronField(ulong Bits, bool IsAny)
         _ => null,
     };
 
-    private static FormatException Wrong(string text, string name, int least, int most) => new($"'{text}' is no {name}; it is from {least} to {most}, a range such as {least}-{most}, a list, or a step such as */2");
+    private static FormatException Wrong(string text, string name, int least, int most) => new($"'{text}' is not a valid {name}; use a value from {least} to {most}, a range such as {least}-{most}, a list, or a step such as */2");
 }

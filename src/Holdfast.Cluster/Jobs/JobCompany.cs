@@ -26,13 +26,13 @@ public static class JobCompany
 
     private static JobObstacle? WhyNot(ClusterView view, RoleName name, NodeName node)
     {
-        if (!view.Roles.TryGetValue(name, out var role)) return new($"there is no role {name}, which it goes with", EndsWork: true);
+        if (!view.Roles.TryGetValue(name, out var role)) return new($"colocated role {name} does not exist", EndsWork: true);
         if (role.Value.Mode == RoleMode.Everywhere) return null; // Nobody goes where it is.
-        if (!view.Placements.TryGetValue(name, out var placed) || placed.Value.IsFree || placed.Value.Owner != node) return new($"{name}, which it goes with, is not on {node}", EndsWork: true);
-        if (placed.Value.Phase != PlacementPhase.Assigned) return new($"{name}, which it goes with, leaves {node}", EndsWork: true);
+        if (!view.Placements.TryGetValue(name, out var placed) || placed.Value.IsFree || placed.Value.Owner != node) return new($"colocated role {name} is not on {node}", EndsWork: true);
+        if (placed.Value.Phase != PlacementPhase.Assigned) return new($"colocated role {name} is leaving {node}", EndsWork: true);
 
         // What was said at an epoch before is about another stay.
         var isOnline = view.Statuses.TryGetValue(name, out var status) && status.Value is { State: OnlineState.Online, GivenUp: false } said && said.Epoch == placed.Value.Epoch && said.Node == node;
-        return isOnline ? null : new($"{name}, which it goes with, is not online on {node}", EndsWork: false);
+        return isOnline ? null : new($"colocated role {name} is not online on {node}", EndsWork: false);
     }
 }

@@ -36,12 +36,12 @@ public static class JobForecast
     private static PlannedRun Of(JobSpec job, DateTimeOffset due, JobSurroundings around)
     {
         var id = JobRun.IdOf(due);
-        if (!job.Days.IsEveryDay && !job.Days.Includes(WallClock.DayOf(due, job.Zone), around.Calendars)) return new(id, due, null, JobState.Skipped, "it is left out: not one of the job's days");
+        if (!job.Days.IsEveryDay && !job.Days.Includes(WallClock.DayOf(due, job.Zone), around.Calendars)) return new(id, due, null, JobState.Skipped, "excluded by the job's day rules");
         var putOff = job.PutOff(due);
         var begins = due + putOff;
         if (job.Hours is not { } hours || hours.IsOpen(begins, around.Calendars))
-            return new(id, due, begins, JobState.Waiting, putOff == TimeSpan.Zero ? "it is to come" : $"it begins {putOff.TotalSeconds:0} s later, so that not all begin at once");
-        var what = hours.IsBlackedOut(begins, around.Calendars) ? "a blackout" : "the time outside of its window";
+            return new(id, due, begins, JobState.Waiting, putOff == TimeSpan.Zero ? "scheduled" : $"delayed {putOff.TotalSeconds:0} s by jitter");
+        var what = hours.IsBlackedOut(begins, around.Calendars) ? "the blackout" : "the period outside its window";
         return hours.NextChange(begins, around.Calendars) is { } opens ? new(id, due, opens, JobState.Paused, $"{what} ends at {JobPlanner.Spoken(opens)}") : new(id, due, null, JobState.Paused, $"{what} never ends");
     }
 
@@ -53,7 +53,7 @@ public static class JobForecast
             var run = runs[i];
             if (run is not { State: JobState.Paused, Begins: { } begins }) continue;
             if (runs.Skip(i + 1).LastOrDefault(later => later.State != JobState.Skipped && later.Due <= begins && later.Begins <= begins) is { } last)
-                runs[i] = run with { Begins = null, State = JobState.Skipped, Reason = $"{run.Reason}; run {last.Run} is for it too" };
+                runs[i] = run with { Begins = null, State = JobState.Skipped, Reason = $"{run.Reason}; merged into run {last.Run}" };
         }
 
         return [.. runs];

@@ -10,7 +10,7 @@ public static class JobPlanner
     public const int MostRowsAtOnce = 10;
 
     private const int MostCounted = 100_000;
-    private const string NeverComes = "its schedule never comes";
+    private const string NeverComes = "its schedule never matches";
 
     /// <summary>Decides.</summary>
     /// <param name="job">The job.</param>
@@ -21,7 +21,7 @@ public static class JobPlanner
     public static JobDecision Decide(JobSpec job, JobLedger ledger, string? working, DateTimeOffset now, JobSurroundings around)
     {
         // A worker whose run is no longer the open one works for nobody.
-        if (working is not null && ledger.Open?.Id != working) return new JobDecision.Stop(working, JobState.Skipped, "its run is over");
+        if (working is not null && ledger.Open?.Id != working) return new JobDecision.Stop(working, JobState.Skipped, "the run has ended");
         if (ledger.Cancelled is { } cancelled) return working == cancelled ? new JobDecision.Stop(working, JobState.Skipped, "it was cancelled") : new JobDecision.EndCancelled(cancelled);
         return ledger.Open is { } open ? GoOn(job, ledger, open, working, now, around) : Begin(job, ledger, now, around);
     }
@@ -29,18 +29,18 @@ public static class JobPlanner
     private static JobDecision GoOn(JobSpec job, JobLedger ledger, JobRun open, string? working, DateTimeOffset now, JobSurroundings around)
     {
         if (WhyUnknown(job, around) is { } unknown) return working is null ? unknown : new JobDecision.Wait(null, JobState.Running, open.Reason);
-        if (!IsOneAtATime(job) && DuesOf(job, ledger, now, around) is { Count: > 0 } dues) return Settle(dues, _ => (JobState.Skipped, $"merged into run {open.Id}, which was not over"), dues.Latest[^1]);
+        if (!IsOneAtATime(job) && DuesOf(job, ledger, now, around) is { Count: > 0 } dues) return Settle(dues, _ => (JobState.Skipped, $"merged into run {open.Id}, which was still in progress"), dues.Latest[^1]);
         if (Halted(job, ledger, now, around) is { } halt) return working is null ? halt : new JobDecision.Stop(working, JobState.Paused, halt.Reason);
         if (around.Obstacle is { EndsWork: true } gone && working is not null) return new JobDecision.Stop(working, JobState.Resuming, gone.Sentence);
         if (working is not null) return new JobDecision.Wait(Earlier(Upcoming(job, ledger, now, around), job.Hours?.NextChange(now, around.Calendars)), JobState.Running, open.Reason);
         if ((around.Stopped ?? around.Obstacle?.Sentence) is { } stopped) return new JobDecision.Wait(null, JobState.Waiting, stopped);
-        if (open.NotBefore is { } retry && retry > now) return new JobDecision.Wait(retry, JobState.Waiting, $"{open.Reason}; it is tried again at {Spoken(retry)}");
+        if (open.NotBefore is { } retry && retry > now) return new JobDecision.Wait(retry, JobState.Waiting, $"{open.Reason}; retrying at {Spoken(retry)}");
         if (FullCap(around) is { } full) return new JobDecision.Wait(null, JobState.Waiting, full.Sentence);
         return new JobDecision.Start(open.Id, open.Due, open switch
         {
-            { NotBefore: not null } => $"tried again after: {open.Reason}",
-            { Attempt: null } => "its turn has come",
-            _ => $"goes on from its checkpoint after attempt {open.Attempt.Number} on {open.Attempt.Node}",
+            { NotBefore: not null } => $"retrying after: {open.Reason}",
+            { Attempt: null } => "a concurrency slot became free",
+            _ => $"resuming from its checkpoint after attempt {open.Attempt.Number} on {open.Attempt.Node}",
         });
     }
 
@@ -54,7 +54,7 @@ public static class JobPlanner
 
         if (Halted(job, ledger, now, around) is { } halt) return halt;
         if ((around.Stopped ?? around.Obstacle?.Sentence) is { } stopped) return new JobDecision.Wait(null, JobState.Waiting, stopped);
-        if (ledger.Requests is [var asked, ..]) return Open(asked, now, "somebody asked for it", around);
+        if (ledger.Requests is [var asked, ..]) return Open(asked, now, "requested manually", around);
         if (job.Schedule is JobSchedule.Continuous)
         {
             var next = job.NextDue(ledger.Handled, ledger.LastEnded, around.Calendars);
@@ -72,9 +72,9 @@ public static class JobPlanner
         var due = newest + job.PutOff(newest);
         // What was due while it was shut could not have started before it opened.
         var couldStart = job.Hours?.LastOpened(now, around.Calendars) is { } opened && opened > due ? opened : due;
-        if (job.Missed == MissedPolicy.Skip && now - couldStart > job.Late) return Settle(dues, _ => (JobState.Missed, "nobody could start it in time"), IsOneAtATime(job) ? now : newest);
+        if (job.Missed == MissedPolicy.Skip && now - couldStart > job.Late) return Settle(dues, _ => (JobState.Missed, "no node could start it in time"), IsOneAtATime(job) ? now : newest);
         if (dues.Count > 1) return Settle(dues with { Latest = dues.Latest[..^1], Count = dues.Count - 1 }, earlier => WhyNotOne(job, earlier, JobRun.IdOf(newest), around), dues.Latest[^2]);
-        return Open(JobRun.IdOf(newest), newest, couldStart > due ? $"it was due at {Spoken(newest)}, when it might not work" : now - due > job.Late ? $"it was due at {Spoken(newest)}, when nobody could start it" : "it is due", around);
+        return Open(JobRun.IdOf(newest), newest, couldStart > due ? $"it was due at {Spoken(newest)}, outside its allowed hours" : now - due > job.Late ? $"it was due at {Spoken(newest)}, when no node could start it" : "it is due", around);
     }
 
     /// <summary>Begins a run, or has it wait for its turn where everybody sees it, so that it is neither missed nor forgotten.</summary>
@@ -83,18 +83,18 @@ public static class JobPlanner
 
     private static JobDecision.Wait Wait(JobSpec job, JobLedger ledger, JobSurroundings around)
     {
-        if (job.Schedule is JobSchedule.OnDemand) return new(null, JobState.Waiting, "it runs when somebody asks");
+        if (job.Schedule is JobSchedule.OnDemand) return new(null, JobState.Waiting, "it runs on demand");
         if (job.NextDue(ledger.Handled, ledger.LastEnded, around.Calendars) is not { } next) return new(null, JobState.Waiting, NeverComes);
         var putOff = job.PutOff(next);
-        return new(next + putOff, JobState.Waiting, putOff == TimeSpan.Zero ? $"the next run is due at {Spoken(next)}" : $"the next run is due at {Spoken(next)} and begins {putOff.TotalSeconds:0} s later, so that not all begin at once");
+        return new(next + putOff, JobState.Waiting, putOff == TimeSpan.Zero ? $"the next run is due at {Spoken(next)}" : $"the next run is due at {Spoken(next)}, plus {putOff.TotalSeconds:0} s of jitter");
     }
 
     private static (JobState State, string Reason) WhyNotOne(JobSpec job, DateTimeOffset due, string instead, JobSurroundings around) =>
-        job.Hours?.IsOpen(due, around.Calendars) == false ? (JobState.Skipped, $"it was due when it might not work; run {instead} is for it too") : (JobState.Missed, $"nobody could start it; run {instead} is for it too");
+        job.Hours?.IsOpen(due, around.Calendars) == false ? (JobState.Skipped, $"it was due outside its allowed hours; merged into run {instead}") : (JobState.Missed, $"no node could start it; merged into run {instead}");
 
     /// <summary>Why it cannot be told when it is due; null when it can.</summary>
     private static JobDecision.Wait? WhyUnknown(JobSpec job, JobSurroundings around) =>
-        job.Calendars.FirstOrDefault(name => around.Calendars.Find(name) is null) is { } missing ? new(null, JobState.Waiting, $"it names the calendar {missing}, which there is not") : null;
+        job.Calendars.FirstOrDefault(name => around.Calendars.Find(name) is null) is { } missing ? new(null, JobState.Waiting, $"calendar {missing} does not exist") : null;
 
     /// <summary>Why nothing may work now; null when it may.</summary>
     private static JobDecision.Wait? Halted(JobSpec job, JobLedger ledger, DateTimeOffset now, JobSurroundings around)
@@ -102,7 +102,7 @@ public static class JobPlanner
         if (ledger.Hold is { } hold) return new(Upcoming(job, ledger, now, around), JobState.Paused, hold.Reason is { } why ? $"it was paused: {why}" : "it was paused");
         if (job.Hours is not { } hours || hours.IsOpen(now, around.Calendars)) return null;
         var opens = hours.NextChange(now, around.Calendars);
-        var what = hours.IsBlackedOut(now, around.Calendars) ? "a blackout" : "the time outside of its window";
+        var what = hours.IsBlackedOut(now, around.Calendars) ? "the blackout" : "the period outside its window";
         return new(opens, JobState.Paused, opens is { } at ? $"{what} ends at {Spoken(at)}" : $"{what} never ends");
     }
 
@@ -142,7 +142,7 @@ public static class JobPlanner
         return new([.. shown.Select((due, index) => (Due: due, Index: index, Why: why(due))).Select(row => new JobRun
         {
             Id = JobRun.IdOf(row.Due), Due = row.Due, State = row.Why.State, Ended = row.Due,
-            Reason = row.Index == 0 && uncounted > 0 ? $"{row.Why.Reason}; so were {uncounted} before it" : row.Why.Reason,
+            Reason = row.Index == 0 && uncounted > 0 ? $"{row.Why.Reason}; the same applies to {uncounted} earlier runs" : row.Why.Reason,
         })], handled);
     }
 

@@ -17,8 +17,8 @@ public static class LedgerRules
         if (ledger.Find(id) is { } row)
         {
             if (row.Attempt is { } before && before.Nonce == attempt.Nonce) return new LedgerVerdict.Already();
-            if (!row.IsOpen) return new LedgerVerdict.Refused($"Run {id} is over: {row.Reason}");
-            if (row.Attempt is { } newer && newer.Epoch > attempt.Epoch) return new LedgerVerdict.Refused($"Run {id} went on at epoch {newer.Epoch} on {newer.Node}; this is epoch {attempt.Epoch}.");
+            if (!row.IsOpen) return new LedgerVerdict.Refused($"Run {id} has ended: {row.Reason}");
+            if (row.Attempt is { } newer && newer.Epoch > attempt.Epoch) return new LedgerVerdict.Refused($"Run {id} continued at epoch {newer.Epoch} on {newer.Node}; this is epoch {attempt.Epoch}.");
             var again = row.NotBefore is not null;
             return Changed(ledger, row with
             {
@@ -27,7 +27,7 @@ public static class LedgerRules
             });
         }
 
-        if (ledger.Open is { } open) return new LedgerVerdict.Refused($"Run {open.Id} is not over.");
+        if (ledger.Open is { } open) return new LedgerVerdict.Refused($"Run {open.Id} is still in progress.");
         return Opened(ledger, new JobRun { Id = id, Due = due, State = JobState.Running, Reason = Short(reason), Attempt = attempt with { Number = 1 }, Started = now });
     }
 
@@ -35,7 +35,7 @@ public static class LedgerRules
     public static LedgerVerdict Await(this JobLedger ledger, string id, DateTimeOffset due, string reason)
     {
         if (ledger.Find(id) is not null) return new LedgerVerdict.Already();
-        return ledger.Open is { } open ? new LedgerVerdict.Refused($"Run {open.Id} is not over.") : Opened(ledger, new JobRun { Id = id, Due = due, State = JobState.Waiting, Reason = Short(reason) });
+        return ledger.Open is { } open ? new LedgerVerdict.Refused($"Run {open.Id} is still in progress.") : Opened(ledger, new JobRun { Id = id, Due = due, State = JobState.Waiting, Reason = Short(reason) });
     }
 
     /// <summary>An attempt is about to write a snapshot. Whoever was not granted this must not write it.</summary>
@@ -54,7 +54,7 @@ public static class LedgerRules
         if (ledger.Find(id) is { IsOpen: false } done && done.Attempt == attempt) return new LedgerVerdict.Already();
         if (ledger.Find(id) is { NotBefore: not null } told && told.Attempt == attempt) return new LedgerVerdict.Already(); // It failed, and that is settled.
         if (WhyNot(ledger, id, attempt, out var row) is { } refusal) return refusal;
-        if (result.Snapshot is { } snapshot && row.Claimed != snapshot) return new LedgerVerdict.Refused($"Run {id} made snapshot {snapshot}, which it had not claimed.");
+        if (result.Snapshot is { } snapshot && row.Claimed != snapshot) return new LedgerVerdict.Refused($"Run {id} created snapshot {snapshot} without claiming it first.");
         row = row with { Figures = result.Figures.Take(MostFigures).ToImmutableSortedDictionary(StringComparer.Ordinal), Reason = Short(result.Reason) };
         if (result.Completed) return Over(ledger, row with { State = JobState.Completed, Snapshot = result.Snapshot, Ended = now });
         if (retries.After(result.Error ?? ErrorClass.Transient, row.Retried) is { } wait && ledger.Cancelled != id)
@@ -99,7 +99,7 @@ public static class LedgerRules
     /// <summary>Somebody wants a run now.</summary>
     public static LedgerVerdict Ask(this JobLedger ledger, string id) =>
         ledger.Find(id) is not null || ledger.Requests.Contains(id) ? new LedgerVerdict.Already()
-        : ledger.Requests.Length >= JobLedger.RequestsKept ? new LedgerVerdict.Refused($"{ledger.Requests.Length} runs of it wait already.")
+        : ledger.Requests.Length >= JobLedger.RequestsKept ? new LedgerVerdict.Refused($"{ledger.Requests.Length} runs are already queued.")
         : new LedgerVerdict.Changed(ledger with { Requests = ledger.Requests.Add(id) });
 
     /// <summary>Somebody wants it left alone, or no more.</summary>
@@ -109,14 +109,14 @@ public static class LedgerRules
     /// <summary>Somebody wants the present run ended for good; runs that wait are not begun.</summary>
     public static LedgerVerdict Cancel(this JobLedger ledger) =>
         ledger.Open is { } open ? ledger.Cancelled == open.Id ? new LedgerVerdict.Already() : new LedgerVerdict.Changed(ledger with { Cancelled = open.Id, Requests = [] })
-        : ledger.Requests.IsEmpty ? new LedgerVerdict.Refused("Nothing of it runs or waits.") : new LedgerVerdict.Changed(ledger with { Requests = [] });
+        : ledger.Requests.IsEmpty ? new LedgerVerdict.Refused("No run is in progress or queued.") : new LedgerVerdict.Changed(ledger with { Requests = [] });
 
     private static LedgerVerdict.Refused? WhyNot(JobLedger ledger, string id, RunAttempt attempt, out JobRun row)
     {
         row = ledger.Find(id)!;
         if (row is null) return new($"There is no run {id}.");
-        if (row.Attempt != attempt) return new($"Run {id} went on as attempt {row.Attempt?.Number} at epoch {row.Attempt?.Epoch} on {row.Attempt?.Node}; this is attempt {attempt.Number} at epoch {attempt.Epoch}.");
-        return row.IsOpen ? null : new($"Run {id} is over: {row.Reason}");
+        if (row.Attempt != attempt) return new($"Run {id} continued as attempt {row.Attempt?.Number} at epoch {row.Attempt?.Epoch} on {row.Attempt?.Node}; this is attempt {attempt.Number} at epoch {attempt.Epoch}.");
+        return row.IsOpen ? null : new($"Run {id} has ended: {row.Reason}");
     }
 
     private static LedgerVerdict.Changed Changed(JobLedger ledger, JobRun row) => new(ledger with { Runs = ledger.Runs.Replace(ledger.Find(row.Id)!, row) });

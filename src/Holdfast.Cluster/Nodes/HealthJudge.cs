@@ -45,11 +45,11 @@ public sealed record HealthJudge
     private static string? Complaint(HealthConcern concern, HealthSample sample, HealthLimits limits, double factor) => concern switch
     {
         HealthConcern.Disk when IsShort(sample.DiskFree, sample.DiskSize, limits.Disk * factor, limits.DiskAlwaysEnough * factor) =>
-            $"runs out of disk: {Share(sample.DiskFree, sample.DiskSize)} of the disk of its state is free",
+            $"is low on disk space: {Share(sample.DiskFree, sample.DiskSize)} free for its state directory",
         HealthConcern.Memory when IsShort(sample.MemoryFree, sample.MemorySize, limits.Memory * factor, limits.MemoryAlwaysEnough * factor) =>
-            $"runs out of memory: {Share(sample.MemoryFree, sample.MemorySize)} of it is free",
+            $"is low on memory: {Share(sample.MemoryFree, sample.MemorySize)} free",
         HealthConcern.Store when sample.StoreTook is { } took && took * factor > limits.Store =>
-            string.Create(CultureInfo.InvariantCulture, $"reaches the store too slowly: a renewal took {took.TotalMilliseconds:0} ms, {limits.Store.TotalMilliseconds:0} allowed"),
+            string.Create(CultureInfo.InvariantCulture, $"has slow cluster store access: a lease renewal took {took.TotalMilliseconds:0} ms, the limit is {limits.Store.TotalMilliseconds:0} ms"),
         _ => null,
     };
 

@@ -40,20 +40,20 @@ public static class NodeSettingsRules
     {
         var problems = ImmutableArray.CreateBuilder<(string, string)>();
         if (settings.Description is { } text && (text.Length > LongestDescription || text.Any(char.IsControl)))
-            problems.Add(("description", text.Length > LongestDescription ? $"has {text.Length} characters; {LongestDescription} are the most." : "has a line break or another control character; it is one line."));
+            problems.Add(("description", text.Length > LongestDescription ? $"has {text.Length} characters; the limit is {LongestDescription}." : "must be one line without control characters."));
         Within("jobs", settings.Jobs, 1, MostJobs);
-        Within("bandwidth", settings.Bandwidth, LeastBandwidth, MostBandwidth, " bytes a second");
+        Within("bandwidth", settings.Bandwidth, LeastBandwidth, MostBandwidth, " bytes per second");
         Within("diskFreePercent", settings.DiskFreePercent, 1, MostPercent);
         Within("memoryFreePercent", settings.MemoryFreePercent, 1, MostPercent);
-        Within("storeMilliseconds", settings.StoreMilliseconds, LeastMilliseconds, DefaultsOf(kind, profile).StoreMilliseconds!.Value, ", half a lease");
+        Within("storeMilliseconds", settings.StoreMilliseconds, LeastMilliseconds, DefaultsOf(kind, profile).StoreMilliseconds!.Value, " (half the lease duration)");
         if (settings.Power is { } power && PowerSwitch.Read(power, out var wrong) is null) problems.Add(("power", wrong!));
         if (settings.PowerPassword is { } password && (password.Length > PowerSwitch.LongestPassword || password.Any(char.IsControl)))
             problems.Add(("powerPassword", $"has a control character, or more than {PowerSwitch.LongestPassword} characters."));
-        if (settings is { Power: null, PowerPassword: not null }) problems.Add(("powerPassword", "means nothing without power."));
-        if (kind != NodeKind.Member && settings.Power is not null) problems.Add(("power", "means nothing to a node that takes no roles over."));
+        if (settings is { Power: null, PowerPassword: not null }) problems.Add(("powerPassword", "requires the power setting."));
+        if (kind != NodeKind.Member && settings.Power is not null) problems.Add(("power", "does not apply to a witness or client."));
         if (kind == NodeKind.Witness)
         {
-            foreach (var name in new[] { settings.Jobs is null ? null : "jobs", settings.Bandwidth is null ? null : "bandwidth" }.OfType<string>()) problems.Add((name, "means nothing to a witness, which runs no jobs."));
+            foreach (var name in new[] { settings.Jobs is null ? null : "jobs", settings.Bandwidth is null ? null : "bandwidth" }.OfType<string>()) problems.Add((name, "does not apply to a witness, which runs no jobs."));
         }
 
         return problems.ToImmutable();
@@ -66,7 +66,7 @@ public static class NodeSettingsRules
 
     /// <summary>What changes between two settings, one clause; empty when nothing does.</summary>
     public static string Difference(NodeSettings before, NodeSettings after) =>
-        string.Join(", ", Texts(before).Zip(Texts(after)).Where(pair => pair.First.Value != pair.Second.Value).Select(pair => $"{pair.First.Name} {pair.Second.Value ?? "as by default"} (was {pair.First.Value ?? "as by default"})"));
+        string.Join(", ", Texts(before).Zip(Texts(after)).Where(pair => pair.First.Value != pair.Second.Value).Select(pair => $"{pair.First.Name} {pair.Second.Value ?? "default"} (was {pair.First.Value ?? "default"})"));
 
     /// <summary>Every setting with its value as a text; null for what is not set.</summary>
     public static IEnumerable<(string Name, string? Value)> Texts(NodeSettings settings) =>

@@ -42,9 +42,9 @@ internal static class CandidateRanking
 
     /// <summary>The best of them, one fact each. Not all: a decision is kept with its role, and a cluster may have many nodes.</summary>
     public static ImmutableArray<string> Evidence(ImmutableArray<Contender> ranked) => ranked.Length <= MostFacts ? [.. ranked.Select(contender => $"{contender}")]
-        : [.. ranked.Take(MostFacts - 1).Select(contender => $"{contender}"), $"{ranked.Length - MostFacts + 1} other nodes, {ranked.Skip(MostFacts - 1).Count(contender => contender.Eligible)} of which could take it"];
+        : [.. ranked.Take(MostFacts - 1).Select(contender => $"{contender}"), $"{ranked.Length - MostFacts + 1} other nodes, {ranked.Skip(MostFacts - 1).Count(contender => contender.Eligible)} of them eligible"];
 
     private static string? WhyNot(RoleState role, NodeStanding standing) =>
         standing.Record is not null && !IsPossible(role.Spec, standing.Node) ? "is not a possible owner of this role"
-        : (role.IsOfClient ? standing.WhyNotForItsOwn : standing.WhyNotAvailable) ?? (standing.SchedulerStop is not null && role.Spec.IsJobOnly() ? "takes no schedules" : null);
+        : (role.IsOfClient ? standing.WhyNotForItsOwn : standing.WhyNotAvailable) ?? (standing.SchedulerStop is not null && role.Spec.IsJobOnly() ? "has its job scheduler stopped" : null);
 }

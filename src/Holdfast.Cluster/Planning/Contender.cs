@@ -60,16 +60,16 @@ internal sealed class Contender : IComparable<Contender>
             var preferred = Preference == int.MaxValue
                 ? Role.PreferredOwners.IsEmpty ? "no preference" : "not a preferred owner"
                 : $"preferred owner {Preference + 1} of {Role.PreferredOwners.Length}";
-            var failed = Failures == 0 ? "" : $", failed here {CandidateRanking.Times(Failures)} lately";
-            var wishes = Unmet switch { 0 => "", 1 => ", a wish for company unmet", _ => $", {Unmet} wishes for company unmet" };
-            return $"{preferred}, load {Load}{(IsFull ? ", as many jobs at work as may be" : "")}{wishes}{failed}";
+            var failed = Failures == 0 ? "" : $", failed here {CandidateRanking.Times(Failures)} recently";
+            var wishes = Unmet switch { 0 => "", 1 => ", 1 affinity preference unmet", _ => $", {Unmet} affinity preferences unmet" };
+            return $"{preferred}, load {Load}{(IsFull ? ", at its concurrent job limit" : "")}{wishes}{failed}";
         }
     }
 
     private string Unwell => Standing switch
     {
-        { Problem: { } problem } => $"; it {problem}: only when no other node can take it",
-        { Quarantine: { } quarantine } => $"; it is in quarantine until {MaintenanceMode.Instant(quarantine.Until)} because it {quarantine.Reason}: only when no other node can take it",
+        { Problem: { } problem } => $"; it {problem}; used only as a last resort",
+        { Quarantine: { } quarantine } => $"; it is in quarantine until {MaintenanceMode.Instant(quarantine.Until)} because it {quarantine.Reason}; used only as a last resort",
         _ => "",
     };
 }

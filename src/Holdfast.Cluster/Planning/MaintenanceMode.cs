@@ -17,7 +17,7 @@ public sealed record MaintenanceMode(Maintenance Maintenance, bool OfCluster)
     }
 
     /// <summary>Says it, as the end of a sentence: <c>is in maintenance until 2026-03-01 14:00 UTC (kernel update)</c>.</summary>
-    public string Phrase => $"is in maintenance until {Instant(Maintenance.Until)}{(OfCluster ? ", like the whole cluster" : "")}{(Maintenance.Reason is { } reason ? $" ({reason})" : "")}";
+    public string Phrase => $"is in maintenance until {Instant(Maintenance.Until)}{(OfCluster ? ", cluster-wide" : "")}{(Maintenance.Reason is { } reason ? $" ({reason})" : "")}";
 
     /// <summary>Says how to end it before its time.</summary>
     public string HowToEnd(RoleSpec role) => OfCluster ? "holdfast cluster maintenance --end" : $"holdfast role maintenance {role.Name.Role} --end";

@@ -48,7 +48,7 @@ internal sealed record NodeStanding(NodeName Node, NodeRecord? Record, Versioned
     public bool IsWell => Quarantine is null && Problem is null;
 
     /// <summary>Gets why this node cannot be given any role now, as the end of a sentence that starts with its name; null when it can.</summary>
-    public string? WhyNotAvailable => Record is { Kind: NodeKind.Client, Intent: not NodeIntent.Evicted } ? "is a client machine, which is given only its own jobs" : WhyNotForItsOwn;
+    public string? WhyNotAvailable => Record is { Kind: NodeKind.Client, Intent: not NodeIntent.Evicted } ? "is a client machine and runs only its own jobs" : WhyNotForItsOwn;
 
     /// <summary>Gets the same for a role that is this machine's own.</summary>
     public string? WhyNotForItsOwn => Record switch
@@ -70,21 +70,21 @@ internal sealed record NodeStanding(NodeName Node, NodeRecord? Record, Versioned
         {
             LeaseStanding.Ended => $"lease revision {lease.Revision} of {Node} (incarnation {lease.Value.Incarnation}) is recorded as ended, {HowItEnded(lease.Value)}",
             _ when Counted is { } counted => $"lease revision {lease.Revision} of {Node} not renewed for {Milliseconds(counted)}, {Milliseconds(lease.Value.Duration)} + {Milliseconds(lease.Value.Margin)} needed",
-            _ => $"lease revision {lease.Revision} of {Node} was not observed here yet",
+            _ => $"lease revision {lease.Revision} of {Node} has not been observed by this node yet",
         };
 
     private string? WhyLeaseNotFresh => Standing switch
     {
-        LeaseStanding.None => "has not taken a lease yet",
+        LeaseStanding.None => "has not acquired a lease yet",
         LeaseStanding.Ended => "is down: its lease ended",
-        LeaseStanding.Silent => "is down: its lease ran out",
-        LeaseStanding.Closing => "is being closed: its lease ends soon",
-        _ when Counted is null => "was not heard of yet",
-        _ => IsFresh ? null : $"is late: no renewal for {Milliseconds(Counted.Value)}",
+        LeaseStanding.Silent => "is down: its lease expired",
+        LeaseStanding.Closing => "is having its lease revoked",
+        _ when Counted is null => "has not been seen yet",
+        _ => IsFresh ? null : $"is late: no lease renewal for {Milliseconds(Counted.Value)}",
     };
 
     public static string Milliseconds(TimeSpan time) => $"{time.TotalMilliseconds:F0} ms";
 
     private static string HowItEnded(LeaseRecord lease) =>
-        lease.EndedClean ? "by its own leash" : !lease.ConfirmedDown ? "by others" : lease.PowerCut is { } cut ? $"and {cut.By} switched the machine off" : "and an operator confirmed that the machine is off";
+        lease.EndedClean ? "by its own leash" : !lease.ConfirmedDown ? "by another node" : lease.PowerCut is { } cut ? $"and {cut.By} powered the machine off" : "and an operator confirmed that the machine is powered off";
 }

@@ -76,7 +76,7 @@ public static class Planner
     {
         if (draft.View.WhyFrozen(role.Name) is { } record)
         {
-            if (record.IsRemembered) draft.PutBack(role, Because.Of("put-back", $"The record {record.Key} in the store was deleted by hand and is put back as it was: without it {role.Name} could be started twice."));
+            if (record.IsRemembered) draft.PutBack(role, Because.Of("put-back", $"The store record {record.Key} was deleted externally and has been restored to prevent {role.Name} from starting twice."));
             else draft.Wait(role, WhyLeft(role, record));
             return;
         }
@@ -90,5 +90,5 @@ public static class Planner
     }
 
     private static Because WhyLeft(RoleState role, UnreadableRecord record) =>
-        Because.Of("unreadable", $"{role.Name} is left as it is: the record {record.Key} in the store cannot be read. 'holdfast doctor' says what to do.", record.Problem);
+        Because.Of("unreadable", $"{role.Name} will not be started, stopped or moved: the record {record.Key} in the store cannot be read. Run 'holdfast doctor' for repair steps.", record.Problem);
 }

@@ -62,11 +62,11 @@ internal sealed class Relations
     {
         foreach (var other in role.Affinity.Where(other => other.Required && Matters(role, other)))
         {
-            if (WhereIs(other.Role) is not { } where) return $"cannot take it before {other.Role}, which it goes with, has a node";
-            if (where != node) return $"is not where {other.Role} is, which it goes with ({where})";
+            if (WhereIs(other.Role) is not { } where) return $"is not eligible until {other.Role} has an owner (affinity)";
+            if (where != node) return $"does not run {other.Role}, which is on {where} (affinity)";
         }
 
-        return ApartFrom(role).FirstOrDefault(other => other.Required && MayRunOn(other.Role, node)) is { } near ? $"runs {near.Role}, which it is kept apart from" : null;
+        return ApartFrom(role).FirstOrDefault(other => other.Required && MayRunOn(other.Role, node)) is { } near ? $"runs {near.Role} (anti-affinity)" : null;
     }
 
     private int UnmetOn(RoleSpec role, NodeName node) =>
@@ -77,10 +77,10 @@ internal sealed class Relations
     {
         foreach (var other in role.Affinity.Where(other => other.Required && Matters(role, other)))
         {
-            if (WhereIs(other.Role) is { } where && where != owner) return $"it goes with {other.Role}, which is on {where}";
+            if (WhereIs(other.Role) is { } where && where != owner) return $"it has affinity with {other.Role}, which is on {where}";
         }
 
-        return ApartFrom(role).FirstOrDefault(other => other.Required && Yields(role, other.Role) && MayRunOn(other.Role, owner)) is { } near ? $"it is kept apart from {near.Role}, which is there too" : null;
+        return ApartFrom(role).FirstOrDefault(other => other.Required && Yields(role, other.Role) && MayRunOn(other.Role, owner)) is { } near ? $"it has anti-affinity with {near.Role}, which is on the same node" : null;
     }
 
     private NodeName? WhereIs(RoleName role) => Find(role) is { } found ? _loads.WhereIs(found) : null;

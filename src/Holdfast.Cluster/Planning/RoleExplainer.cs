@@ -34,7 +34,7 @@ internal static class RoleExplainer
         var online = instances.Count(instance => instance is { Placement.Phase: PlacementPhase.Assigned, Status.State: OnlineState.Online });
         return new(
             role.Name,
-            $"{role.Name} runs on every node that may own it: it is online on {online} of {instances.Count}.",
+            $"{role.Name} runs on every possible owner: it is online on {online} of {instances.Count}.",
             role.Placement.Value,
             Status: null,
             WhyHere: null,
@@ -55,7 +55,7 @@ internal static class RoleExplainer
     private static IEnumerable<string> Unwell(ClusterView view, Observations seen, RoleState role, OwnerFate? fate)
     {
         if (fate is null && role.Placement.Value is { Phase: PlacementPhase.Assigned, Owner: { } owner } && LeaseJudgement.Of(view, seen)[owner].Problem is { } problem)
-            yield return $"{owner} {problem}: it moves as soon as a node that is well can take it.";
+            yield return $"{owner} {problem}. The role moves as soon as a healthy node is eligible.";
     }
 
     /// <summary>What holds the planner back, and what it would do otherwise.</summary>
@@ -63,7 +63,7 @@ internal static class RoleExplainer
     {
         if (MaintenanceMode.Of(view, role.Spec, seen.Wall) is not { } mode) yield break;
 
-        yield return $"It {mode.Phrase}: until then it is observed, and nothing is done about it. '{mode.HowToEnd(role.Spec)}' ends that.";
+        yield return $"It {mode.Phrase}: it is monitored, but automatic recovery is disabled. End maintenance with '{mode.HowToEnd(role.Spec)}'.";
         var acting = view with
         {
             Settings = view.Settings! with { Maintenance = null },
@@ -75,30 +75,30 @@ internal static class RoleExplainer
 
     private static string Summary(RoleState role, OwnerFate? fate) => role.Placement.Value switch
     {
-        { Phase: PlacementPhase.Failed } => $"{role.Name} failed too often and is left alone.",
-        { Phase: PlacementPhase.Released } => role.IsWantedOnline ? $"{role.Name} has no owner." : $"{role.Name} is offline, as it shall be.",
+        { Phase: PlacementPhase.Failed } => $"{role.Name} exceeded its failover limit and is stopped.",
+        { Phase: PlacementPhase.Released } => role.IsWantedOnline ? $"{role.Name} has no owner." : $"{role.Name} is offline, as requested.",
         var placement when fate is not null => $"{role.Name} belongs to {placement.Owner}, whose lease ended (epoch {placement.Epoch}).",
         { Phase: PlacementPhase.Releasing } placement =>
-            placement.Target is { } target ? $"{role.Name} is leaving {placement.Owner} for {target}." : $"{role.Name} is being taken offline on {placement.Owner}.",
+            placement.Target is { } target ? $"{role.Name} is moving from {placement.Owner} to {target}." : $"{role.Name} is being taken offline on {placement.Owner}.",
         var placement => $"{role.Name} is {(role.Status?.State ?? OnlineState.Starting).ToString().ToLowerInvariant()} on {placement.Owner} since epoch {placement.Epoch}.",
     };
 
     private static IEnumerable<string> WouldChange(ClusterView view, RoleState role, OwnerFate? fate, ImmutableArray<Candidate> candidates, DateTimeOffset wall)
     {
         var placement = role.Placement.Value;
-        if (placement is { Phase: PlacementPhase.Failed, QuarantinedUntil: { } until }) yield return $"It is in quarantine and tried again by itself at {MaintenanceMode.Instant(until)}.";
-        if (placement.Phase == PlacementPhase.Failed) yield return $"'holdfast role start {role.Name}' forgets its failures and starts it on the best candidate.";
+        if (placement is { Phase: PlacementPhase.Failed, QuarantinedUntil: { } until }) yield return $"It is in quarantine and will be retried at {MaintenanceMode.Instant(until)}.";
+        if (placement.Phase == PlacementPhase.Failed) yield return $"'holdfast role start {role.Name}' resets its failure count and starts it on the best candidate.";
         else if (!role.IsWantedOnline) yield return $"'holdfast role start {role.Name}' brings it online on the best candidate.";
         if (placement is not { Phase: PlacementPhase.Assigned, Owner: { } owner } || fate is not null || !role.IsWantedOnline) yield break;
 
         var next = candidates.FirstOrDefault(c => c.Eligible && c.Node != owner);
         yield return next is null
-            ? $"If {owner} is lost, nobody can take it now."
+            ? $"If {owner} fails, no node can currently take over."
             : PowerFencing.Covers(view, role.Spec, owner)
-                ? $"If {owner} is lost, {next.Node} takes it once {owner} was switched off."
+                ? $"If {owner} fails, {next.Node} takes over after {owner} is fenced."
             : role.NeedsConfirmedEnd
-                ? $"If {owner} is lost, {next.Node} takes it once the end of {owner} is confirmed."
-                : $"If {owner} is lost, {next.Node} takes it.";
+                ? $"If {owner} fails, {next.Node} takes over after {owner} is confirmed down."
+                : $"If {owner} fails, {next.Node} takes over.";
         yield return Failures(role, wall);
         foreach (var sentence in Failback(role, owner)) yield return sentence;
     }
@@ -107,8 +107,8 @@ internal static class RoleExplainer
     {
         var left = role.Spec.Failovers.Count - FailureBudget.Recent(role.Spec, role.Placement.Value, wall).Length;
         return left > 0
-            ? $"If it fails here, it moves; {SpokenTime.Count(left, "more failure")} within {role.Spec.Failovers.Period.Spoken()} {(left == 1 ? "is" : "are")} allowed."
-            : "If it fails here, it is left failed: its failover budget is used up.";
+            ? $"If it fails here, it fails over; {SpokenTime.Count(left, "more failure")} within {role.Spec.Failovers.Period.Spoken()} {(left == 1 ? "is" : "are")} allowed."
+            : "If it fails here, it stays failed: it has reached its failover limit.";
     }
 
     private static IEnumerable<string> Failback(RoleState role, NodeName owner)
@@ -119,12 +119,12 @@ internal static class RoleExplainer
         var names = string.Join(" or ", better);
         yield return role.Spec.Failback switch
         {
-            _ when role.Placement.Value.Kind == ChangeKind.PlannedMove => $"It was moved here by hand, so it does not go back to {names} by itself.",
-            { Policy: FailbackPolicy.AtOnce } => $"It goes back to {names} as soon as that node can take it.",
-            { Policy: FailbackPolicy.WhenIdle } => $"It goes back to {names} as soon as that node can take it and nobody uses the role{(role.Status is { Idle: true } ? ", which is so now" : "")}.",
-            { Policy: FailbackPolicy.Ask } => $"It goes back to {names} when somebody says so: holdfast role failback {role.Name}",
-            { Policy: FailbackPolicy.Window, From: { } from, To: { } to } => $"It goes back to {names} between {from:HH\\:mm} and {to:HH\\:mm} UTC.",
-            _ => $"It does not go back to {names} by itself: failback is never.",
+            _ when role.Placement.Value.Kind == ChangeKind.PlannedMove => $"It was moved here manually, so it does not fail back to {names} automatically.",
+            { Policy: FailbackPolicy.AtOnce } => $"It fails back to {names} as soon as that node is eligible.",
+            { Policy: FailbackPolicy.WhenIdle } => $"It fails back to {names} as soon as that node is eligible and the role is idle{(role.Status is { Idle: true } ? " (it is idle now)" : "")}.",
+            { Policy: FailbackPolicy.Ask } => $"It fails back to {names} on request: holdfast role failback {role.Name}",
+            { Policy: FailbackPolicy.Window, From: { } from, To: { } to } => $"It fails back to {names} between {from:HH\\:mm} and {to:HH\\:mm} UTC.",
+            _ => $"It does not fail back to {names} automatically: failback is set to never.",
         };
     }
 }

@@ -36,11 +36,11 @@ internal static class RoleRequests
             ? candidates.Single(c => c.Node == node)
             : candidates.FirstOrDefault(c => c.Eligible && c.Node != owner)
                 ?? throw new HoldfastException(ErrorKind.Conflict, "role.nowhere-to-go",
-                    $"No other node can take {name}: {string.Join("; ", candidates.Where(c => c.Node != owner))}.", $"'holdfast role explain {name}' shows why.");
-        if (chosen.Node == owner) throw NotEligible(name, $"{chosen.Node} owns {name} already.");
-        if (!chosen.Eligible) throw NotEligible(name, $"{chosen.Node} cannot take {name}: it {chosen.WhyNot}.");
+                    $"No other node can run {name}: {string.Join("; ", candidates.Where(c => c.Node != owner))}.", $"'holdfast role explain {name}' shows why.");
+        if (chosen.Node == owner) throw NotEligible(name, $"{chosen.Node} already owns {name}.");
+        if (!chosen.Eligible) throw NotEligible(name, $"{chosen.Node} cannot run {name}: it {chosen.WhyNot}.");
 
-        var because = Because.Of("planned-move", $"Somebody asked to move {name} from {owner} to {chosen.Node}.", $"{chosen}");
+        var because = Because.Of("planned-move", $"A move of {name} from {owner} to {chosen.Node} was requested.", $"{chosen}");
         var next = role.Placement.Value.Releasing(ChangeKind.PlannedMove, chosen.Node).Remembering(because, seen.Wall);
         return new(next, role.Placement.Revision, LostOwner: null, because);
     }
@@ -56,9 +56,9 @@ internal static class RoleRequests
         var candidates = Candidates(view, seen, role, judgement).Where(c => better.Contains(c.Node)).ToList();
         var chosen = candidates.Where(c => c.Eligible).MinBy(c => CandidateRanking.PreferenceOf(role.Spec, c.Node))
             ?? throw new HoldfastException(ErrorKind.Conflict, "role.nowhere-better",
-                better.Count == 0 ? $"{name} has no owner that it prefers to {owner}." : $"No owner that {name} prefers to {owner} can take it: {string.Join("; ", candidates)}.", $"'holdfast role explain {name}' shows why.");
+                better.Count == 0 ? $"{name} has no preferred owner that ranks above {owner}." : $"No preferred owner of {name} that ranks above {owner} is eligible: {string.Join("; ", candidates)}.", $"'holdfast role explain {name}' shows why.");
 
-        var because = Because.Of("failback", $"Somebody asked to take {name} back from {owner} to {chosen.Node}.", $"{chosen}");
+        var because = Because.Of("failback", $"A failback of {name} from {owner} to {chosen.Node} was requested.", $"{chosen}");
         return new(role.Placement.Value.Releasing(ChangeKind.Failback, chosen.Node).Remembering(because, seen.Wall), role.Placement.Revision, LostOwner: null, because);
     }
 
@@ -67,7 +67,7 @@ internal static class RoleRequests
         var role = Require(view, name);
         RequireNoMaintenance(view, role.Spec, seen.Wall);
         var owner = RequireMovable(role, LeaseJudgement.Of(view, seen));
-        var because = Because.Of("stay", $"Somebody said that {name} stays on {owner}: it is not taken back until its owner changes for another reason.");
+        var because = Because.Of("stay", $"Failback was declined: {name} stays on {owner} until its owner changes for another reason.");
         return new((role.Placement.Value with { Kind = ChangeKind.PlannedMove }).Remembering(because, seen.Wall), role.Placement.Revision, LostOwner: null, because);
     }
 
@@ -77,10 +77,10 @@ internal static class RoleRequests
         RequireNoMaintenance(view, role.Spec, wall);
         if (role.Placement.Value.Phase != PlacementPhase.Failed)
         {
-            throw new HoldfastException(ErrorKind.Conflict, "role.not-failed", $"{name} is not failed.", $"'holdfast role explain {name}' shows what it is doing.");
+            throw new HoldfastException(ErrorKind.Conflict, "role.not-failed", $"{name} has not failed.", $"'holdfast role explain {name}' shows its status.");
         }
 
-        var because = Because.Of("start-again", $"Somebody asked to start {name} again after it had failed too often.");
+        var because = Because.Of("start-again", $"A start of {name} was requested after it exceeded its failover limit.");
         var next = (role.Placement.Value.Released(ChangeKind.FirstStart) with { Failures = [] }).Remembering(because, wall);
         return new(next, role.Placement.Revision, LostOwner: null, because);
     }
@@ -90,21 +90,21 @@ internal static class RoleRequests
     public static void RequireNoMaintenance(ClusterView view, RoleSpec role, DateTimeOffset now)
     {
         if (MaintenanceMode.Of(view, role, now) is { } mode)
-            throw new HoldfastException(ErrorKind.Conflict, "role.in-maintenance", $"{role.Name} {mode.Phrase}: nothing is done about it.", $"End that first: {mode.HowToEnd(role)}");
+            throw new HoldfastException(ErrorKind.Conflict, "role.in-maintenance", $"{role.Name} {mode.Phrase}, so it cannot be started, stopped or moved.", $"End maintenance first: {mode.HowToEnd(role)}");
     }
 
     private static NodeName RequireMovable(RoleState role, LeaseJudgement judgement)
     {
         if (role.Spec.Mode == RoleMode.Everywhere)
-            throw new HoldfastException(ErrorKind.Conflict, "role.everywhere", $"{role.Name.Role} runs on every node that may own it and cannot be moved.", "To keep it off a node, name the others in its possible-owners.");
+            throw new HoldfastException(ErrorKind.Conflict, "role.everywhere", $"{role.Name.Role} runs on every possible owner and cannot be moved.", "To keep it off a node, list only the other nodes in possible-owners.");
         var placement = role.Placement.Value;
-        if (!role.IsWantedOnline) throw NotOnline(role, "shall be offline", $"Start it where it shall be: holdfast role start {role.Name}");
+        if (!role.IsWantedOnline) throw NotOnline(role, "is set to offline", $"Start it first: holdfast role start {role.Name}");
         return placement switch
         {
-            { Phase: PlacementPhase.Failed } => throw NotOnline(role, "failed too often", $"Find the cause, then: holdfast role start {role.Name}"),
-            { Phase: PlacementPhase.Releasing } => throw NotOnline(role, $"is being taken offline on {placement.Owner}", "Ask again when it has arrived."),
+            { Phase: PlacementPhase.Failed } => throw NotOnline(role, "exceeded its failover limit", $"Fix the cause, then: holdfast role start {role.Name}"),
+            { Phase: PlacementPhase.Releasing } => throw NotOnline(role, $"is being taken offline on {placement.Owner}", "Try again when it is online."),
             { Phase: PlacementPhase.Released } => throw NotOnline(role, "has no owner yet", $"'holdfast role explain {role.Name}' shows why."),
-            _ when judgement.FateOfOwner(placement) is { } fate => throw NotOnline(role, $"lost its owner ({fate.Evidence})", "It is being placed by itself; ask again when it has arrived."),
+            _ when judgement.FateOfOwner(placement) is { } fate => throw NotOnline(role, $"lost its owner ({fate.Evidence})", "Failover is in progress; try again when it is online."),
             _ => placement.Owner!.Value,
         };
     }
@@ -113,5 +113,5 @@ internal static class RoleRequests
         new(ErrorKind.Conflict, "role.not-online", $"{role.Name} cannot be moved: it {why}.", hint);
 
     private static HoldfastException NotEligible(RoleName role, string message) =>
-        new(ErrorKind.Conflict, "node.not-eligible", message, $"'holdfast role standby {role}' shows who could take it.");
+        new(ErrorKind.Conflict, "node.not-eligible", message, $"'holdfast role standby {role}' shows the eligible nodes.");
 }

@@ -29,7 +29,7 @@ public readonly record struct StoreQuorum(int Voters, int Left)
     }
 
     /// <summary>One sentence.</summary>
-    public override string ToString() => IsElsewhere ? "The store is a database of its own: it goes on whichever nodes are lost."
-        : Holds ? $"{Left} of {SpokenTime.Count(Voters, "voter")} {(Left == 1 ? "is" : "are")} left: the store goes on, and {(Spare == 0 ? "may lose none of them" : $"may lose {Spare} more")}."
-        : $"{Left} of {SpokenTime.Count(Voters, "voter")} {(Left == 1 ? "is" : "are")} left, which is no majority: the store stops, and every node ends its roles with its lease.";
+    public override string ToString() => IsElsewhere ? "The cluster store is an external database, so node failures do not affect quorum."
+        : Holds ? $"{Left} of {SpokenTime.Count(Voters, "voter")} {(Left == 1 ? "is" : "are")} left: the cluster keeps quorum and {(Spare == 0 ? "cannot lose another voter" : $"can lose {Spare} more")}."
+        : $"{Left} of {SpokenTime.Count(Voters, "voter")} {(Left == 1 ? "is" : "are")} left: quorum is lost, and every node stops its roles when its lease expires.";
 }

@@ -24,7 +24,7 @@ public sealed record TakeoverForecast(TimeSpan? Expected, string Basis)
         // An owner renews every R, so on average its last renewal was R / 2 before the fault.
         var ahead = wait == TimeSpan.Zero ? TimeSpan.Zero : (TimingProfile.All.FirstOrDefault(profile => profile.Name == view.Settings?.Profile)?.RenewInterval ?? TimeSpan.Zero) / 2;
         var deciding = Median(measures.Where(IsLoss).Select(measure => measure.Whole - measure.Start - wait).OfType<TimeSpan>().Where(rest => rest > TimeSpan.Zero)) ?? Deciding;
-        return new(wait - ahead + deciding + start.Took, $"{NodeStanding.Milliseconds(wait)} until a lost lease counts as over, and {start.Basis}");
+        return new(wait - ahead + deciding + start.Took, $"{NodeStanding.Milliseconds(wait)} for the lease to expire, and {start.Basis}");
     }
 
     /// <summary>The forecast for a role that leaves its owner in good order for <paramref name="to"/>.</summary>
@@ -33,7 +33,7 @@ public sealed record TakeoverForecast(TimeSpan? Expected, string Basis)
         var measures = MeasuresOf(view, role);
         if (StartOn(measures, to, measure => !IsLoss(measure)) is not { } start) return Never(role);
         var leaving = Median(measures.Where(measure => !IsLoss(measure)).Select(measure => measure.Whole - measure.Start).OfType<TimeSpan>());
-        return new((leaving ?? Deciding) + start.Took, leaving is null ? $"{start.Basis}; how long it takes to stop was not measured yet" : $"what leaving took before, and {start.Basis}");
+        return new((leaving ?? Deciding) + start.Took, leaving is null ? $"{start.Basis}; stop time not measured yet" : $"measured stop time, and {start.Basis}");
     }
 
     /// <summary>The same, begun only after something else took so long.</summary>

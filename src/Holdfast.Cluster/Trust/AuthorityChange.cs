@@ -62,12 +62,12 @@ public static class AuthorityChange
         var quorum = StoreQuorum.Of(view, node);
         if (quorum.Holds) return;
         if (NodesOf(view).Where(other => other.Voter && !IsUp(view, other.Name)).Select(other => other.Name).ToList() is { Count: > 0 } down)
-            throw new HoldfastException(ErrorKind.Conflict, "authority.node-down", $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down, so the member of etcd on {node} cannot be restarted: without it {quorum}",
-                $"Bring {string.Join(", ", down)} back, or evict what will not come back ('holdfast node evict'), then run the command again. Until then everything goes on.");
+            throw new HoldfastException(ErrorKind.Conflict, "authority.node-down", $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down, so the etcd member on {node} cannot be restarted: without it {quorum}",
+                $"Bring {string.Join(", ", down)} back online, or evict permanently failed nodes ('holdfast node evict'), then run the command again. The cluster keeps running in the meantime.");
         if (quorum.Voters > 1)
-            throw new HoldfastException(ErrorKind.Conflict, "authority.quorum", $"The member of etcd on {node} cannot be restarted: without it {quorum}", "Join a third node or a witness ('holdfast node join --witness'), then run the command again. Until then everything goes on.");
+            throw new HoldfastException(ErrorKind.Conflict, "authority.quorum", $"The etcd member on {node} cannot be restarted: without it {quorum}", "Join a third node or a witness ('holdfast node join --witness'), then run the command again. The cluster keeps running in the meantime.");
         if (view.Leases.TryGetValue(node, out var lease) && lease.Value.Duration < RestartTime)
-            throw new HoldfastException(ErrorKind.Conflict, "authority.quorum", $"{node} is the only voter, and its lease of {lease.Value.Duration.TotalMilliseconds:0} ms would not outlive a restart of its member of etcd.", $"Run 'holdfast cluster profile {TimingProfile.Wan.Name}' first, then this command again; afterwards the timing can be changed back.");
+            throw new HoldfastException(ErrorKind.Conflict, "authority.quorum", $"{node} is the only voter, and its lease of {lease.Value.Duration.TotalMilliseconds:0} ms would expire while its etcd member restarts.", $"Run 'holdfast cluster profile {TimingProfile.Wan.Name}', then repeat this command. You can change the profile back afterwards.");
     }
 
     private static AuthorityStep.Wait Wait(IEnumerable<NodeRecord> nodes) => new([.. nodes.Select(node => node.Name)]);

@@ -26,6 +26,6 @@ public static class RecordFormat
         if (SinceFormatAttribute.UsedBy(record) is not { } used || used.Format <= format) return;
         throw new HoldfastException(ErrorKind.Conflict, "format.not-yet",
             $"{subject} uses '{used.Key}', which older builds cannot read: it needs record format {used.Format}, and the cluster's is {format}. Nothing was changed.",
-            "Bring every node to this build with 'holdfast cluster upgrade', then 'holdfast cluster upgrade --finish'.");
+            "Upgrade all nodes with 'holdfast cluster upgrade', then run 'holdfast cluster upgrade --finish'.");
     }
 }

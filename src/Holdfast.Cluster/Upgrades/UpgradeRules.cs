@@ -35,15 +35,15 @@ public static class UpgradeRules
     {
         var others = view.Nodes.Values.Select(other => other.Value).Where(other => other.Name != node && other is { Intent: not NodeIntent.Evicted, Kind: not NodeKind.Client }).ToList(); // A client machine that is switched off stays so for as long as it likes.
         if (others.FirstOrDefault(other => other.ShuttingDown) is { } restarting)
-            throw new HoldfastException(ErrorKind.Conflict, "upgrade.under-way", $"Node {restarting.Name} is being restarted; {node} waits for it.", $"When {restarting.Name} is back, run the command again; if it will not come back, evict it.");
+            throw new HoldfastException(ErrorKind.Conflict, "upgrade.under-way", $"Node {restarting.Name} is restarting; {node} must wait for it.", $"When {restarting.Name} is back, run the command again; if it will not come back, evict it.");
         var outlook = WhatIf.Reboot(view, seen, node);
         if (!outlook.Quorum.Holds)
             throw new HoldfastException(ErrorKind.Conflict, "upgrade.quorum", $"Node {node} cannot be restarted now: without it {outlook.Quorum}", "Bring back the voters that are down, then run the command again.");
         if (view.Nodes[node].Value.Intent == NodeIntent.Paused && RolesOf(view, node).Any())
-            throw new HoldfastException(ErrorKind.Conflict, "upgrade.paused", $"Node {node} is paused and has roles, which it would keep.", $"Resume or drain it first: holdfast node resume {node}");
+            throw new HoldfastException(ErrorKind.Conflict, "upgrade.paused", $"Node {node} is paused, so its roles would not move.", $"Resume or drain it first: holdfast node resume {node}");
         if (!outlook.Stay.IsEmpty)
-            throw new HoldfastException(ErrorKind.Conflict, "upgrade.role-stays", $"Node {node} cannot be restarted without an outage: {string.Join(" ", outlook.Stay.Select(stay => $"{stay.Key} would stay: {stay.Value.Sentence}"))}",
-                $"Give each of them a second node, or stop it; where an outage is all right: systemctl restart holdfast on {node}.");
+            throw new HoldfastException(ErrorKind.Conflict, "upgrade.role-stays", $"Node {node} cannot be restarted without an outage: {string.Join(" ", outlook.Stay.Select(stay => $"{stay.Key} cannot move: {stay.Value.Sentence}"))}",
+                $"Give each role another eligible node, or stop it. If an outage is acceptable, run 'systemctl restart holdfast' on {node}.");
     }
 
     /// <summary>The settings with which the cluster goes on once its format is raised.</summary>
@@ -58,7 +58,7 @@ public static class UpgradeRules
             .Where(node => !view.Builds.TryGetValue(node.Name, out var build) || build.Value.Format < format).Select(node => node.Name).ToList();
         if (older.Count == 0) return settings with { Format = format };
         throw new HoldfastException(ErrorKind.Conflict, "upgrade.older-builds",
-            $"Record format {format} cannot be used yet: {string.Join(", ", older.Select(node => view.Builds.TryGetValue(node, out var build) ? $"{node} runs {build.Value.Version}, which reads no format above {build.Value.Format}" : $"{node} has not said what it runs"))}.",
-            "Bring them to this build with 'holdfast cluster upgrade', or evict those that will not come back.");
+            $"Record format {format} cannot be used yet: {string.Join(", ", older.Select(node => view.Builds.TryGetValue(node, out var build) ? $"{node} runs {build.Value.Version}, which supports formats up to {build.Value.Format}" : $"{node} has not reported its version"))}.",
+            "Upgrade them with 'holdfast cluster upgrade', or evict permanently failed nodes.");
     }
 }

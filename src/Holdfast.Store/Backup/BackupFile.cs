@@ -42,16 +42,16 @@ public static class BackupFile
         var first = file.Span.IndexOf((byte)'\n');
         var header = first > 0 ? TryRead(file[..first], BackupJson.Default.Header) : null;
         if (header is not { Format: Format })
-            throw new HoldfastException(ErrorKind.Invalid, "backup.not-one", $"This is not a backup of a cluster: its first line does not say '{Format}'.", "Name a file that 'holdfast cluster backup' wrote.");
+            throw new HoldfastException(ErrorKind.Invalid, "backup.not-one", $"This is not a cluster configuration backup: the '{Format}' header is missing.", "Use a file written by 'holdfast cluster backup'.");
         if (header.Version > Version)
-            throw new HoldfastException(ErrorKind.Invalid, "backup.newer", $"The backup has version {header.Version}; this Holdfast reads versions up to {Version}.", "Restore it with the Holdfast that wrote it, or a newer one.");
+            throw new HoldfastException(ErrorKind.Invalid, "backup.newer", $"The backup has version {header.Version}; this Holdfast reads versions up to {Version}.", "Restore it with the Holdfast version that wrote it, or a newer one.");
 
         if (header.Cluster.Format > RecordFormat.Newest)
-            throw new HoldfastException(ErrorKind.Invalid, "backup.newer", $"The backup's records have format {header.Cluster.Format}; this Holdfast reads formats up to {RecordFormat.Newest}.", "Restore it with the Holdfast that wrote it, or a newer one.");
+            throw new HoldfastException(ErrorKind.Invalid, "backup.newer", $"The backup's records have format {header.Cluster.Format}; this Holdfast reads formats up to {RecordFormat.Newest}.", "Restore it with the Holdfast version that wrote it, or a newer one.");
         if (file.Span[^1] != (byte)'\n') throw Damaged("it ends in the middle of a line");
         var last = file.Span[..^1].LastIndexOf((byte)'\n') + 1;
-        var trailer = TryRead(file[last..^1], BackupJson.Default.Trailer) ?? throw Damaged("its end is missing");
-        if (!string.Equals(trailer.Sha256, Convert.ToHexStringLower(SHA256.HashData(file.Span[..last])), StringComparison.Ordinal)) throw Damaged("its checksum does not fit its content");
+        var trailer = TryRead(file[last..^1], BackupJson.Default.Trailer) ?? throw Damaged("it is truncated");
+        if (!string.Equals(trailer.Sha256, Convert.ToHexStringLower(SHA256.HashData(file.Span[..last])), StringComparison.Ordinal)) throw Damaged("its checksum does not match its content");
         var records = Records(file[(first + 1)..last]);
         if (records.Count != trailer.Records) throw Damaged($"it holds {records.Count} records instead of {trailer.Records}");
         return new(header.Cluster, header.TakenAt, header.TakenBy, header.StoreId, header.Revision, records);

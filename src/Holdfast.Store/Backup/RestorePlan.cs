@@ -129,6 +129,6 @@ public static class RestorePlan
     private static void RequireReadable(string key, ReadOnlyMemory<byte> value)
     {
         if (ViewBuilder.After(ClusterView.Empty, new StoreChange(1, [new(key, value)])).Unreadable.Values.FirstOrDefault() is { } record)
-            throw new HoldfastException(ErrorKind.Invalid, "backup.damaged", $"The backup's record {key} cannot be read: {record.Problem} Nothing was changed.", "Restore it with the Holdfast that wrote it, or use another copy.");
+            throw new HoldfastException(ErrorKind.Invalid, "backup.damaged", $"The backup's record {key} cannot be read: {record.Problem} Nothing was changed.", "Restore it with the Holdfast version that wrote it, or use another copy.");
     }
 }

@@ -39,7 +39,7 @@ internal sealed partial class StateFolderLock : IDisposable
             {
                 var error = Marshal.GetLastPInvokeError();
                 throw error == WouldBlock
-                    ? new HoldfastException(ErrorKind.Conflict, "store.locked", $"The state folder {folder} is in use by {Holder(file)}.", "Stop that process, or give this one a folder of its own.")
+                    ? new HoldfastException(ErrorKind.Conflict, "store.locked", $"The state directory {folder} is in use by {Holder(file)}.", "Stop that process, or use a different state directory.")
                     : new Win32Exception(error, $"Cannot lock {path}: {Marshal.GetLastPInvokeErrorMessage()}");
             }
 

@@ -47,7 +47,7 @@ internal sealed class StoreFile : IDisposable
         catch (SqliteException e)
         {
             connection.Dispose();
-            throw new HoldfastException(ErrorKind.Unavailable, "store.damaged", $"The store {path} cannot be opened: {e.Message}", "Put back a copy of the state folder, or look at the disk.", e);
+            throw new HoldfastException(ErrorKind.Unavailable, "store.damaged", $"The store {path} cannot be opened: {e.Message}", "Check the disk, or restore the state directory from a backup.", e);
         }
         catch
         {
@@ -152,11 +152,11 @@ internal sealed class StoreFile : IDisposable
         }
         else if (application != ApplicationId)
         {
-            throw new HoldfastException(ErrorKind.Conflict, "store.foreign", $"{path} is not a Holdfast store.", "Use another state folder.");
+            throw new HoldfastException(ErrorKind.Conflict, "store.foreign", $"{path} is not a Holdfast store.", "Use another state directory.");
         }
         else if (format > Format)
         {
-            throw new HoldfastException(ErrorKind.Conflict, "store.newer", $"{path} has format {format}; this version knows formats up to {Format}.", "Install the newer version again.");
+            throw new HoldfastException(ErrorKind.Conflict, "store.newer", $"{path} has format {format}; this version supports formats up to {Format}.", "Install the newer version again.");
         }
 
         StoreId = (string)Meta("store", creation);
@@ -167,7 +167,7 @@ internal sealed class StoreFile : IDisposable
     {
         using var command = Command("SELECT value FROM meta WHERE name = $name", cut);
         command.Parameters.AddWithValue("$name", name);
-        return command.ExecuteScalar() ?? throw new HoldfastException(ErrorKind.Unavailable, "store.damaged", $"The store has no '{name}'.", "Put back a copy of the state folder.");
+        return command.ExecuteScalar() ?? throw new HoldfastException(ErrorKind.Unavailable, "store.damaged", $"The store has no '{name}'.", "Restore the state directory from a backup.");
     }
 
     private void SetMeta(string name, object value, SqliteTransaction cut)

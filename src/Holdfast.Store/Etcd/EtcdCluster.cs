@@ -219,20 +219,20 @@ public sealed class EtcdCluster(EtcdOptions options) : IDisposable
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new GrpcException(GrpcCode.Unavailable, $"{channel.Address.Authority} did not answer within {timeout.TotalSeconds:0.#} s", mayHaveBeenSent: true, e);
+            throw new GrpcException(GrpcCode.Unavailable, $"{channel.Address.Authority} did not respond within {timeout.TotalSeconds:0.#} s", mayHaveBeenSent: true, e);
         }
     }
 
     private GrpcChannel ChannelOf(Uri endpoint) =>
-        _channels.FirstOrDefault(channel => channel.Address == endpoint) ?? throw new ArgumentException($"{endpoint} is none of the endpoints.", nameof(endpoint));
+        _channels.FirstOrDefault(channel => channel.Address == endpoint) ?? throw new ArgumentException($"{endpoint} is not a configured endpoint.", nameof(endpoint));
 
     private static HoldfastException ToAnswer(GrpcException e) => e.Code switch
     {
-        GrpcCode.Unavailable => new StoreUnavailableException($"etcd cannot be asked: {e.Message}.", e),
-        GrpcCode.NotFound => new HoldfastException(ErrorKind.NotFound, "store.etcd", $"etcd refused: {e.Message}.", inner: e),
-        GrpcCode.InvalidArgument or GrpcCode.OutOfRange => new HoldfastException(ErrorKind.Invalid, "store.etcd", $"etcd refused: {e.Message}.", inner: e),
-        GrpcCode.PermissionDenied or GrpcCode.Unauthenticated => new HoldfastException(ErrorKind.Forbidden, "store.etcd", $"etcd refused: {e.Message}.", inner: e),
-        _ => new HoldfastException(ErrorKind.Conflict, "store.etcd", $"etcd refused: {e.Message}.", inner: e),
+        GrpcCode.Unavailable => new StoreUnavailableException($"etcd is unavailable: {e.Message}.", e),
+        GrpcCode.NotFound => new HoldfastException(ErrorKind.NotFound, "store.etcd", $"etcd rejected the request: {e.Message}.", inner: e),
+        GrpcCode.InvalidArgument or GrpcCode.OutOfRange => new HoldfastException(ErrorKind.Invalid, "store.etcd", $"etcd rejected the request: {e.Message}.", inner: e),
+        GrpcCode.PermissionDenied or GrpcCode.Unauthenticated => new HoldfastException(ErrorKind.Forbidden, "store.etcd", $"etcd rejected the request: {e.Message}.", inner: e),
+        _ => new HoldfastException(ErrorKind.Conflict, "store.etcd", $"etcd rejected the request: {e.Message}.", inner: e),
     };
 
     private static ImmutableArray<EtcdMember> ToMembers(IEnumerable<Member> members) => [.. members.Select(ToMember)];

@@ -50,7 +50,7 @@ public sealed class EtcdClusterStore : IClusterStore
         {
             var response = await AskAsync(request, cancellationToken);
             cut ??= response.Header;
-            if (response.Header.ClusterId != cut.ClusterId) throw new StoreUnavailableException("Another store answered in the middle of a read.");
+            if (response.Header.ClusterId != cut.ClusterId) throw new StoreUnavailableException("The store ID changed during a read.");
             foreach (var pair in response.Kvs)
             {
                 var key = _keys.FromEtcd(pair.Key);
@@ -76,7 +76,7 @@ public sealed class EtcdClusterStore : IClusterStore
         }
         catch (GrpcException e)
         {
-            throw new StoreUnavailableException($"etcd refused to be read: {e.Message}.", e);
+            throw new StoreUnavailableException($"etcd rejected the read: {e.Message}.", e);
         }
         catch (StoreUnavailableException) when (cancellationToken.IsCancellationRequested)
         {
@@ -105,7 +105,7 @@ public sealed class EtcdClusterStore : IClusterStore
                 if (await PendingCommit.HopelessAsync(call, endpoint, term, _options.HeartbeatTimeout, deadline.Token) is { } why)
                 {
                     call.Forget();
-                    return new CommitOutcome.Unknown($"{endpoint.Channel.Address.Authority} did not answer: {why}.");
+                    return new CommitOutcome.Unknown($"{endpoint.Channel.Address.Authority} did not respond: {why}.");
                 }
 
                 var response = await call;
@@ -129,7 +129,7 @@ public sealed class EtcdClusterStore : IClusterStore
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
                 endpoint.Health = EndpointHealth.Down; // Until its next heartbeat says otherwise.
-                return new CommitOutcome.Unknown($"{endpoint.Channel.Address.Authority} did not answer within {_options.CommitTimeout.TotalMilliseconds:0} ms.");
+                return new CommitOutcome.Unknown($"{endpoint.Channel.Address.Authority} did not respond within {_options.CommitTimeout.TotalMilliseconds:0} ms.");
             }
         }
 
@@ -178,7 +178,7 @@ public sealed class EtcdClusterStore : IClusterStore
         var known = Volatile.Read(ref _clusterId);
         if (known != 0 && known != response.Header.ClusterId)
         {
-            return new CommitOutcome.Unknown($"Another store answered: {StoreId(response.Header)}.");
+            return new CommitOutcome.Unknown($"The response came from a different store: {StoreId(response.Header)}.");
         }
 
         return response.Succeeded ? new CommitOutcome.Committed(response.Header.Revision) : new CommitOutcome.Conflict(response.Header.Revision);

@@ -109,7 +109,7 @@ internal sealed class EtcdEndpoints : IAsyncDisposable
             }
         }
 
-        throw new StoreUnavailableException($"No etcd member answered: {last?.Message ?? "none was heard from in time"}.", last);
+        throw new StoreUnavailableException($"No etcd member responded: {last?.Message ?? "timed out"}.", last);
     }
 
     /// <summary>Calls one endpoint and takes note of how it went.</summary>

@@ -66,15 +66,15 @@ public sealed class EtcdUpkeep(EtcdOptions options)
                 // Of a member that only follows, the others need no answer to commit.
                 if (own.LeaderId == own.MemberId && (await etcd.MembersAsync(cancellationToken)).FirstOrDefault(member => member.Id != own.MemberId && !member.IsLearner) is { } next) await etcd.MoveLeaderAsync(here, next.Id, cancellationToken);
                 await etcd.DefragmentAsync(here, Limit, cancellationToken);
-                return $"The database of this node's member of etcd had {own.DatabaseBytes >> 20} MiB, of which {own.DatabaseBytesInUse >> 20} MiB were in use; the rest was given back.";
+                return $"Defragmented the local etcd database: it was {own.DatabaseBytes >> 20} MiB, with {own.DatabaseBytesInUse >> 20} MiB in use.";
             case EtcdNeed.MakeSpace when _spaceMadeAt != own.Revision: // Else there is no more to be had: what is there now is too much.
                 await CompactAsync(etcd, own.Revision, cancellationToken);
                 await etcd.DefragmentAsync(here, Limit, cancellationToken);
                 _spaceMadeAt = own.Revision;
-                return $"The store is full and takes no writes: the database of this node's member of etcd has {own.DatabaseBytes >> 20} MiB. Old revisions were dropped to make space.";
+                return $"The cluster store is full and rejects writes: the local etcd database is {own.DatabaseBytes >> 20} MiB. Old revisions were compacted to free space.";
             case EtcdNeed.Disarm:
                 foreach (var alarm in (await etcd.AlarmsAsync(cancellationToken)).Where(alarm => alarm.Kind == EtcdAlarmKind.NoSpace)) await etcd.DisarmAsync(alarm, cancellationToken);
-                return "The store has space again, and takes writes.";
+                return "The cluster store has free space and accepts writes again.";
             default:
                 return null;
         }

@@ -96,7 +96,7 @@ internal sealed class EtcdWatch(EtcdOptions options, EtcdKeys keys, EtcdEndpoint
             catch (Exception e) when (e is GrpcException or TimeoutException)
             {
                 endpoint.Health = EndpointHealth.Down;
-                last = e as GrpcException ?? new GrpcException(GrpcCode.Unavailable, $"{endpoint.Channel.Address.Authority} did not answer", mayHaveBeenSent: true, e);
+                last = e as GrpcException ?? new GrpcException(GrpcCode.Unavailable, $"{endpoint.Channel.Address.Authority} did not respond", mayHaveBeenSent: true, e);
                 await stream.DisposeAsync();
             }
             catch
@@ -123,7 +123,7 @@ internal sealed class EtcdWatch(EtcdOptions options, EtcdKeys keys, EtcdEndpoint
                 {
                     probe.Forget();
                     next.Forget();
-                    throw new GrpcException(GrpcCode.Unavailable, "the member gives no sign of life", mayHaveBeenSent: true);
+                    throw new GrpcException(GrpcCode.Unavailable, "the member is unresponsive", mayHaveBeenSent: true);
                 }
 
                 probe.Forget();
@@ -141,7 +141,7 @@ internal sealed class EtcdWatch(EtcdOptions options, EtcdKeys keys, EtcdEndpoint
     {
         if (clusterId() is var known and not 0 && response.Header is { } header && header.ClusterId != known)
         {
-            throw new StoreUnavailableException($"The watch was answered by another store, {header.ClusterId:x}.");
+            throw new StoreUnavailableException($"The watch response came from a different store, {header.ClusterId:x}.");
         }
 
         if (response.Canceled)

@@ -26,7 +26,7 @@ internal static class PendingCommit
             {
                 asking.Forget();
                 endpoint.Health = EndpointHealth.Down;
-                return call.IsCompleted ? null : "it gives no sign of life";
+                return call.IsCompleted ? null : "it is unresponsive";
             }
 
             try
@@ -35,7 +35,7 @@ internal static class PendingCommit
                 if (status.Leader != 0 && status.RaftTerm > sentInTerm)
                 {
                     endpoint.Saw(status.RaftTerm);
-                    return await call.EndsWithinAsync(Grace, cancellationToken) ? null : "the leader changed meanwhile";
+                    return await call.EndsWithinAsync(Grace, cancellationToken) ? null : "the leader changed during the commit";
                 }
             }
             catch (GrpcException)

@@ -33,9 +33,9 @@ public sealed record PostgresAddress
     {
         _ when Hosts.All(IsLocal) => null,
         SslMode.VerifyFull => null,
-        SslMode.VerifyCA => "The database is not held to its name: any server with a certificate of the same authority could take its place, and act as the cluster.",
-        SslMode.Require => "The database does not have to prove who it is: whoever answers at its address learns the password, and can act as the cluster.",
-        _ => "The way to the database need not be encrypted: whoever reads the network can learn the password in clear text, and act as the cluster.",
+        SslMode.VerifyCA => "The database's host name is not verified: any server with a certificate from the same authority could impersonate it and control the cluster.",
+        SslMode.Require => "The database's certificate is not verified: a server that impersonates it could obtain the password and control the cluster.",
+        _ => "The database connection does not require TLS: an eavesdropper could read the password in clear text and control the cluster.",
     };
 
     /// <summary>Gets what Npgsql connects with, all hosts and the password included.</summary>
@@ -54,12 +54,12 @@ public sealed record PostgresAddress
         if (Schemes.FirstOrDefault(scheme => text.StartsWith(scheme, StringComparison.Ordinal)) is not { } scheme) throw Invalid("it does not begin with postgres://");
         var (rest, query) = Cut(text[scheme.Length..], '?');
         var slash = rest.LastIndexOf('/');
-        if (slash < 0 || slash == rest.Length - 1) throw Invalid("it names no database");
+        if (slash < 0 || slash == rest.Length - 1) throw Invalid("the database name is missing");
         var (authority, database) = (rest[..slash], Uri.UnescapeDataString(rest[(slash + 1)..]));
         var at = authority.LastIndexOf('@');
-        if (at < 0 || at == authority.Length - 1) throw Invalid(at < 0 ? "it names no user" : "it names no host");
+        if (at < 0 || at == authority.Length - 1) throw Invalid(at < 0 ? "the user is missing" : "the host is missing");
         var (user, password) = Cut(authority[..at], ':');
-        if (user.Length == 0) throw Invalid("it names no user");
+        if (user.Length == 0) throw Invalid("the user is missing");
         var connection = new NpgsqlConnectionStringBuilder { Host = CheckedHosts(authority[(at + 1)..]), Database = database, Username = Uri.UnescapeDataString(user) };
         if (password is not null) connection.Password = Uri.UnescapeDataString(password);
         var fenced = false;
@@ -83,8 +83,8 @@ public sealed record PostgresAddress
         {
             var colon = host.LastIndexOf(':');
             var named = colon < 0 || host.EndsWith(']') ? host : host[..colon];
-            if (named.Length == 0 || named is "[]") throw Invalid("it names no host");
-            if (named != host && !(int.TryParse(host[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port is > 0 and < 65536)) throw Invalid($"'{host[(colon + 1)..]}' is no port");
+            if (named.Length == 0 || named is "[]") throw Invalid("the host is missing");
+            if (named != host && !(int.TryParse(host[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port is > 0 and < 65536)) throw Invalid($"'{host[(colon + 1)..]}' is not a valid port");
         }
 
         return hosts;
@@ -96,17 +96,17 @@ public sealed record PostgresAddress
         value = Uri.UnescapeDataString(value ?? "");
         switch (name)
         {
-            case "sslmode": connection.SslMode = Enum.TryParse<SslMode>(value.Replace("-", "", StringComparison.Ordinal), ignoreCase: true, out var mode) ? mode : throw Invalid($"'{value}' is no sslmode"); break;
+            case "sslmode": connection.SslMode = Enum.TryParse<SslMode>(value.Replace("-", "", StringComparison.Ordinal), ignoreCase: true, out var mode) ? mode : throw Invalid($"'{value}' is not a valid sslmode"); break;
             case "sslrootcert": connection.RootCertificate = value; break;
             case "sslcert": connection.SslCertificate = value; break;
             case "sslkey": connection.SslKey = value; break;
-            case "failover": fenced = value == "fenced" ? true : throw Invalid($"'{value}' is not what a failover can be: fenced, or the option left out"); break;
-            default: throw Invalid($"'{name}' is not one of its options: sslmode, sslrootcert, sslcert, sslkey, failover");
+            case "failover": fenced = value == "fenced" ? true : throw Invalid($"'{value}' is not a valid failover value; use fenced or omit the option"); break;
+            default: throw Invalid($"'{name}' is not a supported option; use sslmode, sslrootcert, sslcert, sslkey or failover");
         }
     }
 
     private static (string Before, string? After) Cut(string text, char at) => text.IndexOf(at, StringComparison.Ordinal) is var found and >= 0 ? (text[..found], text[(found + 1)..]) : (text, null);
 
     private static HoldfastException Invalid(string why) =>
-        new(ErrorKind.Invalid, "store.address-invalid", $"The address of the database cannot be used: {why}.", "For example: postgres://holdfast:PASSWORD@db.example:5432/holdfast");
+        new(ErrorKind.Invalid, "store.address-invalid", $"Invalid database URL: {why}.", "For example: postgres://holdfast:PASSWORD@db.example:5432/holdfast");
 }

@@ -234,10 +234,10 @@ public sealed class PostgresClusterStore : IClusterStore
     private string Spoken(Exception exception) => exception switch
     {
         StoreUnavailableException known => known.Message,
-        PostgresException { SqlState: PostgresDatabase.Moved } moved => $"{moved.MessageText}. Make sure that every other copy of the database is off, then: holdfast cluster recover.",
+        PostgresException { SqlState: PostgresDatabase.Moved } moved => $"{moved.MessageText}. Make sure that every other copy of the database is shut down, then: holdfast cluster recover.",
         PostgresException { SqlState: PostgresDatabase.NotSynchronous } weak => $"{weak.MessageText}: set synchronous_standby_names again.",
-        PostgresException refused => $"The database refused: {refused.MessageText}.",
-        OperationCanceledException or TimeoutException => $"The database {_options.Address} did not answer in time.",
+        PostgresException refused => $"The database returned an error: {refused.MessageText}.",
+        OperationCanceledException or TimeoutException => $"The database {_options.Address} did not respond in time.",
         _ => $"The database {_options.Address} cannot be reached: {exception.Message}",
     };
 }

@@ -27,11 +27,11 @@ public static class PostgresDatabase
         {
             await RequireSafeAsync(connection);
             if (options.Address.IsFenced && (string)(await ScalarAsync(connection, "SHOW synchronous_standby_names"))! == "")
-                throw Unsafe("it does not wait for a standby, and with failover=fenced it would be used after a failover all the same", "Set synchronous_standby_names, or leave the option out.");
+                throw Unsafe("failover=fenced requires synchronous replication", "Set synchronous_standby_names, or remove the option.");
             if (await ScalarAsync(connection, "SELECT to_regclass($1)::text", $"{schema}.meta") is string)
             {
                 var format = (int)(await ScalarAsync(connection, $"SELECT format FROM {schema}.meta"))!;
-                if (format > Format) throw new HoldfastException(ErrorKind.Conflict, "store.newer", $"The store in {options.Address} has format {format}; this version knows formats up to {Format}.", "Install the newer version.");
+                if (format > Format) throw new HoldfastException(ErrorKind.Conflict, "store.newer", $"The store in {options.Address} has format {format}; this version supports formats up to {Format}.", "Install the newer version.");
                 return;
             }
 
@@ -66,9 +66,9 @@ public static class PostgresDatabase
             await RequireSafeAsync(connection);
             await RunAsync(connection, $"LOCK TABLE {schema}.meta IN ACCESS EXCLUSIVE MODE");
             if ((bool)(await ScalarAsync(connection, $"SELECT origin = {schema}.origin() AND (NOT synchronous OR {schema}.is_synchronous()) FROM {schema}.meta"))!)
-                throw new HoldfastException(ErrorKind.Conflict, "recover.not-needed", "The database is used as the store already: another node was faster.", "Look at 'holdfast cluster status'.");
+                throw new HoldfastException(ErrorKind.Conflict, "recover.not-needed", "Another node has already recovered the cluster store.", "Check 'holdfast cluster status'.");
             var revision = (long)(await ScalarAsync(connection, $"SELECT revision FROM {schema}.meta"))!;
-            if (revision != judged.Revision) throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "Somebody changed the store at the same moment.", "Look at 'holdfast cluster status', then try again.");
+            if (revision != judged.Revision) throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "The cluster store was modified concurrently.", "Check 'holdfast cluster status', then try again.");
             await RunAsync(connection, $"DELETE FROM {schema}.records; DELETE FROM {schema}.changes");
             await using (var insert = new NpgsqlCommand($"INSERT INTO {schema}.records SELECT key, value, $3 FROM unnest($1, $2) AS w(key, value)", connection)
             {
@@ -136,9 +136,9 @@ public static class PostgresDatabase
     private static async Task RequireSafeAsync(NpgsqlConnection connection)
     {
         if ((string)(await ScalarAsync(connection, "SHOW fsync"))! != "on" || (string)(await ScalarAsync(connection, "SHOW full_page_writes"))! != "on")
-            throw Unsafe("it runs with fsync or full_page_writes off, so that a power cut takes back what it acknowledged", "Switch both on.");
+            throw Unsafe("fsync or full_page_writes is off, so a power failure could lose committed data", "Enable both settings.");
         if ((string)(await ScalarAsync(connection, "SHOW synchronous_standby_names"))! == "" && (long)(await ScalarAsync(connection, "SELECT count(*) FROM pg_stat_replication"))! > 0)
-            throw Unsafe("it has standbys and does not wait for them, so that a failover takes back what it acknowledged", "Set synchronous_standby_names, or take the standbys away.");
+            throw Unsafe("its standbys are asynchronous, so a failover could lose committed data", "Set synchronous_standby_names, or remove the standbys.");
     }
 
     private static async Task InTransactionAsync(PostgresOptions options, Func<NpgsqlConnection, Task> act, CancellationToken cancellationToken)
@@ -164,7 +164,7 @@ public static class PostgresDatabase
             }
             catch (PostgresException refused)
             {
-                throw new HoldfastException(ErrorKind.Conflict, "store.postgres-refused", $"The database {options.Address} refused: {refused.MessageText}.", "Mend that, and try again; the user needs the right to create a schema.", refused);
+                throw new HoldfastException(ErrorKind.Conflict, "store.postgres-refused", $"The database {options.Address} returned an error: {refused.MessageText}.", "Fix the cause and try again. The database user needs permission to create a schema.", refused);
             }
             catch (Exception exception) when (exception is NpgsqlException or TimeoutException or IOException || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
             {
@@ -174,7 +174,7 @@ public static class PostgresDatabase
         }
     }
 
-    private static HoldfastException Unsafe(string why, string hint) => new(ErrorKind.Conflict, "store.postgres-unsafe", $"The database cannot be a cluster's store: {why}.", hint);
+    private static HoldfastException Unsafe(string why, string hint) => new(ErrorKind.Conflict, "store.postgres-unsafe", $"The database cannot be used as the cluster store: {why}.", hint);
 
     private static string Schema(string schema)
     {

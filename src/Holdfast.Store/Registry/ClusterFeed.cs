@@ -177,7 +177,7 @@ public sealed class ClusterFeed(IClusterStore store, INodeClock clock, TimeProvi
         {
             if (Current is { } known)
             {
-                var wentBack = known.StoreId != read.StoreId ? $"the store is another one: {read.StoreId} instead of {known.StoreId}"
+                var wentBack = known.StoreId != read.StoreId ? $"the store ID changed: {read.StoreId} instead of {known.StoreId}"
                     : read.Revision < positionBefore ? $"the store went back from revision {positionBefore} to {read.Revision}" : null;
                 if (wentBack is null && read.Revision < Position)
                 {

@@ -37,7 +37,7 @@ public sealed class JobRegistry(ClusterRegistry registry)
     /// <summary>Remembers how far an attempt is.</summary>
     public Task<JobOutcome> CheckpointAsync(RoleName job, JobOwner owner, JobCheckpoint checkpoint, CancellationToken cancellationToken) =>
         ChangeAsync(job, owner, checkpoint.At, ledger => ledger.Find(checkpoint.Run) is { IsOpen: true } row && row.Attempt == checkpoint.Attempt ? new LedgerVerdict.Already()
-            : new LedgerVerdict.Refused($"Run {checkpoint.Run} went on without attempt {checkpoint.Attempt.Number}."),
+            : new LedgerVerdict.Refused($"Attempt {checkpoint.Attempt.Number} of run {checkpoint.Run} is no longer current."),
             (_, writes) =>
             {
                 writes.Add(new(RegistryKeys.Checkpoint(job), RegistryJson.Encode(checkpoint, RegistryJson.Default.JobCheckpoint)));
@@ -115,7 +115,7 @@ public sealed class JobRegistry(ClusterRegistry registry)
     private async Task<string?> TakePlaceOnNodeAsync(CapPlace own, NodeName node, int? most, List<StoreCondition> conditions, List<StoreWrite> writes, CancellationToken cancellationToken)
     {
         var record = await registry.FindAsync(RegistryKeys.Node(node), RegistryJson.Default.NodeRecord, cancellationToken);
-        if (record?.Value.Settings?.Jobs != most) return $"The settings of {node} were changed at this moment.";
+        if (record?.Value.Settings?.Jobs != most) return $"The settings of {node} were modified concurrently.";
         conditions.Add(new(RegistryKeys.Node(node), record?.Revision ?? 0));
         return most is { } set ? await TakePlaceAsync(own, RegistryKeys.JobsOf(node), new CapUse(CapUse.Node, set, [], node), conditions, writes, cancellationToken) : null;
     }
@@ -154,7 +154,7 @@ public sealed class JobRegistry(ClusterRegistry registry)
         RoleName job, JobOwner? owner, DateTimeOffset now, Func<JobLedger, LedgerVerdict> change, Func<List<StoreCondition>, List<StoreWrite>, Task<string?>>? with, CancellationToken cancellationToken)
     {
         // Ledger and placement are read one after the other. Each condition names the revision that was judged, so a commit proves that both were so at its moment.
-        var trouble = "the ledger changes all the time";
+        var trouble = "too many concurrent updates to the job's run history";
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             try
@@ -164,7 +164,7 @@ public sealed class JobRegistry(ClusterRegistry registry)
                 {
                     var placement = await registry.FindAsync(RegistryKeys.Placement(job), RegistryJson.Default.Placement, cancellationToken);
                     if (placement is not { } placed || placed.Value.IsFree || placed.Value.Owner != owner.Node || placed.Value.OwnerIncarnation != owner.Incarnation || placed.Value.Epoch != owner.Epoch)
-                        return new JobOutcome.Refused($"{owner.Node} does not own job {job} at epoch {owner.Epoch} any more.");
+                        return new JobOutcome.Refused($"{owner.Node} no longer owns job {job} at epoch {owner.Epoch}.");
                     conditions.Add(new(RegistryKeys.Placement(job), placed.Revision));
                 }
 

@@ -172,7 +172,7 @@ public sealed class PropertyValueConverter : JsonConverter<PropertyValue>
 
                 return PropertyValue.Of(entries);
             default:
-                throw new JsonException($"A property is a text, a list or a map of texts, not {reader.TokenType}.");
+                throw new JsonException($"A property must be a string, a list or a map of strings, not {reader.TokenType}.");
         }
     }
 

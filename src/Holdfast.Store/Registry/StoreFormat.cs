@@ -49,5 +49,5 @@ public static class StoreFormat
     /// <param name="what">What, as the start of a sentence that ends with the format.</param>
     /// <param name="format">Its format.</param>
     public static HoldfastException TooNew(string what, int format) => new(
-        ErrorKind.Conflict, TooNewCode, $"{what} of format {format}, and this build reads no format above {RecordFormat.Newest}.", "Install the build that the other nodes run ('holdfast cluster upgrade --check' on one of them names it), then restart holdfast.");
+        ErrorKind.Conflict, TooNewCode, $"{what} in format {format}, but this version supports formats up to {RecordFormat.Newest}.", "Install the version that the other nodes run (see 'holdfast cluster upgrade --check' on one of them), then restart holdfast.");
 }

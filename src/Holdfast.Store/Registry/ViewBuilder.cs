@@ -27,7 +27,7 @@ public static class ViewBuilder
         foreach (var role in view.Statuses.Keys)
         {
             if (!view.Placements.ContainsKey(role) && view.Roles.ContainsKey(role.Role) && !view.Unreadable.ContainsKey(RegistryKeys.Placement(role)))
-                view = Freeze(view, known ?? ClusterView.Empty, RegistryKeys.Placement(role), 0, "It is missing, although an owner has said how the role is.");
+                view = Freeze(view, known ?? ClusterView.Empty, RegistryKeys.Placement(role), 0, "It is missing, although an owner has reported the role's status.");
         }
 
         return view;
@@ -131,7 +131,7 @@ public static class ViewBuilder
     {
         if (known.TryGetValue(name, out var same) && same.Revision == revision) return present.SetItem(name, same);
         var record = RegistryJson.Decode(value, type);
-        if (nameOf is not null && !nameOf(record).Equals(name)) throw new JsonException($"It is the record of {nameOf(record)}.");
+        if (nameOf is not null && !nameOf(record).Equals(name)) throw new JsonException($"It contains the record for {nameOf(record)}.");
         return present.SetItem(name, new(record, revision));
     }
 

@@ -10,7 +10,7 @@ namespace Holdfast.Cli.Access;
 /// <summary><c>holdfast access …</c></summary>
 internal static class AccessCommands
 {
-    public static VerbGroup Create() => new("access", "Say who may look, operate and administer, beside root.", "holdfast access list", "holdfast access grant group:operators operator")
+    public static VerbGroup Create() => new("access", "Grant and revoke access for non-root users.", "holdfast access list", "holdfast access grant group:operators operator")
     {
         List(),
         Grant(),
@@ -18,12 +18,12 @@ internal static class AccessCommands
         Certificate(),
     };
 
-    private static Verb List() => new Verb("list", "List what is granted.", "holdfast access list")
+    private static Verb List() => new Verb("list", "List access grants.", "holdfast access list")
         .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Access, json => json.GrantInfoArray, all =>
         {
             if (all.Length == 0)
             {
-                run.Report.Line("Nothing is granted: only root on a node may ask anything.");
+                run.Report.Line("No access grants. Only root on a node has access.");
                 return;
             }
 
@@ -35,7 +35,7 @@ internal static class AccessCommands
     private static Verb Grant()
     {
         var (subject, level) = (Subject(), Level());
-        return new Verb("grant", "Let somebody look (viewer), also move, start, stop and drain (operator), or do everything (admin, which is as good as root).",
+        return new Verb("grant", "Grant an access level: viewer (read-only), operator (also move, start, stop and drain) or admin (equivalent to root).",
             "holdfast access grant user:alice viewer", "holdfast access grant group:operators operator") { subject, level }
             .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.GrantAsync(new GrantRequest(run.Get(subject), LevelOf(run.Get(level))), cancellationToken)));
     }
@@ -43,21 +43,21 @@ internal static class AccessCommands
     private static Verb Revoke()
     {
         var subject = Subject();
-        return new Verb("revoke", "Take back what was granted to somebody.", "holdfast access revoke user:alice") { subject }
+        return new Verb("revoke", "Revoke an access grant.", "holdfast access revoke user:alice") { subject }
             .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.RevokeGrantAsync(run.Get(subject), cancellationToken)));
     }
 
     private static Verb Certificate()
     {
-        var name = new Argument<string>("NAME") { Description = "Who shall use it." };
+        var name = new Argument<string>("NAME") { Description = "The name of the certificate's user." };
         var level = Level();
-        var file = new Option<string>("--out") { Description = "The file to write, with the private key: whoever has it may do that much.", HelpName = "FILE", Required = true };
-        var days = new Option<int>("--days") { Description = "How long it is good for, 1 to 825.", HelpName = "DAYS", DefaultValueFactory = _ => 365 };
+        var file = new Option<string>("--out") { Description = "Output file for the certificate and its private key. Anyone who can read it has the granted access.", HelpName = "FILE", Required = true };
+        var days = new Option<int>("--days") { Description = "Validity in days, 1 to 825.", HelpName = "DAYS", DefaultValueFactory = _ => 365 };
         days.Validators.Add(result =>
         {
             if (result.Tokens is [var token] && (!int.TryParse(token.Value, out var count) || count is < 1 or > 825)) result.AddError($"--days '{token.Value}' must be a number from 1 to 825");
         });
-        return new Verb("certificate", "Make a client certificate for the node API over the network, and grant it a level.", "holdfast access certificate ops operator --out ops.pem") { name, level, file, days }
+        return new Verb("certificate", "Issue a client certificate for remote access to the node API and grant it an access level.", "holdfast access certificate ops operator --out ops.pem") { name, level, file, days }
             .Does(async (run, cancellationToken) =>
             {
                 var granted = LevelOf(run.Get(level));
@@ -83,6 +83,6 @@ internal static class AccessCommands
         "viewer" => AccessLevel.Viewer,
         "operator" => AccessLevel.Operator,
         "admin" => AccessLevel.Admin,
-        _ => throw new UsageException("level", $"'{text}' is no level.", "Use viewer, operator or admin."),
+        _ => throw new UsageException("level", $"'{text}' is not an access level.", "Use viewer, operator or admin."),
     };
 }

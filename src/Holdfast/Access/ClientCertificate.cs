@@ -28,7 +28,7 @@ internal static class ClientCertificate
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "access.file", $"{path} cannot be written: {exception.Message}", "Name a file that does not exist yet with --out.", exception);
+            throw new HoldfastException(ErrorKind.Invalid, "access.file", $"{path} cannot be written: {exception.Message}", "Pass --out a writable path that does not exist yet.", exception);
         }
 
         return certificate.GetCertHashString(HashAlgorithmName.SHA256);

@@ -11,7 +11,7 @@ internal static class CanRebootCommand
     public static Verb Create()
     {
         var node = Arguments.Node();
-        return new Verb("can-i-reboot", "Say whether a node can be restarted now, what would move, and what is without a second place meanwhile. Exits with 4 when it cannot.", "holdfast can-i-reboot b") { node }
+        return new Verb("can-i-reboot", "Check whether a node can be rebooted without an outage. Shows which roles would move or lose redundancy. Exits with 4 if it cannot.", "holdfast can-i-reboot b") { node }
             .Does(async (run, cancellationToken) =>
             {
                 var answer = await run.Agent.CanRebootAsync(run.Get(node), cancellationToken);
@@ -22,7 +22,7 @@ internal static class CanRebootCommand
 
     private static void Write(RebootAnswer answer, Report report)
     {
-        report.Line(answer.Yes ? $"{report.Palette.Added("Yes")}: everything stays online. Drain it first: holdfast node drain {answer.Node}" : $"{report.Palette.Removed("No")}.");
+        report.Line(answer.Yes ? $"{report.Palette.Added("Yes")}: all roles stay online. Drain it first: holdfast node drain {answer.Node}" : $"{report.Palette.Removed("No")}.");
         foreach (var reason in answer.Reasons) TextWrap.Write(report.Out, "- " + reason, report.Width, indent: 2, hang: 2);
         if (answer.Moves.Count > 0)
         {
@@ -32,6 +32,6 @@ internal static class CanRebootCommand
 
         if (answer.LosesRedundancy.Count == 0) return;
         report.Line();
-        TextWrap.Write(report.Out, $"While {answer.Node} is away, nobody else could take over: {string.Join(", ", answer.LosesRedundancy)}.", report.Width, indent: 0);
+        TextWrap.Write(report.Out, $"While {answer.Node} is down, these roles have no standby: {string.Join(", ", answer.LosesRedundancy)}.", report.Width, indent: 0);
     }
 }

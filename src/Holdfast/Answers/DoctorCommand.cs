@@ -11,9 +11,9 @@ internal static class DoctorCommand
 {
     public static Verb Create()
     {
-        var all = new Option<bool>("--all", "-a") { Description = "Also show what is as it should be." };
-        var repair = new Option<bool>("--repair") { Description = "Also change what a command can mend: a service that answers under its node's name instead of its role's. Restarts that service." };
-        return new Verb("doctor", "Look for what cannot work, on every node: network both ways, ports, packet sizes, clocks, versions, disks, the store, timing, certificates, names. Exits with 4 when something cannot.", "holdfast doctor", "holdfast doctor --all", "holdfast doctor --repair") { all, repair }
+        var all = new Option<bool>("--all", "-a") { Description = "Also show checks that passed." };
+        var repair = new Option<bool>("--repair") { Description = "Fix services that use the node's host name instead of their role's network name. Restarts those services." };
+        return new Verb("doctor", "Run health checks on every node. Covers connectivity, ports, MTU, clocks, versions, disks, the cluster store, timing, certificates and names. Exits with 4 if it finds a problem.", "holdfast doctor", "holdfast doctor --all", "holdfast doctor --repair") { all, repair }
             .Does(async (run, cancellationToken) =>
             {
                 var report = await run.Agent.DoctorAsync(cancellationToken);
@@ -29,13 +29,13 @@ internal static class DoctorCommand
         var shown = doctor.Findings.Where(finding => all || finding.Level != FindingLevel.Ok).ToList();
         if (shown.Count > 0)
         {
-            var table = new TextTable("NODE", "CHECK", "", "WHAT");
+            var table = new TextTable("NODE", "CHECK", "", "FINDING");
             foreach (var finding in shown) table.Row(finding.Node, finding.Check, Phrases.Word(finding.Level), finding.Do is null ? finding.What : $"{finding.What} {finding.Do}");
             table.Write(report.Out, report.Palette, report.Width);
             report.Line();
         }
 
         var good = doctor.Findings.Count(finding => finding.Level == FindingLevel.Ok);
-        report.Line($"{Phrases.Count(doctor.Findings.Count(finding => finding.Level == FindingLevel.Problem), "problem", "problems")}, {Phrases.Count(doctor.Findings.Count(finding => finding.Level == FindingLevel.Warning), "warning", "warnings")}; {good} looked at and as they should be.");
+        report.Line($"{Phrases.Count(doctor.Findings.Count(finding => finding.Level == FindingLevel.Problem), "problem", "problems")}, {Phrases.Count(doctor.Findings.Count(finding => finding.Level == FindingLevel.Warning), "warning", "warnings")}; {good} passed.");
     }
 }

@@ -10,8 +10,8 @@ internal static class WhatIfCommand
 {
     public static Verb Create()
     {
-        var down = Arguments.List("--down", "The nodes that would be lost, at once.", "NODES");
-        return new Verb("what-if", "Say what would happen if nodes were lost; without --down, for each node and, among few nodes, each two.", "holdfast what-if --down b,c", "holdfast what-if") { down }
+        var down = Arguments.List("--down", "The nodes that fail at the same time.", "NODES");
+        return new Verb("what-if", "Predict the effect of node failures. Without --down, covers each node and, in small clusters, each pair of nodes.", "holdfast what-if --down b,c", "holdfast what-if") { down }
             .Does((run, cancellationToken) => run.Get(down) is { Length: > 0 } nodes
                 ? run.ShowAsync(NodeApi.WhatIf(nodes), json => json.WhatIfAnswer, answer => Write(answer, run.Report), cancellationToken)
                 : run.ShowAsync(NodeApi.Failures, json => json.FailureOutlookArray, map => WriteMap(map, run.Report), cancellationToken));
@@ -33,6 +33,6 @@ internal static class WhatIfCommand
             table.Row(string.Join(", ", failure.Down), failure.Store, Phrases.OrNothing(failure.Moves.Count > 3 ? $"{failure.Moves.Count} roles" : string.Join(", ", failure.Moves)), Phrases.OrNothing(string.Join(", ", offline)));
         }
         table.Write(report.Out, report.Palette, report.Width);
-        if (map.Length > FailureOutlook.MostNodesForPairs) report.Line("In a cluster of this size two at once are told when they are named: holdfast what-if --down a,b");
+        if (map.Length > FailureOutlook.MostNodesForPairs) report.Line("Pairs of nodes are not listed for a cluster of this size. To check one: holdfast what-if --down a,b");
     }
 }

@@ -39,7 +39,7 @@ internal sealed record AgentSocket(string RunDirectory)
 
     /// <summary>Returns <paramref name="socket"/> unless the system could never open its path.</summary>
     public static AgentSocket Checked(AgentSocket socket) => Encoding.UTF8.GetByteCount(socket.Path) <= LongestPathBytes ? socket
-        : throw new UsageException("path-too-long", $"'{socket.Path}' is too long for a Unix socket ({LongestPathBytes} bytes at most).", "Choose a shorter folder.");
+        : throw new UsageException("path-too-long", $"'{socket.Path}' is too long for a Unix socket ({LongestPathBytes} bytes at most).", "Choose a directory with a shorter path.");
 
     /// <exception cref="HoldfastException">Code <c>agent.not-running</c> or <c>agent.forbidden</c>.</exception>
     public async ValueTask<Stream> ConnectAsync(CancellationToken cancellationToken)
@@ -54,7 +54,7 @@ internal sealed record AgentSocket(string RunDirectory)
         {
             socket.Dispose();
             throw failure.SocketErrorCode == SocketError.AccessDenied
-                ? new HoldfastException(ErrorKind.Forbidden, "agent.forbidden", $"You may not use {Path}.", "Use sudo, or ask for membership of the group that owns it.", failure)
+                ? new HoldfastException(ErrorKind.Forbidden, "agent.forbidden", $"Permission denied for {Path}.", "Use sudo, or ask for membership of the group that owns it.", failure)
                 : NotRunning(failure);
         }
         catch
@@ -64,6 +64,6 @@ internal sealed record AgentSocket(string RunDirectory)
         }
     }
 
-    private HoldfastException NotRunning(Exception inner) => new(ErrorKind.Unavailable, "agent.not-running", $"No Holdfast agent answers on {Path}.",
+    private HoldfastException NotRunning(Exception inner) => new(ErrorKind.Unavailable, "agent.not-running", $"No Holdfast agent is listening on {Path}.",
         "Start it: systemctl start holdfast (or 'holdfast dev' to try it out).", inner);
 }

@@ -119,8 +119,8 @@ internal sealed class NodeApiClient : IDisposable
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "agent.timeout", $"The agent on {_socket.Path} did not answer within {AnswerLimit.TotalSeconds:0} seconds.",
-                "See what it is doing: journalctl -u holdfast.");
+            throw new HoldfastException(ErrorKind.Unavailable, "agent.timeout", $"The agent on {_socket.Path} did not respond within {AnswerLimit.TotalSeconds:0} seconds.",
+                "Check its log: journalctl -u holdfast.");
         }
         catch (JsonException wrong)
         {
@@ -182,7 +182,7 @@ internal sealed class NodeApiClient : IDisposable
     private static HoldfastException Waiting(string body)
     {
         var asked = JsonSerializer.Deserialize(body, NodeApiJson.Default.ApprovalAsked);
-        return new HoldfastException(ErrorKind.Conflict, "approval.waiting", asked?.Message ?? "It waits for a second person.", $"Another administrator can approve it: holdfast approval approve {asked?.Approval.Id}");
+        return new HoldfastException(ErrorKind.Conflict, "approval.waiting", asked?.Message ?? "The request is waiting for approval.", $"Another administrator can approve it: holdfast approval approve {asked?.Approval.Id}");
     }
 
     private HoldfastException Refusal(HttpStatusCode status, string body) =>
@@ -213,9 +213,9 @@ internal sealed class NodeApiClient : IDisposable
         }
     }
 
-    private AgentFaultException NotUnderstood(string why) => new("agent.bad-answer", $"The answer of the agent on {_socket.Path} cannot be read: {why.TrimEnd('.')}.",
+    private AgentFaultException NotUnderstood(string why) => new("agent.bad-answer", $"Invalid response from the agent on {_socket.Path}: {why.TrimEnd('.')}.",
         "The agent and this command may be of different versions; restart the agent.");
 
-    private HoldfastException Lost(Exception inner) => new(ErrorKind.Unavailable, "agent.connection-lost", $"The agent on {_socket.Path} closed the connection before it answered.",
-        "Whether it acted is not known; look with 'holdfast cluster status', then try again.", inner);
+    private HoldfastException Lost(Exception inner) => new(ErrorKind.Unavailable, "agent.connection-lost", $"The agent on {_socket.Path} closed the connection before responding.",
+        "The request may have taken effect. Check 'holdfast cluster status' before you retry.", inner);
 }

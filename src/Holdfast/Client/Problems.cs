@@ -20,8 +20,8 @@ internal static class Problems
 
     /// <summary>The error for an answer without a problem document, of which only the status is known.</summary>
     public static HoldfastException OfStatus(HttpStatusCode status, string socketPath) => status == HttpStatusCode.NotFound
-        ? new HoldfastException(ErrorKind.NotFound, "agent.too-old", $"The agent on {socketPath} does not know this request.", "Restart the agent after an update; 'holdfast --version' says which version this command is.")
-        : ToException(new ApiProblem("about:blank", "", (int)status, $"The agent on {socketPath} answered with HTTP {(int)status}.", $"agent.http-{(int)status}", null));
+        ? new HoldfastException(ErrorKind.NotFound, "agent.too-old", $"The agent on {socketPath} does not support this request.", "Restart the agent if Holdfast was upgraded. 'holdfast --version' shows this command's version.")
+        : ToException(new ApiProblem("about:blank", "", (int)status, $"The agent on {socketPath} returned HTTP {(int)status}.", $"agent.http-{(int)status}", null));
 
     private static HoldfastException Known(ApiProblem problem, ErrorKind kind) => new(kind, problem.Code, problem.Detail, problem.Hint);
 }

@@ -8,25 +8,25 @@ namespace Holdfast.Cli.Clusters;
 /// <summary><c>holdfast cluster authority …</c></summary>
 internal static class AuthorityCommands
 {
-    public static VerbGroup Create() => new("authority", "The certificate authority that vouches for every node.", "holdfast cluster authority show", "holdfast cluster authority replace")
+    public static VerbGroup Create() => new("authority", "Show or replace the cluster's certificate authority.", "holdfast cluster authority show", "holdfast cluster authority replace")
     {
-        new Verb("show", "Show who signs the nodes' certificates, until when, and how far a replacement has come.", "holdfast cluster authority show")
+        new Verb("show", "Show the certificate authority, its expiry date and the progress of a replacement.", "holdfast cluster authority show")
             .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Authority, json => json.AuthorityStatus, status => Write(status, run.Report), cancellationToken)),
-        new Verb("replace", "Replace the certificate authority while everything runs: before it expires, or when somebody may have its key ('holdfast node revoke' the node that it was taken from first). Members of etcd restart one after the other; no role moves. Run it again to go on after an interruption.",
+        new Verb("replace", "Replace the certificate authority without downtime, before it expires or if its key may be compromised (run 'holdfast node revoke' for the compromised node first). etcd members restart one at a time and no role moves. If interrupted, run it again to resume.",
             "holdfast cluster authority replace")
             .Does((run, cancellationToken) => ProgressView.FollowAsync(run.Report, "Replacing the certificate authority…", run.Agent.ReplaceAuthorityAsync(cancellationToken), cancellationToken)),
     };
 
     private static void Write(AuthorityStatus status, Report report)
     {
-        var table = new TextTable("AUTHORITY", "GOOD UNTIL", "FINGERPRINT");
+        var table = new TextTable("AUTHORITY", "EXPIRES", "FINGERPRINT");
         Row("signs", status.Present);
-        Row("will sign", status.Next);
-        Row("signed before", status.Former);
+        Row("next", status.Next);
+        Row("previous", status.Former);
         table.Write(report.Out, report.Palette, report.Width);
         if (status.Behind.Count == 0 && status is { Next: null, Former: null }) return;
         report.Line();
-        report.Line($"It is being replaced.{(status.Behind.Count == 0 ? "" : $" {string.Join(", ", status.Behind)} {(status.Behind.Count == 1 ? "has" : "have")} still to follow.")} To go on: holdfast cluster authority replace");
+        report.Line($"A replacement is in progress.{(status.Behind.Count == 0 ? "" : $" {string.Join(", ", status.Behind)} {(status.Behind.Count == 1 ? "has" : "have")} not completed the current step.")} To resume: holdfast cluster authority replace");
 
         void Row(string what, AuthorityInfo? authority)
         {

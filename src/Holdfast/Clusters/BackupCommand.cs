@@ -13,17 +13,17 @@ internal static class BackupCommand
     public static Verb Create()
     {
         var file = new Argument<string>("FILE") { Description = "The file to write." };
-        var force = new Option<bool>("--force") { Description = "Replace the file if there is one." };
-        return new Verb("backup", "Write the cluster's configuration to a file. Every node also does so each day, into STATE/backups.",
+        var force = new Option<bool>("--force") { Description = "Overwrite the file if it exists." };
+        return new Verb("backup", "Back up the cluster configuration to a file. Cluster nodes also write a daily backup to STATE/backups.",
             "holdfast cluster backup office.backup", "holdfast cluster backup /mnt/safe/office.backup --force") { file, force }
             .Does(async (run, cancellationToken) =>
             {
                 var path = run.Get(file);
-                if (Directory.Exists(path)) throw new HoldfastException(ErrorKind.Invalid, "file.is-folder", $"'{path}' is a folder.", "Name a file in it.");
-                if (File.Exists(path) && !run.Get(force)) throw new HoldfastException(ErrorKind.Conflict, "file.exists", $"There is a file '{path}' already.", "Choose another name, or replace it with --force.");
+                if (Directory.Exists(path)) throw new HoldfastException(ErrorKind.Invalid, "file.is-folder", $"'{path}' is a directory.", "Give the path of a file.");
+                if (File.Exists(path) && !run.Get(force)) throw new HoldfastException(ErrorKind.Conflict, "file.exists", $"The file '{path}' already exists.", "Choose another name, or overwrite it with --force.");
                 var backup = await run.Agent.BackupAsync(cancellationToken);
                 Write(path, backup);
-                run.Report.Done(new($"The cluster's configuration is in {path}. Secrets in it are sealed: keep trust/cluster.key of a node too, but not beside it."));
+                run.Report.Done(new($"Saved the cluster configuration to {path}. Its secrets are encrypted: keep a copy of a node's trust/cluster.key in a separate place."));
             });
     }
 
@@ -43,7 +43,7 @@ internal static class BackupCommand
         catch (Exception refused) when (refused is UnauthorizedAccessException or IOException)
         {
             if (File.Exists(partial)) File.Delete(partial);
-            throw new HoldfastException(ErrorKind.Invalid, "file.not-written", $"'{path}' cannot be written: {refused.Message}", "Choose another folder.", refused);
+            throw new HoldfastException(ErrorKind.Invalid, "file.not-written", $"'{path}' cannot be written: {refused.Message}", "Choose another directory.", refused);
         }
     }
 }

@@ -7,7 +7,7 @@ namespace Holdfast.Cli.Clusters;
 /// <summary><c>holdfast cluster …</c></summary>
 internal static class ClusterCommands
 {
-    public static VerbGroup Create() => new("cluster", "Make a cluster and look at it.", "holdfast cluster create office --address 10.0.0.11", "holdfast cluster status")
+    public static VerbGroup Create() => new("cluster", "Create, inspect and maintain the cluster.", "holdfast cluster create office --address 10.0.0.11", "holdfast cluster status")
     {
         CreateClusterCommand.Create(),
         StatusCommand.Create(),

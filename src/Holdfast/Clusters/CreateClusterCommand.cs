@@ -14,19 +14,19 @@ internal static class CreateClusterCommand
     public static Verb Create()
     {
         var name = new Argument<string?>("NAME") { Description = "The cluster's name.", Arity = ArgumentArity.ZeroOrOne };
-        var nameOption = Arguments.Text("--name", "The cluster's name, when not given first.", "NAME");
+        var nameOption = Arguments.Text("--name", "The cluster's name, as an alternative to the NAME argument.", "NAME");
         var address = Arguments.Text("--address", "The address at which the other nodes reach this one.", "ADDRESS");
         var node = Arguments.Text("--node", "This node's name. The default is the host name.", "NAME");
-        var profile = new Option<string>("--profile") { Description = "How fast a lost node is noticed: fast, lan or wan.", DefaultValueFactory = _ => TimingProfile.Lan.Name };
+        var profile = new Option<string>("--profile") { Description = "Timing profile, which sets how quickly a node failure is detected: fast, lan or wan.", DefaultValueFactory = _ => TimingProfile.Lan.Name };
         profile.AcceptOnlyFromAmong([.. TimingProfile.All.Select(p => p.Name)]);
-        var single = new Option<bool>("--single-node") { Description = "One machine for good: an embedded store, no etcd." };
+        var single = new Option<bool>("--single-node") { Description = "Create a single-node cluster with an embedded store instead of etcd." };
 
-        var store = Arguments.Text("--store", "A PostgreSQL database that all nodes reach, postgres://USER:PASSWORD@HOST/DATABASE?sslmode=verify-full; '-' reads it from standard input. With ?failover=fenced the cluster goes on by itself after the database has failed over. The default is etcd on the nodes.", "ADDRESS");
+        var store = Arguments.Text("--store", "Use a shared PostgreSQL database as the cluster store: postgres://USER:PASSWORD@HOST/DATABASE?sslmode=verify-full, or '-' to read the URL from standard input. With ?failover=fenced, the cluster recovers automatically after a database failover. The default is etcd on the nodes.", "ADDRESS");
 
-        var management = Arguments.Text("--management-address", "The virtual address of the management service with its prefix length, such as 10.0.0.10/24: the console is there, whichever node serves it.", "ADDRESS");
-        var none = new Option<bool>("--no-management") { Description = "No management service; 'holdfast apply' can make the role later." };
+        var management = Arguments.Text("--management-address", "Virtual IP address and prefix length for the web console and REST API, such as 10.0.0.10/24.", "ADDRESS");
+        var none = new Option<bool>("--no-management") { Description = "Do not create the management service. You can add its role later with 'holdfast apply'." };
 
-        return new Verb("create", "Make this node the first of a new cluster.",
+        return new Verb("create", "Create a cluster with this machine as its first node.",
             "holdfast cluster create office --address 10.0.0.11 --management-address 10.0.0.10/24",
             "holdfast cluster create --name office --address 10.0.0.11 --profile wan --node a",
             "holdfast cluster create office --address 10.0.0.11 --store - < database-address")
@@ -46,7 +46,7 @@ internal static class CreateClusterCommand
                 run.Get(management));
             await ProgressView.FollowAsync(run.Report, $"Creating cluster {request.Name}…", run.Agent.CreateClusterAsync(request, cancellationToken), cancellationToken);
             run.Report.Line();
-            if (request.Management) run.Report.Line($"The console is at {(request.SingleNode ? $"http://{DoorAddress.Local}" : DoorAddress.Of(request.ManagementAddress?.Split('/')[0] ?? request.Address))}; 'holdfast console password' makes a password for it.");
+            if (request.Management) run.Report.Line($"The console is at {(request.SingleNode ? $"http://{DoorAddress.Local}" : DoorAddress.Of(request.ManagementAddress?.Split('/')[0] ?? request.Address))}; 'holdfast console password' creates a one-time password.");
             if (request.SingleNode) return;
             run.Report.Line("Add the other nodes: run 'holdfast cluster token' here, then 'holdfast node join' on each.");
         });
@@ -55,7 +55,7 @@ internal static class CreateClusterCommand
     private static string NameOf(string? first, string? option) => (first, option) switch
     {
         (null, null) => throw new UsageException("name-missing", "The cluster needs a name.", "For example: holdfast cluster create office --address 10.0.0.11."),
-        ({ } a, { } b) when a != b => throw new UsageException("name-twice", $"The cluster is named twice, '{a}' and '{b}'.", "Give one name."),
+        ({ } a, { } b) when a != b => throw new UsageException("name-twice", $"Two cluster names were given: '{a}' and '{b}'.", "Give one name."),
         _ => first ?? option!,
     };
 }

@@ -31,7 +31,7 @@ internal static class LiveStatus
     {
         var parts = new List<IRenderable>
         {
-            new Markup($"[bold]{Markup.Escape(status.Name)}[/]  store {State(status.Store)}  profile {Markup.Escape(status.Profile)}  [dim]revision {status.Revision}, as {Markup.Escape(status.AnsweredBy)} sees it; Ctrl-C ends[/]"),
+            new Markup($"[bold]{Markup.Escape(status.Name)}[/]  store {State(status.Store)}  profile {Markup.Escape(status.Profile)}  [dim]revision {status.Revision}, reported by {Markup.Escape(status.AnsweredBy)}; Ctrl-C to quit[/]"),
             Nodes(status.Nodes),
             Roles(status.Roles),
         };
@@ -52,7 +52,7 @@ internal static class LiveStatus
 
     private static Table Roles(IEnumerable<RoleSummary> roles)
     {
-        var table = Plain("ROLE", "STATE", "OWNER", "EPOCH", "WHY");
+        var table = Plain("ROLE", "STATE", "OWNER", "EPOCH", "REASON");
         foreach (var role in roles)
         {
             table.AddRow(Markup.Escape(role.Name), State(role.State), Markup.Escape(Phrases.OrNothing(role.Owner)), role.Epoch, Markup.Escape(role.Reason));

@@ -11,9 +11,9 @@ internal static class ProfileCommand
 {
     public static Verb Create()
     {
-        var name = new Argument<string>("PROFILE") { Description = $"The timing: {string.Join(", ", TimingProfile.All.Select(profile => profile.Name))}." };
-        return new Verb("profile", "Change the cluster's timing while it runs: leases and members of etcd, one node after the other. Refused when a node measures that it could not keep it. Run it again to go on after an interruption.",
+        var name = new Argument<string>("PROFILE") { Description = $"The timing profile: {string.Join(", ", TimingProfile.All.Select(profile => profile.Name))}." };
+        return new Verb("profile", "Change the timing profile (lease duration and etcd timeouts) while the cluster runs. Fails if a node measures that it is too slow for the profile. If interrupted, run it again to resume.",
             "holdfast cluster profile lan") { name }
-            .Does((run, cancellationToken) => ProgressView.FollowAsync(run.Report, "Changing the timing…", run.Agent.UseProfileAsync(run.Get(name), cancellationToken), cancellationToken));
+            .Does((run, cancellationToken) => ProgressView.FollowAsync(run.Report, "Changing the timing profile…", run.Agent.UseProfileAsync(run.Get(name), cancellationToken), cancellationToken));
     }
 }

@@ -10,11 +10,11 @@ internal static class RecoverCommand
     public static Verb Create()
     {
         var yes = Confirmation.Option();
-        return new Verb("recover", "Go on from this voter's copy of the store when most voters are gone for good. What they alone knew is lost.",
+        return new Verb("recover", "Recover from permanent quorum loss using this voter's copy of the cluster store. Changes that only the lost voters had are lost.",
             "holdfast cluster recover", "holdfast cluster recover --yes") { yes }
             .Does(async (run, cancellationToken) =>
             {
-                Confirmation.Ask(run, yes, "Every other voter is put out of the cluster and must stay off until its state folder is cleared: two of them together could go on with the old store. Are they off?");
+                Confirmation.Ask(run, yes, "All other voters will be evicted. They must stay powered off until their state directories are cleared, or they could form a second cluster (split brain). Are they powered off?");
                 await ProgressView.FollowAsync(run.Report, "Recovering…", run.Agent.RecoverAsync(cancellationToken), cancellationToken);
             });
     }

@@ -14,23 +14,23 @@ internal static class RestoreCommand
 
     public static Verb Create()
     {
-        var file = new Argument<string>("FILE") { Description = "What 'holdfast cluster backup' or a node's daily backup wrote." };
+        var file = new Argument<string>("FILE") { Description = "A file written by 'holdfast cluster backup' or by a node's daily backup." };
         var dryRun = new Option<bool>("--dry-run") { Description = "Only show what would change." };
-        var key = Arguments.Text("--cluster-key", "trust/cluster.key of a node of the cluster that the backup is of, when that is another one.", "FILE");
-        var without = new Option<bool>("--without-secrets") { Description = "Leave the backup's secrets out." };
+        var key = Arguments.Text("--cluster-key", "The trust/cluster.key file of the original cluster, when restoring into a different one.", "FILE");
+        var without = new Option<bool>("--without-secrets") { Description = "Do not restore secrets." };
         var yes = Confirmation.Option();
-        return new Verb("restore", "Make the cluster's configuration that of a backup: in place, or in a cluster that was just created.",
+        return new Verb("restore", "Restore the cluster configuration from a backup, into the same cluster or a newly created one.",
             "holdfast cluster restore office.backup --dry-run", "holdfast cluster restore office.backup --yes", "holdfast cluster restore office.backup --cluster-key old/cluster.key --yes")
         {
             file, dryRun, key, without, yes,
         }.Does(async (run, cancellationToken) =>
         {
-            if (run.Get(key) is not null && run.Get(without)) throw new UsageException("key-and-without", "--cluster-key and --without-secrets exclude each other.", "Give one of them.");
+            if (run.Get(key) is not null && run.Get(without)) throw new UsageException("key-and-without", "--cluster-key and --without-secrets cannot be used together.", "Give one of them.");
             var request = new RestoreRequest(Read(run.Get(file)), DryRun: true, KeyOf(run.Get(key)), run.Get(without));
             if (!run.Get(dryRun))
             {
                 var planned = await run.Agent.RestoreAsync(request, cancellationToken);
-                Confirmation.Ask(run, yes, $"Restore the configuration that cluster {planned.Cluster} had at {Phrases.Instant(planned.TakenAt)}? {Count(planned.Changes.Count)} change.");
+                Confirmation.Ask(run, yes, $"Restore the configuration of cluster {planned.Cluster} from {Phrases.Instant(planned.TakenAt)}? {Count(planned.Changes.Count)} will change.");
             }
 
             var restored = await run.Agent.RestoreAsync(request with { DryRun = run.Get(dryRun) }, cancellationToken);
@@ -42,7 +42,7 @@ internal static class RestoreCommand
     {
         foreach (var change in restored.Changes) report.Line($"  {change.Action,-6} {change.Key}");
         var of = $"the backup of {Phrases.Instant(restored.TakenAt)}, taken by {restored.TakenBy}";
-        report.Line(restored.Changes.Count == 0 ? $"Everything is as in {of}." : dryRun ? $"{Count(restored.Changes.Count)} would change to be as in {of}." : $"{Count(restored.Changes.Count)} changed; the configuration is that of {of}.");
+        report.Line(restored.Changes.Count == 0 ? $"The configuration already matches {of}." : dryRun ? $"{Count(restored.Changes.Count)} would change to match {of}." : $"{Count(restored.Changes.Count)} changed; the configuration now matches {of}.");
         if (restored.Another && !dryRun) report.Line("Nodes are not restored: join each with 'holdfast node join'.");
     }
 
@@ -57,7 +57,7 @@ internal static class RestoreCommand
         }
         catch (FormatException)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "restore.wrong-key", $"'{path}' holds no cluster key.", "Name the file trust/cluster.key of a node's state folder.");
+            throw new HoldfastException(ErrorKind.Invalid, "restore.wrong-key", $"'{path}' does not contain a cluster key.", "Use trust/cluster.key from a node's state directory.");
         }
     }
 
@@ -65,9 +65,9 @@ internal static class RestoreCommand
     {
         try
         {
-            if (Directory.Exists(path)) throw new HoldfastException(ErrorKind.Invalid, "file.is-folder", $"'{path}' is a folder.", "Name one file.");
+            if (Directory.Exists(path)) throw new HoldfastException(ErrorKind.Invalid, "file.is-folder", $"'{path}' is a directory.", "Give the path of a file.");
             var file = new FileInfo(path);
-            if (file.Exists && file.Length > LargestBytes) throw new HoldfastException(ErrorKind.Invalid, "file.too-large", $"'{path}' is larger than {LargestBytes >> 20} MiB.", "Is it a backup of a cluster's configuration?");
+            if (file.Exists && file.Length > LargestBytes) throw new HoldfastException(ErrorKind.Invalid, "file.too-large", $"'{path}' is larger than {LargestBytes >> 20} MiB.", "Check that it is a cluster configuration backup.");
             return File.ReadAllBytes(path);
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
@@ -76,7 +76,7 @@ internal static class RestoreCommand
         }
         catch (UnauthorizedAccessException refused)
         {
-            throw new HoldfastException(ErrorKind.Forbidden, "file.forbidden", $"You may not read '{path}'.", null, refused);
+            throw new HoldfastException(ErrorKind.Forbidden, "file.forbidden", $"Cannot read '{path}': permission denied.", null, refused);
         }
     }
 }

@@ -16,9 +16,9 @@ internal static class StatusChanges
         {
             var old = nodes.GetValueOrDefault(node.Name);
             if (old is null || Phrases.StateOf(old) != Phrases.StateOf(node)) yield return $"node {node.Name} {Phrases.StateOf(node)}";
-            if (node.StoreLeader && old?.StoreLeader != true) yield return $"node {node.Name} leads the store";
+            if (node.StoreLeader && old?.StoreLeader != true) yield return $"node {node.Name} is the store leader";
         }
-        foreach (var gone in nodes.Keys.Except(now.Nodes.Select(node => node.Name))) yield return $"node {gone} gone";
+        foreach (var gone in nodes.Keys.Except(now.Nodes.Select(node => node.Name))) yield return $"node {gone} removed";
 
         var roles = before?.Roles.ToDictionary(role => role.Name) ?? [];
         foreach (var role in now.Roles)
@@ -26,7 +26,7 @@ internal static class StatusChanges
             var old = roles.GetValueOrDefault(role.Name);
             if (old is null || (old.State, old.Owner, old.Epoch) != (role.State, role.Owner, role.Epoch)) yield return RoleSentence(role);
         }
-        foreach (var gone in roles.Keys.Except(now.Roles.Select(role => role.Name))) yield return $"role {gone} gone";
+        foreach (var gone in roles.Keys.Except(now.Roles.Select(role => role.Name))) yield return $"role {gone} removed";
 
         foreach (var warning in now.Warnings.Except(before?.Warnings ?? [])) yield return $"! {warning}";
     }

@@ -12,14 +12,14 @@ internal static class StatusText
     public static void Write(ClusterStatus status, Report report)
     {
         var palette = report.Palette;
-        report.Line($"Cluster {palette.Bold(status.Name)}: store {palette.State(status.Store)}, profile {status.Profile}, as {status.AnsweredBy} sees it");
+        report.Line($"Cluster {palette.Bold(status.Name)}: store {palette.State(status.Store)}, profile {status.Profile}, reported by {status.AnsweredBy}");
         report.Line();
         var jobs = status.Roles.Where(IsJob).Select(role => role.Name).ToHashSet(StringComparer.Ordinal);
         NodeTable(status.Nodes, jobs).Write(report.Out, palette, report.Width);
         report.Line();
         // A job has its node quietly until it is due; there may be a thousand of them.
         var shown = status.Roles.Where(role => !jobs.Contains(role.Name) || role.State == "failed").ToList();
-        if (shown.Count == 0) report.Line("No roles yet. Make one: holdfast role create NAME --process COMMAND");
+        if (shown.Count == 0) report.Line("No roles yet. Create one: holdfast role create NAME --process COMMAND");
         else RoleTable(shown).Write(report.Out, palette, report.Width);
         if (jobs.Count > 0) report.Line($"\n{Phrases.Count(jobs.Count, "job", "jobs")}: holdfast job list");
         if (status.Warnings.Count == 0) return;
@@ -54,7 +54,7 @@ internal static class StatusText
 
     public static TextTable RoleTable(IEnumerable<RoleSummary> roles)
     {
-        var table = new TextTable("ROLE", "STATE", "OWNER", "EPOCH", "WHY");
+        var table = new TextTable("ROLE", "STATE", "OWNER", "EPOCH", "REASON");
         foreach (var role in roles) table.Row(role.Name, role.State, Phrases.OwnersOf(role), role.Epoch, role.Reason);
         return table;
     }

@@ -9,7 +9,7 @@ namespace Holdfast.Cli.Clusters;
 /// <summary><c>holdfast cluster watch</c>: a picture that keeps itself up to date, or a line for every change.</summary>
 internal static class WatchCommand
 {
-    public static Verb Create() => new Verb("watch", "Show the cluster and every change until Ctrl-C.", "holdfast cluster watch", "holdfast cluster watch --json | jq .roles")
+    public static Verb Create() => new Verb("watch", "Show live cluster status until Ctrl-C.", "holdfast cluster watch", "holdfast cluster watch --json | jq .roles")
         .Does(async (run, cancellationToken) =>
         {
             var states = StatusStream.FollowAsync(run, cancellationToken);

@@ -14,7 +14,7 @@ internal static class Arguments
 
     public static Argument<string> Node() => new("NODE") { Description = "The node." };
 
-    public static Option<bool> Wait() => new("--wait") { Description = "Return only when it has happened." };
+    public static Option<bool> Wait() => new("--wait") { Description = "Wait until the operation completes." };
 
     public static DurationOption Timeout() => new("--timeout", "How long to wait before giving up with exit code 7.", TimeSpan.FromMinutes(1));
 
@@ -23,7 +23,7 @@ internal static class Arguments
     /// <summary>A list: the option repeated, or its values separated by commas.</summary>
     public static Option<string[]> List(string name, string help, string placeholder) => new(name)
     {
-        Description = help + " Separate several with commas.",
+        Description = help + " Separate multiple values with commas.",
         HelpName = placeholder,
         CustomParser = result => [.. result.Tokens.SelectMany(token => token.Value.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))],
         DefaultValueFactory = _ => [],
@@ -42,7 +42,7 @@ internal static class Arguments
     {
         var name = Environment.MachineName.Split('.')[0].ToLowerInvariant();
         return EntityName.IsValid(name) ? name
-            : throw new UsageException("node-missing", $"The host name '{name}' cannot be a node's name.", "Name the node with --node.");
+            : throw new UsageException("node-missing", $"The host name '{name}' is not a valid node name.", "Set a name with --node.");
     }
 
     /// <summary>Says that an address must be given, and which ones this machine has.</summary>
@@ -54,6 +54,6 @@ internal static class Arguments
                   where address.Address.AddressFamily == AddressFamily.InterNetwork || !address.Address.IsIPv6LinkLocal
                   select string.Create(CultureInfo.InvariantCulture, $"{address.Address} ({network.Name})");
         var found = string.Join(", ", own.Take(6));
-        return new UsageException("address-missing", "--address is missing: the address at which the other nodes reach this one.", found.Length == 0 ? "This machine has none yet." : $"This machine has {found}.");
+        return new UsageException("address-missing", "--address is missing: the address at which the other nodes reach this one.", found.Length == 0 ? "This machine has no network address yet." : $"This machine has {found}.");
     }
 }

@@ -13,7 +13,7 @@ internal static class ErrorReport
         var known = exception as HoldfastException;
         var code = known?.Code ?? "unexpected";
         var lines = (known?.Message ?? $"{exception.GetType().Name}: {exception.Message}").Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        var hint = known is null ? "This is a defect; please report it with the command that you ran." : known.Hint;
+        var hint = known is null ? "This is a bug; please report it with the command that you ran." : known.Hint;
         if (json)
         {
             error.WriteLine(JsonSerializer.Serialize(new ApiProblem($"urn:holdfast:error:{code}", TitleOf(known), StatusOf(exception), string.Join('\n', lines), code, hint), NodeApiJson.Printed.ApiProblem));

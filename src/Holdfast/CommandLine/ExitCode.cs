@@ -24,14 +24,14 @@ internal static class ExitCodes
     [
         (ExitCode.Ok, "done"),
         (ExitCode.Unexpected, "unexpected error"),
-        (ExitCode.BadInput, "bad input or usage; it will be wrong again"),
-        (ExitCode.NotFound, "the thing named does not exist"),
-        (ExitCode.Conflict, "the state of the cluster forbids it now"),
+        (ExitCode.BadInput, "invalid input or usage"),
+        (ExitCode.NotFound, "object not found"),
+        (ExitCode.Conflict, "not possible in the current state"),
         (ExitCode.Unavailable, "no agent, no quorum, or a node cannot be reached"),
-        (ExitCode.Forbidden, "the caller may not do this"),
-        (ExitCode.TimedOut, "asked to wait, and it took too long"),
+        (ExitCode.Forbidden, "permission denied"),
+        (ExitCode.TimedOut, "timed out while waiting"),
         (ExitCode.Interrupted, "interrupted (Ctrl-C)"),
-        (ExitCode.OutputClosed, "whoever read the output has gone"),
+        (ExitCode.OutputClosed, "standard output was closed (broken pipe)"),
     ];
 
     public static ExitCode Of(Exception exception) => exception switch

@@ -28,7 +28,7 @@ internal static class HoldfastCommandLine
 
     public static RootCommand Build()
     {
-        var root = new RootCommand("Keeps services running on a cluster of Linux machines.")
+        var root = new RootCommand("Failover clustering and backup for Linux.")
         {
             DevCommand.Create(),
             AgentCommand.Create(),

@@ -49,7 +49,7 @@ internal sealed partial class StandardStream(int descriptor, bool mustArrive) : 
                 case BrokenPipe or InputOutput:
                     throw new OutputClosedException();
                 case var error:
-                    throw new HoldfastException(ErrorKind.Unavailable, "output.not-written", $"What is printed cannot be written: {Marshal.GetPInvokeErrorMessage(error)}.", "What was written until then is incomplete.");
+                    throw new HoldfastException(ErrorKind.Unavailable, "output.not-written", $"Cannot write to standard output: {Marshal.GetPInvokeErrorMessage(error)}.", "The output is incomplete.");
             }
         }
     }

@@ -22,8 +22,8 @@ internal static class UsageErrors
             if (unknown.StartsWith('-')) return UnknownOption(unknown, command, path, parsed);
             if (command.Subcommands.Count > 0) return UnknownCommand(unknown, command, path);
             if (command.Options.FirstOrDefault(option => option is { Required: true, HelpName: "FILE" } && parsed.GetResult(option) is null or { Implicit: true }) is { } file)
-                return new UsageException("unknown-argument", $"'{path}' takes a file only by its option.", $"Write: {path} {file.Aliases.FirstOrDefault() ?? file.Name} {unknown}");
-            return new UsageException("unknown-argument", $"'{path}' does not know what to do with '{unknown}'.", $"Try '{path} --help'.");
+                return new UsageException("unknown-argument", $"'{path}' takes the file as an option, not as an argument.", $"Use: {path} {file.Aliases.FirstOrDefault() ?? file.Name} {unknown}");
+            return new UsageException("unknown-argument", $"'{path}' got an unexpected argument '{unknown}'.", $"Try '{path} --help'.");
         }
         if (command is VerbGroup || command.Subcommands.Count > 0)
         {

@@ -9,7 +9,7 @@ namespace Holdfast.Cli.Consoles;
 /// <summary><c>holdfast approval …</c></summary>
 internal static class ApprovalCommands
 {
-    public static VerbGroup Create() => new("approval", "What waits for a second person: see it, approve it, refuse it.", "holdfast approval list", "holdfast approval approve 3f2a91c05d7e")
+    public static VerbGroup Create() => new("approval", "Review requests that need a second administrator.", "holdfast approval list", "holdfast approval approve 3f2a91c05d7e")
     {
         List(),
         Show(),
@@ -17,16 +17,16 @@ internal static class ApprovalCommands
         Refuse(),
     };
 
-    private static Verb List() => new Verb("list", "List what waits, or waited, for a second person.", "holdfast approval list")
+    private static Verb List() => new Verb("list", "List pending and past approval requests.", "holdfast approval list")
         .Does((run, cancellationToken) => run.ShowAsync(ManagementApi.Approvals, json => json.ApprovalInfoArray, all =>
         {
             if (all.Length == 0)
             {
-                run.Report.Line("Nothing waits for a second person.");
+                run.Report.Line("No approval requests.");
                 return;
             }
 
-            var table = new TextTable("ID", "STATE", "ASKED", "WHO", "WHAT");
+            var table = new TextTable("ID", "STATE", "REQUESTED", "USER", "REQUEST");
             foreach (var approval in all) table.Row(approval.Id, approval.State.ToString().ToLowerInvariant(), Phrases.Instant(approval.At), approval.AskedBy, approval.What);
             table.Write(run.Report.Out, run.Report.Palette, run.Report.Width);
         }, cancellationToken));
@@ -34,19 +34,19 @@ internal static class ApprovalCommands
     private static Verb Show()
     {
         var id = Id();
-        return new Verb("show", "Show one with all that was asked for.", "holdfast approval show 3f2a91c05d7e") { id }
+        return new Verb("show", "Show an approval request in full.", "holdfast approval show 3f2a91c05d7e") { id }
             .Does((run, cancellationToken) => run.ShowAsync(ManagementApi.Approval(run.Get(id)), json => json.ApprovalDetail, detail => Write(detail, run.Report), cancellationToken));
     }
 
     private static Verb Approve()
     {
         var (id, yes) = (Id(), Confirmation.Option());
-        return new Verb("approve", "Approve one as a second person: it is carried out at once. Nobody approves what they asked for themselves.", "holdfast approval approve 3f2a91c05d7e") { id, yes }
+        return new Verb("approve", "Approve a request and run it immediately. You cannot approve your own requests.", "holdfast approval approve 3f2a91c05d7e") { id, yes }
             .Does(async (run, cancellationToken) =>
             {
                 var detail = await run.Agent.GetAsync(ManagementApi.Approval(run.Get(id)), NodeApiJson.Default.ApprovalDetail, cancellationToken);
                 if (!run.Json) Write(detail, run.Report);
-                Confirmation.Ask(run, yes, "Approve this?");
+                Confirmation.Ask(run, yes, "Approve this request?");
                 // What was seen is what is approved.
                 var done = await run.Agent.PostAsync(ManagementApi.Approval(run.Get(id)) + "/approve", new ApprovalAnswer(detail.Approval.Digest), NodeApiJson.Default.ApprovalAnswer, NodeApiJson.Default.ApprovalDone, cancellationToken);
                 run.Report.Result(done, NodeApiJson.Printed.ApprovalDone, result => run.Report.Line(result.Message));
@@ -56,8 +56,8 @@ internal static class ApprovalCommands
 
     private static Verb Refuse()
     {
-        var (id, reason) = (Id(), Arguments.Text("--reason", "Why, for whoever asked.", "TEXT"));
-        return new Verb("refuse", "Refuse one, or take back what you asked for.", "holdfast approval refuse 3f2a91c05d7e --reason \"not today\"") { id, reason }
+        var (id, reason) = (Id(), Arguments.Text("--reason", "A reason to show to the requester.", "TEXT"));
+        return new Verb("refuse", "Reject a request, or withdraw your own.", "holdfast approval refuse 3f2a91c05d7e --reason \"not today\"") { id, reason }
             .Does(async (run, cancellationToken) =>
             {
                 var done = await run.Agent.PostAsync(ManagementApi.Approval(run.Get(id)) + "/refuse", new ApprovalRefusal(run.Get(reason)), NodeApiJson.Default.ApprovalRefusal, NodeApiJson.Default.ApprovalDone, cancellationToken);
@@ -69,11 +69,11 @@ internal static class ApprovalCommands
     {
         var approval = detail.Approval;
         report.Line($"{approval.What}.");
-        report.Line($"Asked for by {approval.AskedBy} at {Phrases.Instant(approval.At)}{(approval.Reason is { } reason ? $": {reason}" : "")}; it is {approval.State.ToString().ToLowerInvariant()}{(approval.Outcome is { } outcome ? $": {outcome}" : "")}");
+        report.Line($"Requested by {approval.AskedBy} at {Phrases.Instant(approval.At)}{(approval.Reason is { } reason ? $": {reason}" : "")}; it is {approval.State.ToString().ToLowerInvariant()}{(approval.Outcome is { } outcome ? $": {outcome}" : "")}");
         report.Line($"{approval.Method} {approval.Path}");
         if (detail.Body is { } body) report.Line(body);
-        else if (detail.BodyBytes > 0) report.Line($"with {detail.BodyBytes} bytes; SHA-256 of the whole request {approval.Digest}");
+        else if (detail.BodyBytes > 0) report.Line($"Request body: {detail.BodyBytes} bytes; SHA-256 of the whole request: {approval.Digest}");
     }
 
-    private static Argument<string> Id() => new("ID") { Description = "The approval, as the list names it." };
+    private static Argument<string> Id() => new("ID") { Description = "The request ID from 'holdfast approval list'." };
 }

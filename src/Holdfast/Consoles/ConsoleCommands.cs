@@ -14,13 +14,13 @@ namespace Holdfast.Cli.Consoles;
 /// <summary><c>holdfast console …</c></summary>
 internal static class ConsoleCommands
 {
-    public static VerbGroup Create() => new("console", "Where the web console is, and who may sign in.", "holdfast console address", "holdfast console password admin")
+    public static VerbGroup Create() => new("console", "Show the web console's address and reset passwords.", "holdfast console address", "holdfast console password admin")
     {
         Address(),
         Password(),
     };
 
-    private static Verb Address() => new Verb("address", "Say where the console is: at the virtual address of the management service if it has one, and at every node that is up.", "holdfast console address")
+    private static Verb Address() => new Verb("address", "Show the console's URLs: the management service's virtual address, if any, and every node that is up.", "holdfast console address")
         .Does(async (run, cancellationToken) =>
         {
             run.Report.Result(await PlacesAsync(run.Agent, cancellationToken), NodeApiJson.Printed.StringArray, places =>
@@ -46,16 +46,16 @@ internal static class ConsoleCommands
 
     private static Verb Password()
     {
-        var name = new Argument<string>("NAME") { Description = "Who signs in. The default is admin.", DefaultValueFactory = _ => "admin" };
-        var level = new Option<string?>("--level") { Description = "What they may do: viewer, operator or admin. The default of somebody new is admin for the first and viewer for others.", HelpName = "LEVEL" };
+        var name = new Argument<string>("NAME") { Description = "The user name.", DefaultValueFactory = _ => "admin" };
+        var level = new Option<string?>("--level") { Description = "Access level: viewer, operator or admin. The default is admin for the first user and viewer for later ones.", HelpName = "LEVEL" };
         level.AcceptOnlyFromAmong("viewer", "operator", "admin");
-        return new Verb("password", "Make a password that serves once: to sign in and choose one's own. Makes the person when there is none of that name.", "holdfast console password", "holdfast console password anna --level operator") { name, level }
+        return new Verb("password", "Create a one-time password, which the user replaces at sign-in. Creates the user if needed.", "holdfast console password", "holdfast console password anna --level operator") { name, level }
             .Does(async (run, cancellationToken) =>
             {
                 AccessLevel? wanted = run.Get(level) is { } text ? Enum.Parse<AccessLevel>(text, ignoreCase: true) : null;
                 var password = await new ConsoleAccount(run.Agent, run.Surroundings.Time).OneTimePasswordAsync(run.Get(name), wanted, cancellationToken);
-                if (run.Json) run.Report.JsonText(System.Text.Json.JsonSerializer.Serialize(new PersonDone($"{run.Get(name)} is set.", password), NodeApiJson.Default.PersonDone));
-                else run.Report.Line($"{run.Get(name)} signs in once with {password} at {(await PlacesAsync(run.Agent, cancellationToken))[0]}, and chooses a password then.");
+                if (run.Json) run.Report.JsonText(System.Text.Json.JsonSerializer.Serialize(new PersonDone($"Created a one-time password for {run.Get(name)}.", password), NodeApiJson.Default.PersonDone));
+                else run.Report.Line($"Sign in as {run.Get(name)} with the one-time password {password} at {(await PlacesAsync(run.Agent, cancellationToken))[0]}, then choose a new password.");
             });
     }
 }

@@ -11,16 +11,16 @@ namespace Holdfast.Cli.Consoles;
 /// <summary>Vaults by the names that policies and the console have for them: kept by the management service, and asked for through this node's agent.</summary>
 internal static class KnownVaultCommands
 {
-    public static Verb List() => new Verb("list", "List the vaults that policies and the console know, by their names.", "holdfast vault list")
+    public static Verb List() => new Verb("list", "List the vaults registered for policies and the console.", "holdfast vault list")
         .Does((run, cancellationToken) => run.ShowAsync(ManagementApi.Vaults, json => json.VaultInfoArray, vaults =>
         {
             if (vaults.Length == 0)
             {
-                run.Report.Line("No vaults are known by a name yet. Make one known: holdfast vault set office location=/srv/vault passwordFile=/etc/vault.password");
+                run.Report.Line("No vaults are registered. Register one: holdfast vault set office location=/srv/vault passwordFile=/etc/vault.password");
                 return;
             }
 
-            var table = new TextTable("VAULT", "LOCATION", "PASSWORD FILE", "SNAPSHOTS", "LISTED", "TROUBLE");
+            var table = new TextTable("VAULT", "LOCATION", "PASSWORD FILE", "SNAPSHOTS", "LISTED", "ERROR");
             foreach (var vault in vaults) table.Row(vault.Name, vault.Location, vault.PasswordFile, vault.Snapshots?.ToString(CultureInfo.InvariantCulture) ?? Phrases.Nothing, vault.Listed is { } at ? Phrases.Instant(at) : Phrases.Nothing, Phrases.OrNothing(vault.Trouble));
             table.Write(run.Report.Out, run.Report.Palette, run.Report.Width);
         }, cancellationToken));
@@ -30,12 +30,12 @@ internal static class KnownVaultCommands
         var name = Name();
         var changes = new Argument<string[]>("NAME=VALUE")
         {
-            Description = "location: a folder by its full path, rest:URL or s3:URL. passwordFile: the file with the vault's password, at the same path on every node. node: who is asked about it, where not every node reaches it. "
-                + $"user, password={KnownVaultEdit.Asked}, region: the login for its server; the password is asked for, or read from standard input. '{SettingsEdit.Nothing}' for nothing.",
+            Description = "location: an absolute directory path, rest:URL or s3:URL. passwordFile: the vault's password file, at the same path on every node. node: the node to access it from, if not all nodes can. "
+                + $"user, password={KnownVaultEdit.Asked}, region: credentials for its server; the password is prompted for or read from standard input. '{SettingsEdit.Nothing}' clears a value.",
             Arity = ArgumentArity.OneOrMore,
         };
-        return new Verb("set", "Make a vault known by a name, or change what is known of it: all of what is named or none of it. The vault itself is not touched; 'holdfast vault init' makes one.",
-            "holdfast vault set office location=/srv/vault passwordFile=/etc/vault.password", "holdfast vault set far location=rest:https://vault.example.org:8000/office passwordFile=/etc/vault.password user=office password=-", "holdfast vault set office node=b") { name, changes }
+        return new Verb("set", "Register a vault under a name, or update its registration atomically. Does not modify the vault; create one with 'holdfast vault init'.",
+            "holdfast vault set office location=/srv/vault passwordFile=/etc/vault.password", "holdfast vault set offsite location=rest:https://vault.example.org:8000/office passwordFile=/etc/vault.password user=office password=-", "holdfast vault set office node=b") { name, changes }
             .Does(async (run, cancellationToken) =>
             {
                 var password = run.Get(changes).Contains($"password={KnownVaultEdit.Asked}") ? await PasswordAsync(run, run.Get(name), cancellationToken) : null;
@@ -47,10 +47,10 @@ internal static class KnownVaultCommands
     public static Verb Remove()
     {
         var (name, yes) = (Name(), Confirmation.Option());
-        return new Verb("remove", "Forget the name of a vault, and the login for its server. What is in the vault stays.", "holdfast vault remove office") { name, yes }
+        return new Verb("remove", "Unregister a vault and delete its stored server credentials. The vault's data is kept.", "holdfast vault remove office") { name, yes }
             .Does(async (run, cancellationToken) =>
             {
-                Confirmation.Ask(run, yes, $"Forget vault {run.Get(name)}? What is in it stays.");
+                Confirmation.Ask(run, yes, $"Unregister vault {run.Get(name)}? Its data is kept.");
                 run.Report.Done(await run.Agent.DeleteAsync(ManagementApi.Vault(run.Get(name)), NodeApiJson.Default.Done, cancellationToken));
             });
     }
@@ -59,5 +59,5 @@ internal static class KnownVaultCommands
 
     private static async Task<string> PasswordAsync(Invocation run, string vault, CancellationToken cancellationToken) =>
         (run.Surroundings.CanAskSecret ? await SecretPrompt.AskTextAsync(run, $"Password for the server of vault {vault}: ", cancellationToken) : await run.Surroundings.In.ReadLineAsync(cancellationToken)) is { Length: > 0 } password ? password
-            : throw new UsageException("setting", "No password was given for password=-.", "Type it, or send it as a line to standard input.");
+            : throw new UsageException("setting", "No password was given for password=-.", "Enter it at the prompt, or pass it as one line on standard input.");
 }

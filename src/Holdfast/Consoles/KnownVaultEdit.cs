@@ -22,7 +22,7 @@ internal static class KnownVaultEdit
         var given = assignments.Select(Read).ToList();
         string? Value(string name, string? otherwise) => given.Where(item => item.Name == name).Select(item => (string?[])[item.Value]).LastOrDefault() is [var value] ? value : otherwise;
         if (Value("location", present?.Location) is not { } location || Value("passwordFile", present?.PasswordFile) is not { } file)
-            throw new UsageException("setting", "A vault needs its location and its passwordFile.", "For example: holdfast vault set office location=/srv/vault passwordFile=/etc/vault.password");
+            throw new UsageException("setting", "A vault needs both location and passwordFile.", "For example: holdfast vault set office location=/srv/vault passwordFile=/etc/vault.password");
         return new VaultPut(location, file, Value("node", present?.Node), LoginOf(given, password), present?.Revision ?? Revisions.None);
     }
 
@@ -32,14 +32,14 @@ internal static class KnownVaultEdit
         string? Value(string name) => given.LastOrDefault(item => item.Name == name).Value;
         if (given.Exists(item => item is ("user", null))) return new VaultLogin("", ""); // Forgets it.
         return Value("user") is { } user && password is not null ? new VaultLogin(user, password, Value("region"))
-            : throw new UsageException("setting", "A login has a user and a password.", $"Write user=NAME password={Asked}, or user={SettingsEdit.Nothing} to forget it.");
+            : throw new UsageException("setting", "Server credentials need both user and password.", $"Use user=NAME password={Asked}, or user={SettingsEdit.Nothing} to remove them.");
     }
 
     private static (string Name, string? Value) Read(string assignment)
     {
-        var (name, value) = assignment.Split('=', 2) is [{ Length: > 0 } left, var right] ? (left, right.Trim()) : throw new UsageException("setting", $"'{assignment}' sets nothing.", "Write NAME=VALUE, such as location=/srv/vault.");
-        if (!Names.Contains(name)) throw new UsageException("setting", NearestName.Sentence("setting", name, Names), "'holdfast vault set --help' says what there is.");
-        if (name == "password" && value != Asked) throw new UsageException("setting", "A password on the command line can be read by everybody on this machine.", $"Write password={Asked}: it is asked for, or read from standard input.");
+        var (name, value) = assignment.Split('=', 2) is [{ Length: > 0 } left, var right] ? (left, right.Trim()) : throw new UsageException("setting", $"'{assignment}' is not an assignment.", "Use NAME=VALUE, such as location=/srv/vault.");
+        if (!Names.Contains(name)) throw new UsageException("setting", NearestName.Sentence("setting", name, Names), "'holdfast vault set --help' lists the settings.");
+        if (name == "password" && value != Asked) throw new UsageException("setting", "A password on the command line is visible to every user of this machine.", $"Use password={Asked} to enter it at a prompt or on standard input.");
         return (name, value.Length == 0 || value == SettingsEdit.Nothing ? null : value);
     }
 }

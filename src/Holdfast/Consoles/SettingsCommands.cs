@@ -9,7 +9,7 @@ namespace Holdfast.Cli.Consoles;
 /// <summary><c>holdfast settings …</c></summary>
 internal static class SettingsCommands
 {
-    public static VerbGroup Create() => new("settings", "What the management service is set to.", "holdfast settings show", "holdfast settings set history.eventsDays=30 secondPerson.acts=node.evict,role.delete")
+    public static VerbGroup Create() => new("settings", "Show and change management service settings.", "holdfast settings show", "holdfast settings set history.eventsDays=30 secondPerson.acts=node.evict,role.delete")
     {
         Show(),
         Set(),
@@ -26,8 +26,8 @@ internal static class SettingsCommands
 
     private static Verb Set()
     {
-        var changes = new Argument<string[]>("NAME=VALUE") { Description = $"What shall be what; lists with commas, '{SettingsEdit.Nothing}' for nothing.", Arity = ArgumentArity.OneOrMore };
-        return new Verb("set", "Change settings, all of those named or none.", "holdfast settings set history.eventsDays=30", "holdfast settings set secondPerson.all=true", "holdfast settings set consoleAddress=https://holdfast.example.org:7400") { changes }
+        var changes = new Argument<string[]>("NAME=VALUE") { Description = $"The settings to change. Separate list values with commas; '{SettingsEdit.Nothing}' clears a value.", Arity = ArgumentArity.OneOrMore };
+        return new Verb("set", "Change one or more settings atomically.", "holdfast settings set history.eventsDays=30", "holdfast settings set secondPerson.all=true", "holdfast settings set consoleAddress=https://holdfast.example.org:7400") { changes }
             .Does(async (run, cancellationToken) =>
             {
                 var settings = await run.Agent.GetAsync(ManagementApi.Settings, NodeApiJson.Default.JsonObject, cancellationToken);
@@ -38,8 +38,8 @@ internal static class SettingsCommands
 
     private static Verb TestDatabase()
     {
-        var file = Arguments.Text("--database-file", "A file with the address, postgres://USER:PASSWORD@HOST/DATABASE. The default tries the database that is in use.", "FILE");
-        return new Verb("test-database", "Try whether a PostgreSQL could be the repository database, from the node that owns the management service. Changes nothing in it.", "holdfast settings test-database --database-file /etc/holdfast/history.url") { file }
+        var file = Arguments.Text("--database-file", "A file containing the database URL, postgres://USER:PASSWORD@HOST/DATABASE. The default is the database in use.", "FILE");
+        return new Verb("test-database", "Test whether a PostgreSQL database can serve as the history database. Connects from the node that runs the management service and changes nothing.", "holdfast settings test-database --database-file /etc/holdfast/history.url") { file }
             .Does(async (run, cancellationToken) =>
             {
                 var address = run.Get(file) is { } path ? (await File.ReadAllTextAsync(path, cancellationToken)).Trim() : null;

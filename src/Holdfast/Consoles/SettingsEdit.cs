@@ -18,7 +18,7 @@ internal static class SettingsEdit
     /// <exception cref="UsageException">It is no setting, or no value of its kind.</exception>
     public static JsonObject Set(JsonObject settings, string assignment)
     {
-        var (name, value) = assignment.Split('=', 2) is [{ Length: > 0 } left, var right] ? (left, right.Trim()) : throw new UsageException("setting", $"'{assignment}' sets nothing.", "Write NAME=VALUE, such as history.eventsDays=30.");
+        var (name, value) = assignment.Split('=', 2) is [{ Length: > 0 } left, var right] ? (left, right.Trim()) : throw new UsageException("setting", $"'{assignment}' is not an assignment.", "Use NAME=VALUE, such as history.eventsDays=30.");
         var names = SettingsText.Flat(JsonSerializer.SerializeToElement(settings)).Select(item => item.Name).Where(known => known != "revision").ToList();
         if (!names.Contains(name)) throw new UsageException("setting", NearestName.Sentence("setting", name, names), "'holdfast settings show' lists them.");
         var changed = settings.DeepClone().AsObject();
@@ -30,8 +30,8 @@ internal static class SettingsEdit
 
     private static JsonNode? Read(string name, JsonNode? present, string value) => present?.GetValueKind() switch
     {
-        JsonValueKind.Number => long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : throw new UsageException("setting", $"{name} is a number, and '{value}' is none."),
-        JsonValueKind.True or JsonValueKind.False => bool.TryParse(value, out var yes) ? yes : throw new UsageException("setting", $"{name} is true or false, and '{value}' is neither."),
+        JsonValueKind.Number => long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : throw new UsageException("setting", $"{name} must be a number, not '{value}'."),
+        JsonValueKind.True or JsonValueKind.False => bool.TryParse(value, out var yes) ? yes : throw new UsageException("setting", $"{name} must be true or false, not '{value}'."),
         JsonValueKind.Array => new JsonArray([.. value == Nothing ? [] : value.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(item => (JsonNode?)item)]),
         _ => value == Nothing ? null : value,
     };

@@ -12,9 +12,9 @@ internal static class AgentCommand
     public static Verb Create()
     {
         var state = DaemonOptions.State(DaemonOptions.DefaultStateDirectory);
-        var development = new Option<bool>("--development") { Description = "No root, no etcd: as 'holdfast dev' starts it." };
-        var listen = Arguments.Text("--listen", $"Where this node's door to the management service listens, such as {DoorAddress.Local}, or none; else $HOLDFAST_LISTEN, else port {DoorAddress.DefaultPort} of all addresses.", "ADDRESS");
-        return new Verb("agent", "Run this node's agent; the leash starts it.", "holdfast agent --state /var/lib/holdfast --run-dir /run/holdfast") { state, development, listen }
+        var development = new Option<bool>("--development") { Description = "Run without root or etcd, as 'holdfast dev' does." };
+        var listen = Arguments.Text("--listen", $"Listen address for the console and REST API, such as {DoorAddress.Local}, or none. The default is $HOLDFAST_LISTEN, or port {DoorAddress.DefaultPort} on all addresses.", "ADDRESS");
+        return new Verb("agent", "Run this node's agent (internal; started by the leash).", "holdfast agent --state /var/lib/holdfast --run-dir /run/holdfast") { state, development, listen }
             .Does(async (run, cancellationToken) =>
             {
                 Prerequisites.Require(run.Get(development), run.Surroundings.Environment);

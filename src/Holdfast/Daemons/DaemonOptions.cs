@@ -8,5 +8,5 @@ internal static class DaemonOptions
 {
     public const string DefaultStateDirectory = "/var/lib/holdfast";
 
-    public static Option<string?> State(string otherwise) => Arguments.Text("--state", $"The state folder; else $HOLDFAST_STATE, else {otherwise}.", "DIR");
+    public static Option<string?> State(string otherwise) => Arguments.Text("--state", $"The state directory. The default is $HOLDFAST_STATE or {otherwise}.", "DIR");
 }

@@ -25,15 +25,15 @@ internal static class DevCommand
 
     public static Verb Create()
     {
-        var state = Arguments.Text("--state", "Where it keeps its state. The default is ~/.local/state/holdfast-dev.", "DIR");
-        var listen = new Option<string>("--listen") { Description = "Where the console and the API are: an address of this machine alone, or none.", HelpName = "ADDRESS", DefaultValueFactory = _ => DoorAddress.Local };
-        return new Verb("dev", "Try it out: one node, no root, nothing to set up. Ctrl-C ends it.", "holdfast dev", "holdfast dev --state ./try --listen 127.0.0.1:8400") { state, listen }
+        var state = Arguments.Text("--state", "The state directory. The default is ~/.local/state/holdfast-dev.", "DIR");
+        var listen = new Option<string>("--listen") { Description = "Loopback address and port for the console and REST API, or none.", HelpName = "ADDRESS", DefaultValueFactory = _ => DoorAddress.Local };
+        return new Verb("dev", "Run a single-node trial cluster. Needs no root or setup; stop it with Ctrl-C.", "holdfast dev", "holdfast dev --state ./try --listen 127.0.0.1:8400") { state, listen }
             .Does(async (run, cancellationToken) =>
             {
                 Prerequisites.Require(development: true, run.Surroundings.Environment);
                 var socket = SocketOf(run, run.Get(state));
                 using var api = new NodeApiClient(socket, run.Surroundings.Time);
-                if (await AnswersAsync(api, cancellationToken)) throw new HoldfastException(ErrorKind.Conflict, "dev.running", $"An agent already answers on {socket.Path}.", "Use it, end it, or choose another folder with --state.");
+                if (await AnswersAsync(api, cancellationToken)) throw new HoldfastException(ErrorKind.Conflict, "dev.running", $"An agent is already running on {socket.Path}.", "Use that agent, stop it, or choose another directory with --state.");
 
                 RequireFree(run.Get(listen));
                 Directory.CreateDirectory(socket.RunDirectory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
@@ -53,7 +53,7 @@ internal static class DevCommand
     }
 
     private static string ListenOf(string text) => text == AgentOptions.NotListening || (IPEndPoint.TryParse(text, out var place) && place.Port != 0 && IPAddress.IsLoopback(place.Address)) ? text
-        : throw new UsageException("listen-invalid", $"--listen '{text}' is not an address of this machine alone, with a port.", $"Write {DoorAddress.Local}, [::1]:{DoorAddress.DefaultPort} or none: without a certificate nothing else is spoken to.");
+        : throw new UsageException("listen-invalid", $"--listen '{text}' is not a loopback address with a port.", $"Use {DoorAddress.Local}, [::1]:{DoorAddress.DefaultPort} or none. A trial cluster has no TLS certificate, so it listens only on loopback.");
 
     private static void RequireFree(string listen)
     {
@@ -65,13 +65,13 @@ internal static class DevCommand
         }
         catch (SocketException taken)
         {
-            throw new HoldfastException(ErrorKind.Conflict, "dev.port-taken", $"{listen}, where the console would be, cannot be listened on: {taken.Message}.", "Choose another address with --listen, or 'none'.", taken);
+            throw new HoldfastException(ErrorKind.Conflict, "dev.port-taken", $"The console cannot listen on {listen}: {taken.Message}.", "Choose another address with --listen, or 'none'.", taken);
         }
     }
 
     private static AgentSocket SocketOf(Invocation run, string? state) => AgentSocket.Checked(
         state is not null ? new AgentSocket(Path.GetFullPath(state))
-        : AgentSocket.OfDev(run.Surroundings.Environment) ?? throw new UsageException("state-missing", "There is no home folder to keep state in.", "Name a folder with --state."));
+        : AgentSocket.OfDev(run.Surroundings.Environment) ?? throw new UsageException("state-missing", "There is no home directory for the default state directory.", "Set a directory with --state."));
 
     private static async Task ServeAsync(Invocation run, NodeApiClient api, AgentSocket socket, LeashProcess leash, string listen, CancellationToken cancellationToken)
     {
@@ -81,18 +81,18 @@ internal static class DevCommand
         {
             // Nobody else could take over: short leases would only end its roles when the machine stands still for a moment.
             var request = new CreateClusterRequest("dev", Arguments.HostName(), "127.0.0.1", TimingProfile.Wan.Name, SingleNode: true, Management: listen != AgentOptions.NotListening);
-            await ProgressView.FollowAsync(report, "Creating a cluster of one…", api.CreateClusterAsync(request, cancellationToken), cancellationToken);
+            await ProgressView.FollowAsync(report, "Creating a single-node cluster…", api.CreateClusterAsync(request, cancellationToken), cancellationToken);
         }
         agent = await WhenAsync(run, api, leash, info => info.State == "member", cancellationToken);
 
         var option = run.Get(GlobalOptions.RunDirectory) is null && AgentSocket.Find(null, run.Surroundings.Environment) == socket ? "" : $" --run-dir {socket.RunDirectory}";
-        report.Line($"Cluster {agent.Cluster} runs on node {agent.Node}; its state is in {socket.RunDirectory}. Ctrl-C ends it.");
+        report.Line($"Cluster {agent.Cluster} runs on node {agent.Node}; its state is in {socket.RunDirectory}. Press Ctrl-C to stop.");
         report.Line();
         if (listen != AgentOptions.NotListening)
         {
             var account = new ConsoleAccount(api, run.Surroundings.Time);
             var password = await account.IsEmptyAsync(cancellationToken) ? await account.OneTimePasswordAsync("admin", AccessLevel.Admin, cancellationToken) : null;
-            report.Line($"The console is at http://{listen}{(password is null ? "" : $"; sign in as admin with {password}, which serves once")}.");
+            report.Line($"The console is at http://{listen}{(password is null ? "" : $"; sign in as admin with the one-time password {password}")}.");
             report.Line();
         }
         report.Line("Try, in another terminal:");
@@ -117,7 +117,7 @@ internal static class DevCommand
     {
         var time = run.Surroundings.Time;
         var started = time.GetTimestamp();
-        var last = "it does not answer";
+        var last = "it is not responding";
         while (time.GetElapsedTime(started) < ReadyLimit)
         {
             if (leash.Exited.IsCompleted) throw leash.Failure();
@@ -125,7 +125,7 @@ internal static class DevCommand
             {
                 var info = await api.AgentAsync(cancellationToken);
                 if (counts(info)) return info;
-                last = $"it says '{info.State}: {info.Reason}'";
+                last = $"it reports '{info.State}: {info.Reason}'";
             }
             catch (HoldfastException notYet) when (notYet.Kind == ErrorKind.Unavailable)
             {

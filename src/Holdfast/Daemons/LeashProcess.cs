@@ -30,9 +30,9 @@ internal sealed class LeashProcess : IAsyncDisposable
 
     public static LeashProcess StartUnprivileged(string directory, string listen, TimeProvider time)
     {
-        var self = Environment.ProcessPath ?? throw new InvalidOperationException("This process does not know its own file.");
+        var self = Environment.ProcessPath ?? throw new InvalidOperationException("Cannot determine the path of this executable.");
         var leash = Path.Combine(AppContext.BaseDirectory, "holdfast-leash");
-        if (!File.Exists(leash)) throw new HoldfastException(ErrorKind.Unavailable, "dev.no-leash", $"There is no {leash}.", "Build the whole product with ./build and run dist/holdfast.");
+        if (!File.Exists(leash)) throw new HoldfastException(ErrorKind.Unavailable, "dev.no-leash", $"{leash} was not found.", "Build the whole product with ./build and run dist/holdfast.");
 
         var start = new ProcessStartInfo(leash)
         {
@@ -82,7 +82,7 @@ internal sealed class LeashProcess : IAsyncDisposable
 
     /// <summary>What to say when it ended by itself.</summary>
     public HoldfastException Failure() => new(ErrorKind.Unavailable, "dev.ended",
-        $"The leash ended with exit code {_process.ExitCode}{(_lastLine is { } line ? $": {line.TrimEnd('.')}" : "")}.", $"Its log is {LogPath}.");
+        $"The leash exited with code {_process.ExitCode}{(_lastLine is { } line ? $": {line.TrimEnd('.')}" : "")}.", $"Its log is {LogPath}.");
 
     public async ValueTask DisposeAsync()
     {

@@ -9,14 +9,14 @@ namespace Holdfast.Cli.Declarations;
 /// <summary><c>holdfast apply -f FILE</c></summary>
 internal static class ApplyCommand
 {
-    public static Option<string> File() => new("--file", "-f") { Description = "The declaration; '-' reads standard input.", HelpName = "FILE", Required = true };
+    public static Option<string> File() => new("--file", "-f") { Description = "The YAML configuration file; '-' reads standard input.", HelpName = "FILE", Required = true };
 
     public static Verb Create()
     {
         var file = File();
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
-        return new Verb("apply", "Make the roles, jobs, calendars and policies of a file so; all of it or nothing.", "holdfast apply -f roles.yaml", "holdfast apply -f roles.yaml --wait") { file, wait, timeout }
+        return new Verb("apply", "Apply a configuration file atomically. The file can define roles, jobs, calendars and policies.", "holdfast apply -f roles.yaml", "holdfast apply -f roles.yaml --wait") { file, wait, timeout }
             .Does(async (run, cancellationToken) =>
             {
                 var declaration = await DeclarationFile.ReadAsync(run, run.Get(file), cancellationToken);

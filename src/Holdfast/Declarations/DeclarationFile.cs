@@ -18,9 +18,9 @@ internal sealed record DeclarationFile(string Name, string Text)
 
         try
         {
-            if (Directory.Exists(path)) throw new HoldfastException(ErrorKind.Invalid, "file.is-folder", $"'{path}' is a folder.", "Name one file.");
+            if (Directory.Exists(path)) throw new HoldfastException(ErrorKind.Invalid, "file.is-folder", $"'{path}' is a directory.", "Give the path of a file.");
             var file = new FileInfo(path);
-            if (file.Exists && file.Length > LargestBytes) throw new HoldfastException(ErrorKind.Invalid, "file.too-large", $"'{path}' is larger than {LargestBytes >> 20} MiB.", "Is it a declaration?");
+            if (file.Exists && file.Length > LargestBytes) throw new HoldfastException(ErrorKind.Invalid, "file.too-large", $"'{path}' is larger than {LargestBytes >> 20} MiB.", "Check that it is a configuration file.");
             return new DeclarationFile(path, await File.ReadAllTextAsync(path, cancellationToken));
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
@@ -29,7 +29,7 @@ internal sealed record DeclarationFile(string Name, string Text)
         }
         catch (UnauthorizedAccessException refused)
         {
-            throw new HoldfastException(ErrorKind.Forbidden, "file.forbidden", $"You may not read '{path}'.", null, refused);
+            throw new HoldfastException(ErrorKind.Forbidden, "file.forbidden", $"Cannot read '{path}': permission denied.", null, refused);
         }
     }
 }

@@ -12,16 +12,16 @@ internal static class DeleteCommand
     public static Verb Create()
     {
         var role = new Argument<string?>("ROLE") { Description = "The role.", Arity = ArgumentArity.ZeroOrOne };
-        var file = new Option<string?>("--file", "-f") { Description = "Delete every role and policy that a declaration names.", HelpName = "FILE" };
+        var file = new Option<string?>("--file", "-f") { Description = "Delete every role, job and policy defined in this configuration file.", HelpName = "FILE" };
         var yes = Confirmation.Option();
-        return new Verb("delete", "Stop roles and delete them.", "holdfast delete web", "holdfast delete -f roles.yaml --yes") { role, file, yes }
+        return new Verb("delete", "Stop and delete roles, jobs and policies.", "holdfast delete web", "holdfast delete -f roles.yaml --yes") { role, file, yes }
             .Does(async (run, cancellationToken) =>
             {
                 var (roles, policies) = (run.Get(role), run.Get(file)) switch
                 {
                     ({ } name, null) => ([name], []),
                     (null, { } path) => NamesOf(await DeclarationFile.ReadAsync(run, path, cancellationToken)),
-                    _ => throw new UsageException("role-or-file", "Name either a role or a file.", "Try 'holdfast delete web' or 'holdfast delete -f roles.yaml'."),
+                    _ => throw new UsageException("role-or-file", "Specify either a role or a file.", "Try 'holdfast delete web' or 'holdfast delete -f roles.yaml'."),
                 };
                 await DeleteAsync(run, roles, policies, yes, cancellationToken);
             });

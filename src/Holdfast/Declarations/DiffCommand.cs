@@ -12,9 +12,9 @@ internal static class DiffCommand
     {
         var (file, access) = (ApplyCommand.File(), new VaultAccess());
         file.Required = false;
-        var snapshots = new Argument<string[]>("SNAPSHOT") { Description = "Two snapshots of a vault to compare; a path in them after a colon.", Arity = new ArgumentArity(0, 2) };
-        var metadata = new Option<bool>("--metadata") { Description = "Of snapshots: also tell where only rights, owners or times differ." };
-        return access.AddTo(new Verb("diff", "Show what 'apply' would change and which resources it would restart; or what differs between two snapshots.",
+        var snapshots = new Argument<string[]>("SNAPSHOT") { Description = "Two snapshots to compare. Append :PATH to compare one directory.", Arity = new ArgumentArity(0, 2) };
+        var metadata = new Option<bool>("--metadata") { Description = "For snapshots, also show changes to permissions, ownership and timestamps." };
+        return access.AddTo(new Verb("diff", "Preview a configuration change, or compare two snapshots. With -f, shows what 'apply' would change and which resources it would restart.",
             "holdfast diff -f roles.yaml", "holdfast diff 5c657874 latest --vault /srv/vault") { snapshots, file, metadata })
             .Does(async (run, cancellationToken) =>
             {

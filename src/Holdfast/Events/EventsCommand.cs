@@ -11,15 +11,15 @@ internal static class EventsCommand
 {
     public static Verb Create()
     {
-        var follow = new Option<bool>("--follow", "-f") { Description = "Go on until Ctrl-C." };
-        var limit = new Option<int>("--limit", "-n") { Description = "How many past events to show.", HelpName = "COUNT", DefaultValueFactory = _ => 50 };
+        var follow = new Option<bool>("--follow", "-f") { Description = "Keep showing new events until Ctrl-C." };
+        var limit = new Option<int>("--limit", "-n") { Description = "Number of past events to show.", HelpName = "COUNT", DefaultValueFactory = _ => 50 };
         limit.Validators.Add(result =>
         {
             if (result.Tokens is [var token] && (!int.TryParse(token.Value, out var count) || count is < 0 or > 100_000)) result.AddError($"--limit '{token.Value}' must be a number from 0 to 100000");
         });
-        var role = Arguments.Text("--role", "Only events of this role.", "ROLE");
-        var node = Arguments.Text("--node", "Only events that this node saw.", "NODE");
-        return new Verb("events", "Show what happened, on every node, oldest first.", "holdfast events --limit 20", "holdfast events --follow --role web") { follow, limit, role, node }
+        var role = Arguments.Text("--role", "Show only events for this role.", "ROLE");
+        var node = Arguments.Text("--node", "Show only events recorded by this node.", "NODE");
+        return new Verb("events", "Show events from all nodes, oldest first.", "holdfast events --limit 20", "holdfast events --follow --role web") { follow, limit, role, node }
             .Does((run, cancellationToken) =>
             {
                 var query = new EventQuery(run.Get(limit), run.Get(role), run.Get(node));

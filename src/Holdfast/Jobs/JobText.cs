@@ -15,11 +15,11 @@ internal static class JobText
     {
         if (jobs.Count == 0)
         {
-            report.Line("No jobs yet. Declare one with 'kind: Job': holdfast apply -f job.yaml");
+            report.Line("No jobs yet. Define one with 'kind: Job': holdfast apply -f job.yaml");
             return;
         }
 
-        var table = new TextTable("JOB", "RUNS", "STATE", "NODE", "NEXT", "LAST", "WHY");
+        var table = new TextTable("JOB", "KIND", "STATE", "NODE", "NEXT", "LAST", "REASON");
         foreach (var job in jobs)
             table.Row(job.Name, job.Kind, Phrases.Word(job.State), Phrases.OrNothing(job.Owner), At(job.Next), job.Last is { } last ? Phrases.Word(last.State) : Phrases.Nothing, job.Reason);
         table.Write(report.Out, report.Palette, report.Width);
@@ -29,9 +29,9 @@ internal static class JobText
     {
         var job = detail.Job;
         report.Line($"{report.Palette.Bold(job.Name)}  {report.Palette.State(Phrases.Word(job.State))}{(job.Owner is null ? "" : $" on {job.Owner}")}: {job.Reason}");
-        report.Line($"Runs {job.Kind}, {job.Schedule}; next: {At(job.Next)}");
-        if (job.Kind == "proof") report.Line(detail.Runs.FirstOrDefault(run => run.State == JobState.Completed) is { Ended: { } proved } proof ? $"Proved {Age(now - proved)} ago: {proof.Reason}" : report.Palette.Removed("Nothing is proved yet."));
-        if (job.Present is { } present) report.Line($"Present run {present.Id}, attempt {present.Attempts}{(present.Resumed > 0 ? $", resumed {Phrases.Count(present.Resumed, "time", "times")}" : "")}");
+        report.Line($"Kind: {job.Kind}; schedule: {job.Schedule}; next run: {At(job.Next)}");
+        if (job.Kind == "proof") report.Line(detail.Runs.FirstOrDefault(run => run.State == JobState.Completed) is { Ended: { } proved } proof ? $"Verified {Age(now - proved)} ago: {proof.Reason}" : report.Palette.Removed("No successful verification yet."));
+        if (job.Present is { } present) report.Line($"Current run {present.Id}, attempt {present.Attempts}{(present.Resumed > 0 ? $", resumed {Phrases.Count(present.Resumed, "time", "times")}" : "")}");
         if (detail.Progress is { } progress) report.Line("  " + Spoken(progress));
         if (detail.Checkpoint is { } checkpoint) report.Line($"  checkpoint {(checkpoint.Length <= LongestCheckpoint ? checkpoint : checkpoint[..LongestCheckpoint] + "…")}");
         report.Line();
@@ -49,7 +49,7 @@ internal static class JobText
             return;
         }
 
-        var table = new TextTable("RUN", "STATE", "NODE", "TRIES", "RESUMED", "TOOK", "WHY");
+        var table = new TextTable("RUN", "STATE", "NODE", "ATTEMPTS", "RESUMED", "DURATION", "REASON");
         foreach (var run in runs)
         {
             table.Row(
@@ -64,18 +64,18 @@ internal static class JobText
     {
         if (calendar.Runs.Count == 0)
         {
-            report.Line($"Nothing was or is due from {At(calendar.From)} to {At(calendar.To)}.");
+            report.Line($"No runs are scheduled from {At(calendar.From)} to {At(calendar.To)}.");
             return;
         }
 
-        var table = new TextTable("DUE", "BEGINS", "STATE", "NODE", "WHY");
+        var table = new TextTable("DUE", "STARTS", "STATE", "NODE", "REASON");
         foreach (var run in calendar.Runs) table.Row(At(run.Due), At(run.Begins), Phrases.Word(run.State), Phrases.OrNothing(run.Node), run.Reason);
         table.Write(report.Out, report.Palette, report.Width);
     }
 
     public static void WriteSchedulers(IReadOnlyList<SchedulerInfo> schedulers, Report report)
     {
-        var table = new TextTable("NODE", "SCHEDULER", "JOB", "STATE", "NEXT", "WHY");
+        var table = new TextTable("NODE", "SCHEDULER", "JOB", "STATE", "NEXT", "REASON");
         foreach (var scheduler in schedulers)
         {
             var state = scheduler.Reason is { } why ? $"{scheduler.State}: {why}" : scheduler.State;
@@ -90,7 +90,7 @@ internal static class JobText
     {
         if (calendars.Count == 0)
         {
-            report.Line("No calendars yet. Declare one with 'kind: Calendar': holdfast apply -f calendar.yaml");
+            report.Line("No calendars yet. Define one with 'kind: Calendar': holdfast apply -f calendar.yaml");
             return;
         }
 

@@ -17,7 +17,7 @@ internal static class RunJobCommand
         var job = JobCommands.Job();
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
-        return new Verb("run", "Run a job now, whatever its schedule says.", "holdfast job run nightly", "holdfast job run nightly --wait --timeout 2h") { job, wait, timeout }
+        return new Verb("run", "Run a job now, regardless of its schedule.", "holdfast job run nightly", "holdfast job run nightly --wait --timeout 2h") { job, wait, timeout }
             .Does(async (run, cancellationToken) =>
             {
                 var name = run.Get(job);
@@ -29,7 +29,7 @@ internal static class RunJobCommand
 
     private static async Task UntilOverAsync(Invocation run, string job, string id, TimeSpan limit, CancellationToken cancellationToken)
     {
-        var (time, begun, last) = (run.Surroundings.Time, run.Surroundings.Time.GetTimestamp(), "no news of it");
+        var (time, begun, last) = (run.Surroundings.Time, run.Surroundings.Time.GetTimestamp(), "no status received");
         await ProgressView.RunAsync(run.Report, $"Waiting for run {id}…", async say =>
         {
             while (time.GetElapsedTime(begun) < limit)
@@ -47,7 +47,7 @@ internal static class RunJobCommand
                 await Task.Delay(LookPause, time, cancellationToken);
             }
 
-            throw new WaitTimeoutException($"After {Durations.Format(limit)}: {last}.", $"It goes on in the cluster; see 'holdfast job show {job}'.");
+            throw new WaitTimeoutException($"Timed out after {Durations.Format(limit)}: {last}.", $"The run was not cancelled; see 'holdfast job show {job}'.");
         });
     }
 }

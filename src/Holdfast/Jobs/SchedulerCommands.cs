@@ -7,28 +7,28 @@ namespace Holdfast.Cli.Jobs;
 /// <summary><c>holdfast scheduler …</c></summary>
 internal static class SchedulerCommands
 {
-    public static VerbGroup Create() => new("scheduler", "Which node decides about which jobs: see it, stop it, start it.", "holdfast scheduler list", "holdfast scheduler stop b --reason \"new disks\"")
+    public static VerbGroup Create() => new("scheduler", "List, stop and start the nodes' job schedulers.", "holdfast scheduler list", "holdfast scheduler stop b --reason \"new disks\"")
     {
         List(),
         Stop(),
         Start(),
     };
 
-    private static Verb List() => new Verb("list", "List the schedulers, each with its jobs and when they are due next.", "holdfast scheduler list", "holdfast scheduler list --json")
+    private static Verb List() => new Verb("list", "List each node's scheduler, its jobs and their next run times.", "holdfast scheduler list", "holdfast scheduler list --json")
         .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Schedulers, json => json.SchedulerInfoArray, all => JobText.WriteSchedulers(all, run.Report), cancellationToken));
 
     private static Verb Stop()
     {
         var node = Arguments.Node();
-        var reason = Arguments.Text("--reason", "Why, for those who see it.", "TEXT");
-        return new Verb("stop", "Let a node take no jobs: those it has go to other nodes and go on there. It stays so through restarts.", "holdfast scheduler stop b --reason \"new disks\"") { node, reason }
+        var reason = Arguments.Text("--reason", "A reason to show in status output.", "TEXT");
+        return new Verb("stop", "Stop scheduling jobs on a node. Its jobs move to other eligible nodes and resume there. The setting survives restarts.", "holdfast scheduler stop b --reason \"new disks\"") { node, reason }
             .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.StopSchedulerAsync(run.Get(node), new SchedulerStopRequest(run.Get(reason)), cancellationToken)));
     }
 
     private static Verb Start()
     {
         var node = Arguments.Node();
-        return new Verb("start", "Let a node take jobs again.", "holdfast scheduler start b") { node }
+        return new Verb("start", "Resume scheduling jobs on a node.", "holdfast scheduler start b") { node }
             .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.StartSchedulerAsync(run.Get(node), cancellationToken)));
     }
 }

@@ -16,9 +16,9 @@ internal sealed record Prerequisite(string Name, string Package, string For, Nee
         new("libcrypto.so.3", "libssl3", "certificates", Need.Always),
         new("ip", "iproute2", "virtual addresses", Need.OnHosts),
         new("unshare", "util-linux", "a PID namespace for each role", Need.OnHosts),
-        new("nsenter", "util-linux", "probes beside their role", Need.OnHosts),
-        new("setpriv", "util-linux", "running programs as their account", Need.OnHosts),
-        new("etcd", "etcd-server", "the store of several nodes", Need.ForSome),
+        new("nsenter", "util-linux", "running probes in a role's namespace", Need.OnHosts),
+        new("setpriv", "util-linux", "running programs as another user", Need.OnHosts),
+        new("etcd", "etcd-server", "the store of a multi-node cluster", Need.ForSome),
         new("e2fsck", "e2fsprogs", "disk resources", Need.ForSome),
     ];
 }

@@ -19,7 +19,7 @@ internal static class Prerequisites
         if (missing.Length == 0) return;
 
         throw new HoldfastException(ErrorKind.Unavailable, "machine.incomplete",
-            $"This machine lacks {string.Join(", ", missing.Select(p => $"{p.Name} ({p.For})"))}.", InstallHint(missing));
+            $"This machine is missing {string.Join(", ", missing.Select(p => $"{p.Name} ({p.For})"))}.", InstallHint(missing));
     }
 
     public static string InstallHint(IEnumerable<Prerequisite> missing) => $"Install it: apt-get install {string.Join(' ', missing.Select(p => p.Package).Distinct())}.";

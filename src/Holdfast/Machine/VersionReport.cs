@@ -15,7 +15,7 @@ internal sealed record MissingPiece(string Name, string Package, string For, boo
 /// <summary><c>holdfast --version</c></summary>
 internal static class VersionReport
 {
-    public static Option<bool> Option { get; } = new("--version") { Description = "Show the version, and what this machine lacks." };
+    public static Option<bool> Option { get; } = new("--version") { Description = "Show the version and any missing dependencies." };
 
     public static VersionInfo Of(Func<string, string?> environment)
     {
@@ -33,7 +33,7 @@ internal static class VersionReport
     {
         run.Report.Line($"holdfast {info.Version}{(info.Commit is null ? "" : $" (commit {info.Commit[..Math.Min(12, info.Commit.Length)]})")}");
         run.Report.Line($"{info.Runtime} on {info.System}");
-        if (info.Missing.Count == 0) run.Report.Line("All native libraries and tools are here.");
+        if (info.Missing.Count == 0) run.Report.Line("All native libraries and tools are installed.");
         foreach (var piece in info.Missing) run.Report.Line($"missing: {piece.Name}, for {piece.For}: apt-get install {piece.Package}");
     });
 }

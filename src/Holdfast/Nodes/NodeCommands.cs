@@ -8,22 +8,22 @@ namespace Holdfast.Cli.Nodes;
 /// <summary><c>holdfast node …</c></summary>
 internal static class NodeCommands
 {
-    public static VerbGroup Create() => new("node", "Add, list, set, drain and remove nodes.", "holdfast node list", "holdfast node drain b")
+    public static VerbGroup Create() => new("node", "Add, list, configure, drain and remove nodes.", "holdfast node list", "holdfast node drain b")
     {
         JoinCommand.Create(),
         List(),
         NodeSettingsCommands.Show(),
         NodeSettingsCommands.Set(),
         TestNodeCommand.Create(),
-        Act("pause", "Give a node nothing new; it keeps what it has."),
-        Act("resume", "Let a node be given roles again."),
-        Act("drain", "Move everything off a node and give it nothing new: before maintenance."),
+        Act("pause", "Stop placing roles on a node. Its current roles keep running."),
+        Act("resume", "Allow roles on a paused, drained or quarantined node again."),
+        Act("drain", "Move all roles off a node and place no new ones there, for example before maintenance."),
         UpgradeCommands.ForNode(),
-        Act("evict", "Take a node out of the cluster for good.", "Evict {0}? Its roles move away and it can only come back by joining anew."),
-        Act("revoke", "Take a node out of the cluster that is no longer trusted: evict it, and rotate the cluster key.", "Revoke {0}? Its roles move away, secrets are sealed with a new key, and it can only come back by joining anew."),
-        Act("renew-certificate", "Give a node a new certificate while everything goes on. It happens by itself in time."),
-        Act("confirm-down", "Say that a node is off: its disks may be taken over.",
-            "Is {0} switched off? If it still runs, its disks can be damaged when another node takes them."),
+        Act("evict", "Permanently remove a node from the cluster.", "Evict {0}? Its roles will fail over, and it must join again to return."),
+        Act("revoke", "Evict a compromised node and rotate the cluster key.", "Revoke {0}? Its roles will fail over, secrets will be re-encrypted with a new key, and it must join again to return."),
+        Act("renew-certificate", "Renew a node's certificate now, without downtime. Certificates also renew automatically."),
+        Act("confirm-down", "Confirm that a node is powered off (manual fencing), so that other nodes can take over its disks.",
+            "Is {0} powered off? If it is still running, taking over its disks can corrupt them."),
     };
 
     private static Verb List() => new Verb("list", "List the nodes.", "holdfast node list")

@@ -15,7 +15,7 @@ internal static class NodeSettingsCommands
     public static Verb Show()
     {
         var node = Arguments.Node();
-        return new Verb("show", "Show what a node is set to, and what holds where nothing is set.", "holdfast node show b", "holdfast node show b --json") { node }
+        return new Verb("show", "Show a node's settings and their defaults.", "holdfast node show b", "holdfast node show b --json") { node }
             .Does((run, cancellationToken) => run.ShowAsync(NodeApi.SettingsOf(run.Get(node)), json => json.NodeSettingsAnswer, answer => Write(answer, run.Report), cancellationToken));
     }
 
@@ -24,12 +24,12 @@ internal static class NodeSettingsCommands
         var node = Arguments.Node();
         var changes = new Argument<string[]>("NAME=VALUE")
         {
-            Description = "description: one line. jobs: how many jobs may have a run at work on it at once. bandwidth: what each run on it may send to its vault in a second, and read from it, such as 10M; of it and the job's own the smaller one counts. "
-                + $"diskFreePercent, memoryFreePercent: below which it is unwell. storeMilliseconds: how long a renewal of its lease may take before it is. "
-                + $"power: what switches it off when it was lost with a disk that says 'fence: power': a fence agent and its options. powerPassword={NodeSettingsEdit.Asked}: its password, which is asked for, or read from standard input. '{SettingsEdit.Nothing}' for as by default.",
+            Description = "description: one line of text. jobs: maximum number of concurrent job runs. bandwidth: upload and download limit per run, in bytes per second, such as 10M; a job's own limit applies if it is lower. "
+                + $"diskFreePercent, memoryFreePercent: the node is unhealthy below these values. storeMilliseconds: the node is unhealthy if lease renewals take longer. "
+                + $"power: the fence agent and options that power the node off for 'fence: power'. powerPassword={NodeSettingsEdit.Asked}: the fence device's password, prompted for or read from standard input. '{SettingsEdit.Nothing}' restores a default.",
             Arity = ArgumentArity.OneOrMore,
         };
-        return new Verb("set", "Change what a node is set to, all of what is named or none of it. It counts at once; runs at work go on as they began.",
+        return new Verb("set", "Change a node's settings atomically. Changes apply immediately, except to job runs in progress.",
             "holdfast node set b jobs=2 bandwidth=10M", "holdfast node set b \"description=rack 4, backups\"", "holdfast node set b \"power=fence_ipmilan ip=10.0.0.7 username=admin lanplus=1\" powerPassword=-", "holdfast node set b jobs=none") { node, changes }
             .Does(async (run, cancellationToken) =>
             {
@@ -40,8 +40,8 @@ internal static class NodeSettingsCommands
     }
 
     private static async Task<string> PasswordAsync(Invocation run, string node, CancellationToken cancellationToken) =>
-        (run.Surroundings.CanAskSecret ? await SecretPrompt.AskTextAsync(run, $"Password of the power switch of {node}: ", cancellationToken) : await run.Surroundings.In.ReadLineAsync(cancellationToken)) is { Length: > 0 } password ? password
-            : throw new UsageException("setting", "No password was given for powerPassword=-.", "Type it, or send it as a line to standard input.");
+        (run.Surroundings.CanAskSecret ? await SecretPrompt.AskTextAsync(run, $"Password for the fence device of {node}: ", cancellationToken) : await run.Surroundings.In.ReadLineAsync(cancellationToken)) is { Length: > 0 } password ? password
+            : throw new UsageException("setting", "No password was given for powerPassword=-.", "Enter it at the prompt, or pass it as one line on standard input.");
 
     private static void Write(NodeSettingsAnswer answer, Report report)
     {

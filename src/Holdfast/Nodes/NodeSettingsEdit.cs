@@ -18,7 +18,7 @@ internal static class NodeSettingsEdit
     /// <exception cref="UsageException">It is no setting, or no value of its kind.</exception>
     public static NodeSettings Set(NodeSettings settings, string assignment, string? password = null)
     {
-        var (name, value) = assignment.Split('=', 2) is [{ Length: > 0 } left, var right] ? (left, right.Trim()) : throw new UsageException("setting", $"'{assignment}' sets nothing.", "Write NAME=VALUE, such as jobs=2.");
+        var (name, value) = assignment.Split('=', 2) is [{ Length: > 0 } left, var right] ? (left, right.Trim()) : throw new UsageException("setting", $"'{assignment}' is not an assignment.", "Use NAME=VALUE, such as jobs=2.");
         var text = value.Length == 0 || value == SettingsEdit.Nothing ? null : value;
         return name switch
         {
@@ -29,16 +29,16 @@ internal static class NodeSettingsEdit
             "memoryFreePercent" => settings with { MemoryFreePercent = Number(name, text?.TrimEnd('%')) },
             "storeMilliseconds" => settings with { StoreMilliseconds = Number(name, text) },
             "power" => settings with { Power = text, PowerPassword = text is null ? null : settings.PowerPassword },
-            "powerPassword" when text is not null and not Asked => throw new UsageException("setting", "A password on the command line can be read by everybody on this machine.", $"Write powerPassword={Asked}: it is asked for, or read from standard input."),
+            "powerPassword" when text is not null and not Asked => throw new UsageException("setting", "A password on the command line is visible to every user of this machine.", $"Use powerPassword={Asked} to enter it at a prompt or on standard input."),
             "powerPassword" => settings with { PowerPassword = text is null ? null : password },
             _ => throw new UsageException("setting", NearestName.Sentence("setting", name, NodeSettingsRules.NamesOf(NodeKind.Member)), "'holdfast node show NODE' lists them."),
         };
     }
 
     private static int? Number(string name, string? text) => text is null ? null
-        : int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : throw new UsageException("setting", $"{name} is a number, and '{text}' is none.");
+        : int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : throw new UsageException("setting", $"{name} must be a number, not '{text}'.");
 
     // Jobs write 10MiB, the options of vaults 10M.
     private static long? Size(string name, string? text) => text is null ? null
-        : ByteSize.TryParse(text.EndsWith("iB", StringComparison.Ordinal) ? text[..^2] : text, out var bytes) ? bytes : throw new UsageException("setting", $"{name} is a size, and '{text}' is none.", "Write it as 500K, 10M or 1G.");
+        : ByteSize.TryParse(text.EndsWith("iB", StringComparison.Ordinal) ? text[..^2] : text, out var bytes) ? bytes : throw new UsageException("setting", $"{name} must be a size, not '{text}'.", "Use a value such as 500K, 10M or 1G.");
 }

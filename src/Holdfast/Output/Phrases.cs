@@ -32,7 +32,7 @@ internal static class Phrases
 
     /// <summary>A node's state with what the administrator wants of it, when that is not simply being used.</summary>
     public static string StateOf(NodeStatus node) =>
-        node.State + (node.Intent == NodeIntent.Active ? "" : $", {Word(node.Intent)}") + (node.Quarantine is null ? "" : ", quarantined") + (node.Problems is { Count: > 0 } ? ", unwell" : "");
+        node.State + (node.Intent == NodeIntent.Active ? "" : $", {Word(node.Intent)}") + (node.Quarantine is null ? "" : ", quarantined") + (node.Problems is { Count: > 0 } ? ", unhealthy" : "");
 
     /// <summary>The node that has a role, or those that do.</summary>
     public static string OwnersOf(RoleSummary role) =>

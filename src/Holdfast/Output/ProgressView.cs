@@ -24,7 +24,7 @@ internal static class ProgressView
                 if (line.Result is { } sentence) result = sentence;
             }
         });
-        if (result is null) throw new AgentFaultException("agent.bad-answer", "The agent stopped telling before it was done.", "Look with 'holdfast cluster status'.");
+        if (result is null) throw new AgentFaultException("agent.bad-answer", "The agent's response ended before the operation finished.", "Check 'holdfast cluster status'.");
         report.Line(result);
     }
 

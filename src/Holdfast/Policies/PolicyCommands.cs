@@ -13,7 +13,7 @@ namespace Holdfast.Cli.Policies;
 internal static class PolicyCommands
 {
     public static VerbGroup Create() => new(
-        "policy", "What is protected, where to, when and how well; declared with 'kind: Policy' in 'holdfast apply'.", "holdfast policy list", "holdfast policy preview -f policies.yaml")
+        "policy", "List, preview and delete backup policies. Create one with 'kind: Policy' and 'holdfast apply'.", "holdfast policy list", "holdfast policy preview -f policies.yaml")
     {
         List(),
         Show(),
@@ -31,7 +31,7 @@ internal static class PolicyCommands
     private static Verb Show()
     {
         var name = Name();
-        return new Verb("show", "Show a policy as it is declared, and how what it protects is protected now.", "holdfast policy show gold") { name }
+        return new Verb("show", "Show a policy's configuration and the status of its protected items.", "holdfast policy show gold") { name }
             .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Policy(run.Get(name)), () => PolicyJson.Default.Policy, async policy =>
             {
                 run.Report.Line(PolicyText.Write(policy).TrimEnd());
@@ -42,13 +42,13 @@ internal static class PolicyCommands
     private static Verb Preview()
     {
         var file = ApplyCommand.File();
-        return new Verb("preview", "Show what policies of a file would protect, which jobs they would make, change and retire, and what to know about them. Nothing is changed.", "holdfast policy preview -f policies.yaml") { file }
+        return new Verb("preview", "Preview the policies in a file: protected items, warnings and the jobs that would be created, changed or removed. Changes nothing.", "holdfast policy preview -f policies.yaml") { file }
             .Does(async (run, cancellationToken) =>
             {
                 var declaration = await DeclarationFile.ReadAsync(run, run.Get(file), cancellationToken);
                 var (policies, problems) = PolicyText.Read(PolicyDocuments.Of(declaration.Text).Policies, declaration.Name);
                 if (!problems.IsEmpty) throw Agent.Declarations.DeclarationErrors.Of(problems);
-                if (policies.IsEmpty) throw new HoldfastException(ErrorKind.Invalid, "declaration.no-policy", $"{declaration.Name} declares no policy.", "A policy is a document with 'kind: Policy'.");
+                if (policies.IsEmpty) throw new HoldfastException(ErrorKind.Invalid, "declaration.no-policy", $"{declaration.Name} contains no policy.", "A policy is a document with 'kind: Policy'.");
                 foreach (var policy in policies)
                 {
                     var preview = await run.Agent.PostAsync($"{NodeApi.Policy(policy.Name)}/preview", policy, PolicyJson.Default.Policy, PolicyJson.Default.PolicyPreview, cancellationToken);
@@ -61,10 +61,10 @@ internal static class PolicyCommands
     {
         var name = Name();
         var yes = Confirmation.Option();
-        return new Verb("delete", "Delete a policy and its jobs. Its snapshots stay, and nothing removes them any more.", "holdfast policy delete gold") { name, yes }
+        return new Verb("delete", "Delete a policy and its jobs. Its snapshots are kept, and its retention rules no longer apply to them.", "holdfast policy delete gold") { name, yes }
             .Does(async (run, cancellationToken) =>
             {
-                Confirmation.Ask(run, yes, $"Delete policy {run.Get(name)} and its jobs? Its snapshots stay.");
+                Confirmation.Ask(run, yes, $"Delete policy {run.Get(name)} and its jobs? Its snapshots are kept.");
                 run.Report.Done(await run.Agent.DeletePolicyAsync(run.Get(name), cancellationToken));
             });
     }

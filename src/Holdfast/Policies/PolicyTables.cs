@@ -14,11 +14,11 @@ internal static class PolicyTables
     {
         if (policies.IsEmpty)
         {
-            report.Line("No policies yet. Declare one with 'kind: Policy': holdfast apply -f policy.yaml");
+            report.Line("No policies yet. Define one with 'kind: Policy': holdfast apply -f policy.yaml");
             return;
         }
 
-        var table = new TextTable("POLICY", "STATE", "WHEN", "VAULTS", "RPO", "THINGS");
+        var table = new TextTable("POLICY", "STATE", "SCHEDULE", "VAULTS", "RPO", "ITEMS");
         foreach (var policy in policies)
         {
             table.Row(
@@ -34,11 +34,11 @@ internal static class PolicyTables
         report.Line();
         if (things.IsEmpty)
         {
-            report.Line("Nothing of it was judged yet.");
+            report.Line("No protected items have been evaluated yet.");
             return;
         }
 
-        var table = new TextTable("THING", "STATE", "BECAUSE");
+        var table = new TextTable("ITEM", "STATE", "REASON");
         foreach (var thing in things) table.Row(thing.Key, thing.State.ToString().ToLowerInvariant(), thing.Sentence);
         table.Write(report.Out, report.Palette, report.Width);
     }

@@ -13,16 +13,16 @@ internal static class AddResourceCommand
     {
         var role = Arguments.Role();
         var name = new Argument<string>("NAME") { Description = "The resource's name." };
-        var type = new Option<string>("--type") { Description = "What it is; see 'holdfast resource types'.", HelpName = "TYPE", Required = true };
+        var type = new Option<string>("--type") { Description = "The resource type; see 'holdfast resource types'.", HelpName = "TYPE", Required = true };
         var dependsOn = Arguments.List("--depends-on", "The resources that must be online first.", "NAMES");
-        var probe = Arguments.Repeated("--probe", "How to ask whether it works: tcp:HOST:PORT, an http URL, or command:COMMAND.", "PROBE");
+        var probe = Arguments.Repeated("--probe", "A health probe: tcp:HOST:PORT, an http URL, or command:COMMAND.", "PROBE");
         var set = Arguments.Repeated("--set", "Any other property of the type; KEY.NAME for an entry of a map.", "KEY=VALUE");
         Option<string?>[] commands =
         [
             Arguments.Text("--command", "process: the program with its arguments.", "COMMAND"),
-            Arguments.Text("--online", "script: what brings it online.", "COMMAND"),
-            Arguments.Text("--check", "script: what asks whether it is well.", "COMMAND"),
-            Arguments.Text("--offline", "script: what takes it offline.", "COMMAND"),
+            Arguments.Text("--online", "script: the start command.", "COMMAND"),
+            Arguments.Text("--check", "script: the health check command.", "COMMAND"),
+            Arguments.Text("--offline", "script: the stop command.", "COMMAND"),
         ];
         Option<string?>[] texts =
         [

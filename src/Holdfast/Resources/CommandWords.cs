@@ -39,7 +39,7 @@ internal static class CommandWords
                 inWord = true;
             }
         }
-        if (quote != '\0') throw new UsageException("command", $"The command '{line}' has a quote {quote} that is not closed.");
+        if (quote != '\0') throw new UsageException("command", $"The command '{line}' has an unclosed {quote} quote.");
         if (inWord) words.Add(word.ToString());
         return words.Count > 0 ? words : throw new UsageException("command", "The command is empty.");
     }

@@ -7,14 +7,14 @@ namespace Holdfast.Cli.Resources;
 /// <summary><c>holdfast resource …</c></summary>
 internal static class ResourceCommands
 {
-    public static VerbGroup Create() => new("resource", "Add resources to a role and switch them.",
+    public static VerbGroup Create() => new("resource", "Add, start, stop and restart a role's resources.",
         "holdfast resource add web nginx --type process --command '/usr/sbin/nginx -g \"daemon off;\"' --depends-on address")
     {
         AddResourceCommand.Create(),
         TypesCommand.Create(),
-        Act("online", "Bring one resource online while its role is."),
-        Act("offline", "Take one resource offline and leave it so."),
-        Act("restart", "Restart one resource, and what depends on it."),
+        Act("online", "Bring a resource online. It runs only while its role is online."),
+        Act("offline", "Take a resource offline and keep it offline."),
+        Act("restart", "Restart a resource and the resources that depend on it."),
     };
 
     private static Verb Act(string act, string description)

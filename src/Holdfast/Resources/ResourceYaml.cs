@@ -20,6 +20,6 @@ internal static class ResourceYaml
         _ when text.StartsWith("tcp:", StringComparison.Ordinal) && text.Length > 4 => new YamlMap().Add("tcp", text[4..]),
         _ when Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" => new YamlMap().Add("http", text),
         _ when text.StartsWith("command:", StringComparison.Ordinal) => new YamlMap().Add("command", CommandWords.Split(text["command:".Length..])),
-        _ => throw new UsageException("probe", $"'{text}' is not a probe.", "Write tcp:HOST:PORT, an http URL, or command:COMMAND."),
+        _ => throw new UsageException("probe", $"'{text}' is not a probe.", "Use tcp:HOST:PORT, an http URL, or command:COMMAND."),
     };
 }

@@ -12,8 +12,8 @@ internal static class TypesCommand
 {
     public static Verb Create()
     {
-        var type = new Argument<string?>("TYPE") { Description = "One type, to see its properties.", Arity = ArgumentArity.ZeroOrOne };
-        return new Verb("types", "List the types of resources, or the properties of one.", "holdfast resource types", "holdfast resource types service") { type }
+        var type = new Argument<string?>("TYPE") { Description = "Show the properties of this type.", Arity = ArgumentArity.ZeroOrOne };
+        return new Verb("types", "List resource types, or the properties of one type.", "holdfast resource types", "holdfast resource types service") { type }
             .Does((run, _) =>
             {
                 IReadOnlyList<IResourceType> shown = run.Get(type) is { } name ? [ResourceTypes.Require(name)] : ResourceTypes.All;
@@ -26,14 +26,14 @@ internal static class TypesCommand
 
     private static TextTable TableOf(ResourceTypeInfo[] types)
     {
-        var table = new TextTable("TYPE", "NEEDS", "TAKES");
+        var table = new TextTable("TYPE", "REQUIRED", "OPTIONAL");
         foreach (var type in types) table.Row(type.Name, Names(type, required: true), Names(type, required: false));
         return table;
     }
 
     private static TextTable PropertiesOf(ResourceTypeInfo type)
     {
-        var table = new TextTable("PROPERTY", "IS", "CHANGE", "HELP");
+        var table = new TextTable("PROPERTY", "IS", "ON CHANGE", "HELP");
         foreach (var property in type.Properties) table.Row(property.Name, property.Required ? $"{property.Shape}, required" : property.Shape, property.InPlace ? "in place" : "restarts", property.Help);
         return table;
     }

@@ -11,7 +11,7 @@ internal static class ExplainCommand
     public static Verb Create()
     {
         var role = Arguments.Role();
-        return new Verb("explain", "Say why a role is where it is, and what would change that.", "holdfast role explain web") { role }
+        return new Verb("explain", "Explain a role's placement and what would change it.", "holdfast role explain web") { role }
             .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Explain(run.Get(role)), json => json.RoleExplain, explained => Write(explained, run.Report), cancellationToken));
     }
 
@@ -26,7 +26,7 @@ internal static class ExplainCommand
         {
             report.Line();
             report.Line(report.Palette.Bold("Candidates"));
-            var table = new TextTable("NODE", "RANK", "WHY");
+            var table = new TextTable("NODE", "RANK", "REASON");
             foreach (var candidate in explained.Candidates) table.Row(candidate.Node.Value, candidate.Eligible ? $"{candidate.Rank}" : "no", candidate.Reason);
             table.Write(report.Out, report.Palette, report.Width);
         }

@@ -10,8 +10,8 @@ internal static class FailbackCommand
     public static Verb Create()
     {
         var role = Arguments.Role();
-        var no = new Option<bool>("--no") { Description = "Leave it where it is, and ask no more until its owner changes." };
-        return new Verb("failback", "Take a role back to a node that it prefers: now, whatever its policy.", "holdfast role failback web", "holdfast role failback web --no") { role, no }
+        var no = new Option<bool>("--no") { Description = "Decline the failback. The role stays on its node, and you are not asked again until its owner changes." };
+        return new Verb("failback", "Move a role back to a preferred node now, regardless of its failback policy.", "holdfast role failback web", "holdfast role failback web --no") { role, no }
             .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.RoleActAsync(run.Get(role), run.Get(no) ? "stay" : "failback", cancellationToken)));
     }
 }

@@ -12,7 +12,7 @@ internal static class MoveCommand
     public static Verb Create()
     {
         var role = Arguments.Role();
-        var to = Arguments.Text("--to", "The node; without it the best one is chosen.", "NODE");
+        var to = Arguments.Text("--to", "The target node. The default is the best eligible node.", "NODE");
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
         return new Verb("move", "Move a role to another node, stopping it first.", "holdfast role move web", "holdfast role move web --to b --wait") { role, to, wait, timeout }
@@ -34,7 +34,7 @@ internal static class MoveCommand
     // Placed by hand, it stays where it came online: the planner does not take it to the target later.
     private static HoldfastException? Missed(RoleSummary role, Epoch before, string? target) =>
         role is { State: "online", Owner: { } owner } && target is not null && owner != target && Epoch.Parse(role.Epoch) > before
-            ? new(ErrorKind.Conflict, "role.elsewhere", $"Role '{role.Name}' came online on {owner}, epoch {role.Epoch}, and not on {target}: {role.Because}",
+            ? new(ErrorKind.Conflict, "role.elsewhere", $"Role '{role.Name}' came online on {owner}, epoch {role.Epoch}, instead of {target}: {role.Because}",
                 $"'holdfast role explain {role.Name}' shows why; move it again when {target} can take it.")
             : RoleWait.Overruled(role, DesiredState.Online);
 }

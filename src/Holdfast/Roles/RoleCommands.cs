@@ -10,15 +10,15 @@ namespace Holdfast.Cli.Roles;
 /// <summary><c>holdfast role …</c></summary>
 internal static class RoleCommands
 {
-    public static VerbGroup Create() => new("role", "Make, move and explain roles: what must live in exactly one place.", "holdfast role list", "holdfast role explain web")
+    public static VerbGroup Create() => new("role", "Create, move, start and stop roles. A role is a group of resources that fail over together.", "holdfast role list", "holdfast role explain web")
     {
         CreateRoleCommand.Create(),
         List(),
         ShowRoleCommand.Create(),
         MoveCommand.Create(),
         FailbackCommand.Create(),
-        StartOrStop("start", "Bring a role online, also one that failed too often.", DesiredState.Online, role => role?.State == "online"),
-        StartOrStop("stop", "Take a role offline and leave it so.", DesiredState.Offline, role => role is { State: "offline" } or { Phase: PlacementPhase.Failed }),
+        StartOrStop("start", "Bring a role online, including one that exceeded its failover limit.", DesiredState.Online, role => role?.State == "online"),
+        StartOrStop("stop", "Take a role offline and keep it offline.", DesiredState.Offline, role => role is { State: "offline" } or { Phase: PlacementPhase.Failed }),
         MaintenanceCommand.CreateForRole(),
         ExplainCommand.Create(),
         StandbyCommand.Create(),
@@ -28,7 +28,7 @@ internal static class RoleCommands
     private static Verb List() => new Verb("list", "List the roles.", "holdfast role list", "holdfast role list --json")
         .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Roles, json => json.RoleSummaryArray, all =>
         {
-            if (all.Length == 0) run.Report.Line("No roles yet. Make one: holdfast role create NAME --process COMMAND");
+            if (all.Length == 0) run.Report.Line("No roles yet. Create one: holdfast role create NAME --process COMMAND");
             else StatusText.RoleTable(all).Write(run.Report.Out, run.Report.Palette, run.Report.Width);
         }, cancellationToken));
 

@@ -10,7 +10,7 @@ internal static class RoleText
     public static void WriteHeading(RoleSummary role, Report report)
     {
         var owner = role.Owner is null ? "" : $" on {report.Palette.Bold(role.Owner)}";
-        report.Line($"Role {report.Palette.Bold(role.Name)}: {report.Palette.State(role.State)}{owner}, epoch {role.Epoch}, wanted {Phrases.Word(role.Desired)}");
+        report.Line($"Role {report.Palette.Bold(role.Name)}: {report.Palette.State(role.State)}{owner}, epoch {role.Epoch}, desired state {Phrases.Word(role.Desired)}");
         if (role.Reason.Length > 0) TextWrap.Write(report.Out, role.Reason, report.Width, indent: 2);
     }
 
@@ -20,7 +20,7 @@ internal static class RoleText
 
         report.Line();
         report.Line(report.Palette.Bold("History"));
-        var table = new TextTable("WHEN", "EPOCH", "NODE", "CHANGE", "BECAUSE");
+        var table = new TextTable("TIME", "EPOCH", "NODE", "CHANGE", "REASON");
         foreach (var decision in history)
         {
             table.Row(Phrases.Instant(decision.At), decision.Epoch.ToString(), Phrases.OrNothing(decision.Owner?.Value), $"{Phrases.Word(decision.Kind)}", decision.Because.Sentence);

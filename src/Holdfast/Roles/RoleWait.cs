@@ -25,7 +25,7 @@ internal static class RoleWait
         using var over = new CancellationTokenSource(limit, run.Surroundings.Time);
         using var stuck = new CancellationTokenSource(Timeout.InfiniteTimeSpan, run.Surroundings.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(over.Token, stuck.Token, cancellationToken);
-        var last = roles.ToDictionary(role => role, _ => "no news of it");
+        var last = roles.ToDictionary(role => role, _ => "no status received");
         RoleSummary? blocked = null;
         HashSet<string> seen = [];
         try
@@ -57,7 +57,7 @@ internal static class RoleWait
         }
         catch (OperationCanceledException) when (over.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new WaitTimeoutException($"After {Durations.Format(limit)}: {string.Join("; ", last.Values)}.", $"It goes on in the cluster; 'holdfast events --role {roles.First()}' and 'holdfast role explain {roles.First()}' say what keeps it.");
+            throw new WaitTimeoutException($"Timed out after {Durations.Format(limit)}: {string.Join("; ", last.Values)}.", $"The operation continues in the background; see 'holdfast events --role {roles.First()}' and 'holdfast role explain {roles.First()}'.");
         }
         catch (OperationCanceledException) when (stuck.IsCancellationRequested && !cancellationToken.IsCancellationRequested && blocked is not null)
         {
@@ -67,13 +67,13 @@ internal static class RoleWait
 
     /// <summary>Somebody has asked for the opposite meanwhile; null while nobody has.</summary>
     public static HoldfastException? Overruled(RoleSummary role, DesiredState wanted) => role.Desired == wanted ? null
-        : new(ErrorKind.Conflict, "role.overruled", $"Role '{role.Name}' is wanted {Phrases.Word(role.Desired)} now: somebody asked for it meanwhile.", $"See 'holdfast events --role {role.Name}'.");
+        : new(ErrorKind.Conflict, "role.overruled", $"Another request changed the desired state of role '{role.Name}' to {Phrases.Word(role.Desired)}.", $"See 'holdfast events --role {role.Name}'.");
 
     private static HoldfastException Gone(string name) =>
-        new(ErrorKind.NotFound, "role.not-found", $"Role '{name}' was deleted meanwhile.", "See 'holdfast role list'.");
+        new(ErrorKind.NotFound, "role.not-found", $"Role '{name}' was deleted while this command was waiting.", "See 'holdfast role list'.");
 
     private static HoldfastException Blocked(RoleSummary role) =>
-        new(ErrorKind.Conflict, "role.blocked", $"Role '{role.Name}' is blocked: {role.Reason.TrimEnd('.')}.", $"It goes on once that has changed; see 'holdfast role explain {role.Name}'.");
+        new(ErrorKind.Conflict, "role.blocked", $"Role '{role.Name}' is blocked: {role.Reason.TrimEnd('.')}.", $"It continues once the cause is fixed; see 'holdfast role explain {role.Name}'.");
 
     private static HoldfastException Failed(RoleSummary role) =>
         new(ErrorKind.Conflict, "role.failed", $"Role '{role.Name}' failed{(role.Owner is null ? "" : $" on {role.Owner}")}: {role.Reason.TrimEnd('.')}.", $"See 'holdfast role explain {role.Name}'; start it again with 'holdfast role start {role.Name}'.");

@@ -11,7 +11,7 @@ internal static class ShowRoleCommand
     public static Verb Create()
     {
         var role = Arguments.Role();
-        return new Verb("show", "Show a role, its resources, its declaration and its history.", "holdfast role show web") { role }
+        return new Verb("show", "Show a role's status, resources, configuration and history.", "holdfast role show web") { role }
             .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Role(run.Get(role)), json => json.RoleDetail, detail => Write(detail, run.Report), cancellationToken));
     }
 
@@ -21,7 +21,7 @@ internal static class ShowRoleCommand
         if (detail.Summary.Resources.Count > 0)
         {
             report.Line();
-            var table = new TextTable("RESOURCE", "TYPE", "STATE", "WHY");
+            var table = new TextTable("RESOURCE", "TYPE", "STATE", "REASON");
             foreach (var resource in detail.Summary.Resources) table.Row(resource.Name, resource.Type, resource.State, resource.Reason);
             table.Write(report.Out, report.Palette, report.Width);
         }

@@ -11,7 +11,7 @@ internal static class StandbyCommand
     public static Verb Create()
     {
         var role = Arguments.Role();
-        return new Verb("standby", "Show who would take a role over, and how long that would take.", "holdfast role standby web") { role }
+        return new Verb("standby", "Show a role's standby nodes and estimated failover times.", "holdfast role standby web") { role }
             .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Standby(run.Get(role)), json => json.StandbyArray, all => Write(all, run.Report), cancellationToken));
     }
 
@@ -19,10 +19,10 @@ internal static class StandbyCommand
     {
         if (standbys.Length == 0)
         {
-            report.Line("No other node may own it.");
+            report.Line("The role has no other possible owner.");
             return;
         }
-        var table = new TextTable("NODE", "NEXT", "WATCHES", "TAKEOVER", "WHY");
+        var table = new TextTable("NODE", "NEXT", "MONITORING", "FAILOVER", "REASON");
         foreach (var standby in standbys)
         {
             table.Row(standby.Node, standby.WouldWin ? "yes" : "no", Phrases.OrNothing(standby.Monitoring), Phrases.Milliseconds(standby.ExpectedTakeoverMs), standby.Reason);

@@ -48,7 +48,7 @@ internal static class RestartPatience
             }
 
             if (time.GetElapsedTime(begun) > Limit)
-                throw new HoldfastException(ErrorKind.Unavailable, "upgrade.not-back", $"This node did not come back as a member: {why}", "See 'journalctl -u holdfast'; when it is well, run the command again.");
+                throw new HoldfastException(ErrorKind.Unavailable, "upgrade.not-back", $"This node did not rejoin the cluster: {why}", "Check 'journalctl -u holdfast', fix the cause and run the command again.");
             await Task.Delay(Look, time, cancellationToken);
         }
     }

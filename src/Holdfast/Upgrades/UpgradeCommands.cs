@@ -11,13 +11,13 @@ internal static class UpgradeCommands
 {
     public static Verb ForCluster()
     {
-        var check = new Option<bool>("--check") { Description = "Only show what every node runs and has installed." };
-        var finish = new Option<bool>("--finish") { Description = "In the end, let the records have the newest format. From then on older builds are refused, and there is no way back to them." };
-        return new Verb("upgrade", "Restart node after node on the build that is installed there: those without roles first, every role by a planned move, doctor after each. Run it again to go on after an interruption.",
+        var check = new Option<bool>("--check") { Description = "Only show each node's running and installed versions." };
+        var finish = new Option<bool>("--finish") { Description = "After upgrading, switch to the newest record format. This cannot be undone and prevents a downgrade." };
+        return new Verb("upgrade", "Run a rolling upgrade to the installed version. Drains, restarts and checks one node at a time, starting with nodes that own no roles. If interrupted, run it again to resume.",
             "holdfast cluster upgrade --check", "holdfast cluster upgrade", "holdfast cluster upgrade --finish") { check, finish }
             .Does(async (run, cancellationToken) =>
             {
-                if (run.Get(check) && run.Get(finish)) throw new UsageException("check-and-finish", "--check and --finish exclude each other.", "Give one of them.");
+                if (run.Get(check) && run.Get(finish)) throw new UsageException("check-and-finish", "--check and --finish cannot be used together.", "Give one of them.");
                 if (run.Get(check)) await run.ShowAsync(NodeApi.Upgrade, json => json.UpgradeStatus, status => Write(status, run.Report), cancellationToken);
                 else await WalkAsync(run, null, run.Get(finish), cancellationToken);
             });
@@ -26,7 +26,7 @@ internal static class UpgradeCommands
     public static Verb ForNode()
     {
         var node = Arguments.Node();
-        return new Verb("upgrade", "Restart one node on the build that is installed there, its roles moved away before and its doctor asked after.", "holdfast node upgrade b") { node }
+        return new Verb("upgrade", "Upgrade one node to the installed version: drain it, restart it and run health checks.", "holdfast node upgrade b") { node }
             .Does((run, cancellationToken) => WalkAsync(run, run.Get(node), finish: false, cancellationToken));
     }
 
@@ -36,9 +36,9 @@ internal static class UpgradeCommands
     private static void Write(UpgradeStatus status, Report report)
     {
         var table = new TextTable("NODE", "AGENT", "LEASH", "INSTALLED", "READS FORMAT");
-        foreach (var node in status.Nodes) table.Row(node.Node, node.Agent ?? "does not answer", node.Leash ?? "-", node.Installed ?? "-", node.Format is { } format ? $"up to {format}" : "-");
+        foreach (var node in status.Nodes) table.Row(node.Node, node.Agent ?? "not responding", node.Leash ?? "-", node.Installed ?? "-", node.Format is { } format ? $"up to {format}" : "-");
         table.Write(report.Out, report.Palette, report.Width);
         report.Line();
-        report.Line(status.Newest > status.Format ? $"The records have format {status.Format}; this build reads up to {status.Newest}." : $"The records have format {status.Format}.");
+        report.Line(status.Newest > status.Format ? $"The cluster uses record format {status.Format}; this build reads up to {status.Newest}." : $"The cluster uses record format {status.Format}.");
     }
 }

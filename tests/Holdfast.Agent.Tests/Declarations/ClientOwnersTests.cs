@@ -20,10 +20,10 @@ public sealed class ClientOwnersTests
     public void A_client_machine_may_have_jobs_that_are_its_alone(string role) => Assert.Empty(Problems(role));
 
     [Theory]
-    [InlineData($"possible-owners: [laptop], {Service}", "roles.x.possible-owners", "is given nothing but jobs")]
-    [InlineData($"possible-owners: [a, laptop], {Job}", "roles.x.possible-owners", "takes turns with nobody")]
-    [InlineData($"preferred-owners: [laptop], {Job}", "roles.x.preferred-owners", "takes turns with nobody")]
-    [InlineData($"mode: everywhere, possible-owners: [laptop], {Service}", "roles.x.possible-owners", "is given nothing but jobs")]
+    [InlineData($"possible-owners: [laptop], {Service}", "roles.x.possible-owners", "can run only jobs")]
+    [InlineData($"possible-owners: [a, laptop], {Job}", "roles.x.possible-owners", "cannot share a job with other nodes")]
+    [InlineData($"preferred-owners: [laptop], {Job}", "roles.x.preferred-owners", "cannot share a job with other nodes")]
+    [InlineData($"mode: everywhere, possible-owners: [laptop], {Service}", "roles.x.possible-owners", "can run only jobs")]
     public void Everything_else_that_names_one_is_refused(string role, string path, string sentence)
     {
         var problem = Assert.Single(Problems(role));

@@ -109,7 +109,7 @@ public sealed class DeclarationReaderTests
             o.yaml:4:5: roles.orders.preferred-owners: d is preferred but not a possible owner; add it to possible-owners or remove it here.
             o.yaml:5:5: roles.orders.possible-owners: there is no node 'bb'; did you mean 'b'?
             o.yaml:6:15: roles.orders.failback: 'at-once 02:00-04:00' has something after at-once; only window takes times.
-            o.yaml:7:15: roles.orders.restarts: '15' is not a duration; write a number and a unit, such as 250ms, 30s, 5m, 1h or 2d.
+            o.yaml:7:15: roles.orders.restarts: '15' is not a duration; use a number and a unit, such as 250ms, 30s, 5m, 1h or 2d.
             o.yaml:8:13: roles.orders.weight: 'heavy' is not a whole number.
             o.yaml:10:43: roles.orders.resources.data.target: is 'srv'; it must be an absolute path.
             o.yaml:10:56: roles.orders.resources.data.fsck: is 'sometimes'; it must be when-dirty, always or never.
@@ -117,7 +117,7 @@ public sealed class DeclarationReaderTests
             o.yaml:13:9: roles.orders.resources.one.depends-on: there is no resource 'twoo'; did you mean 'two'?
             o.yaml:14:7: roles.orders.resources.two.command: is missing. The program and its arguments; it must stay in the foreground.
             o.yaml:16:9: roles.orders.resources.two.comand: resource type process has no property 'comand'; did you mean 'command'?
-            o.yaml:17:24: roles.orders.resources.two.start-timeout: '30' is not a duration; write a number and a unit, such as 250ms, 30s, 5m, 1h or 2d.
+            o.yaml:17:24: roles.orders.resources.two.start-timeout: '30' is not a duration; use a number and a unit, such as 250ms, 30s, 5m, 1h or 2d.
             o.yaml:19:9: roles.orders.resources.two.depends-on: the dependencies go round in a circle: two → three → two; remove one of them.
             o.yaml:21:15: roles.orders.resources.two.probes[0].tcp: '10.0.0.1' is not host:port, such as 10.0.0.100:5432 or [2001:db8::1]:5432.
             o.yaml:21:32: roles.orders.resources.two.probes[0].intervall: there is no key 'intervall' in a probe; did you mean 'interval'?
@@ -147,17 +147,17 @@ public sealed class DeclarationReaderTests
     }
 
     [Theory]
-    [InlineData("roles: { x: {}, x: {} }", "f:1:17", "cannot be read as YAML")]
+    [InlineData("roles: { x: {}, x: {} }", "f:1:17", "is not valid YAML")]
     [InlineData("roles: { x: {} }\n---\nroles: { x: {} }", "f:1:10", "is declared more than once")]
-    [InlineData("roles: [", "f:2:1", "cannot be read as YAML")]
-    [InlineData("", "f", "declares no role")]
+    [InlineData("roles: [", "f:2:1", "is not valid YAML")]
+    [InlineData("", "f", "defines no roles")]
     [InlineData("roles: 5", "f:1:8", "must be a map")]
     [InlineData("roles: { x: { restarts: } }", "f:1:25", "has no value")]
-    [InlineData("roles: { x: { restarts: [1] } }", "f:1:25", "must be one text")]
+    [InlineData("roles: { x: { restarts: [1] } }", "f:1:25", "must be a string")]
     [InlineData("roles: { x: { failback: window } }", "f:1:25", "the window has no times")]
-    [InlineData("roles: { x: { failback: window 25:00-26:00 } }", "f:1:25", "is not a window")]
-    [InlineData("roles: { x: { resources: { r: { command: a } } } }", "f:1:28", "is missing; it is one of process")]
-    [InlineData("roles: { x: { resources: { r: { type: process, command: { a: b } } } } }", "f:1:48", "must be a list of texts")]
+    [InlineData("roles: { x: { failback: window 25:00-26:00 } }", "f:1:25", "is not a valid window")]
+    [InlineData("roles: { x: { resources: { r: { command: a } } } }", "f:1:28", "is missing; use one of process")]
+    [InlineData("roles: { x: { resources: { r: { type: process, command: { a: b } } } } }", "f:1:48", "must be a list of strings")]
     [InlineData("roles: { x: { resources: { r: { type: process, command: [a], environment: { HOLDFAST_X: b } } } } }", "f:1:77", "reserved")]
     [InlineData("roles: [ { weight: 1 } ]", "f:1:10", "without 'name'")]
     public void Each_mistake_has_its_place_and_its_sentence(string yaml, string place, string sentence)
@@ -171,9 +171,9 @@ public sealed class DeclarationReaderTests
     [Fact]
     public void Hostile_nesting_and_size_are_one_problem_and_no_crash()
     {
-        Assert.Contains("nested deeper", Assert.Single(DeclarationReader.Read(new string('[', 500_000), "f", null).Problems).Message, StringComparison.Ordinal);
+        Assert.Contains("nested too deeply", Assert.Single(DeclarationReader.Read(new string('[', 500_000), "f", null).Problems).Message, StringComparison.Ordinal);
         Assert.Contains("1 MiB", Assert.Single(DeclarationReader.Read(new string(' ', 2_000_000), "f", null).Problems).Message, StringComparison.Ordinal);
-        Assert.Contains("more values", Assert.Single(DeclarationReader.Read($"[{string.Concat(Enumerable.Repeat("a,", 200_000))}]", "f", null).Problems).Message, StringComparison.Ordinal);
+        Assert.Contains("too many values", Assert.Single(DeclarationReader.Read($"[{string.Concat(Enumerable.Repeat("a,", 200_000))}]", "f", null).Problems).Message, StringComparison.Ordinal);
         Assert.NotEmpty(DeclarationReader.Read("roles: &a { x: *a }", "f", null).Problems);
     }
 

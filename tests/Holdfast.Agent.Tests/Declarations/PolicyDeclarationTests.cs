@@ -53,18 +53,18 @@ public sealed class PolicyDeclarationTests
 
     [Theory]
     [InlineData("affinity: [web]", "roles.web.affinity: names the role itself.")]
-    [InlineData("affinity: [must db]", "roles.web.affinity: 'must db' is no role; write its name when it must be so, or prefer NAME.")]
-    [InlineData("{ affinity: [db], anti-affinity: [db] }", "roles.web.anti-affinity: names db, and so does affinity; remove one of them.")]
-    [InlineData("failback: when-idle", "roles.web.failback: is when-idle, but no resource can tell; give one of them an idle probe")]
-    [InlineData("failback: ask me", "roles.web.failback: 'ask me' has something after ask; only window takes times.")]
-    [InlineData("quarantine: sometimes", "roles.web.quarantine: 'sometimes' is no quarantine; it is until-started, or a duration such as 30m.")]
+    [InlineData("affinity: [must db]", "roles.web.affinity: 'must db' is not a valid constraint; use ROLE for a requirement or prefer ROLE for a preference.")]
+    [InlineData("{ affinity: [db], anti-affinity: [db] }", "roles.web.anti-affinity: names db, which is also in affinity; remove one of them.")]
+    [InlineData("failback: when-idle", "roles.web.failback: is when-idle, but no resource has an idle probe; add one")]
+    [InlineData("failback: ask me", "roles.web.failback: 'ask me' has extra text after ask; only window takes times.")]
+    [InlineData("quarantine: sometimes", "roles.web.quarantine: 'sometimes' is not a valid quarantine; use until-started or a duration such as 30m.")]
     [InlineData("quarantine: 5s", "roles.web.quarantine: is 5s; it must be from 1m to 30d.")]
     [InlineData("mode: twice", "roles.web.mode: is 'twice'; it must be single or everywhere.")]
-    [InlineData("{ mode: everywhere, preferred-owners: [a] }", "roles.web.preferred-owners: is for a role that is on one node at a time")]
+    [InlineData("{ mode: everywhere, preferred-owners: [a] }", "roles.web.preferred-owners: cannot be used with mode: everywhere")]
     [InlineData("{ mode: everywhere, resources: { ip: { type: ip-address, address: 10.0.0.9/24 } } }", "roles.web.resources.ip.type: is ip-address, which can be on one node only")]
     [InlineData("resources: { x: { type: process, command: [sleep], critical: maybe } }", "roles.web.resources.x.critical: is 'maybe'; it must be true or false.")]
-    [InlineData("resources: { x: { type: process, command: [sleep], critical: false } }", "roles.web.resources: none of them is critical")]
-    [InlineData("resources: { x: { type: process, command: [sleep], critical: false }, y: { type: process, command: [sleep], depends-on: [x] } }", "roles.web.resources.y.depends-on: it is critical and depends on x, which is not")]
+    [InlineData("resources: { x: { type: process, command: [sleep], critical: false } }", "roles.web.resources: no resource is critical")]
+    [InlineData("resources: { x: { type: process, command: [sleep], critical: false }, y: { type: process, command: [sleep], depends-on: [x] } }", "roles.web.resources.y.depends-on: a critical resource cannot depend on the non-critical resource x")]
     public void A_policy_that_makes_no_sense_is_refused(string body, string complaint)
     {
         var yaml = body.StartsWith('{') ? $"roles: {{ web: {body} }}" : $"roles: {{ web: {{ {body} }} }}";
@@ -79,9 +79,9 @@ public sealed class PolicyDeclarationTests
         string[] Of(params RoleSpec[] roles) => [.. SpecRelations.Validate(roles, roles).Select(problem => $"{problem.Path}: {problem.Message}")];
 
         Assert.Equal(["roles.web.affinity: there is no role 'dbb'; did you mean 'db'?"], Of(Role("web", "dbb"), Role("db")));
-        Assert.Contains("roles.a.affinity: the roles would follow each other in a circle: a → b → c → a; remove one of them.", Of(Role("a", "b"), Role("b", "c"), Role("c", "a")));
-        Assert.Equal(["roles.a.affinity: it would have to be where c is, and is kept apart from it."], Of(Role("a", "b"), Role("b", "c"), Role("c") with { AntiAffinity = [new(new("a"))] }));
-        Assert.Equal(["roles.a.affinity: names e, which runs everywhere; only a role that is on one node at a time can be named."], Of(Role("a", "e"), Role("e") with { Mode = RoleMode.Everywhere }));
+        Assert.Contains("roles.a.affinity: the affinity rules form a cycle: a → b → c → a; remove one of them.", Of(Role("a", "b"), Role("b", "c"), Role("c", "a")));
+        Assert.Equal(["roles.a.affinity: affinity requires the same node as c, but anti-affinity forbids it."], Of(Role("a", "b"), Role("b", "c"), Role("c") with { AntiAffinity = [new(new("a"))] }));
+        Assert.Equal(["roles.a.affinity: names e, which runs everywhere; only roles with mode: single are allowed here."], Of(Role("a", "e"), Role("e") with { Mode = RoleMode.Everywhere }));
         Assert.Empty(Of(Role("a", "c"), Role("b", "c"), Role("c")));
     }
 

@@ -119,24 +119,24 @@ public sealed class JobDeclarationTests
     [InlineData("run: backup, vault: /v, paths: [/d]", "roles.j.resources.job.password-file", "is missing")]
     [InlineData("run: command, command: [/bin/true], schedule: 0 25 * * *", "roles.j.resources.job.schedule", "'25' is no hour")]
     [InlineData("run: command, command: [/bin/true], schedule: every 1s", "roles.j.resources.job.schedule", "from 10s")]
-    [InlineData("run: command, command: [/bin/true], zone: Europe/Berlun", "roles.j.resources.job.zone", "no time zone")]
-    [InlineData("run: command, command: [/bin/true], window: 22:00-22:00", "roles.j.resources.job.window", "two different ends")]
-    [InlineData("run: command, command: [/bin/true], blackout: [fri 18:00]", "roles.j.resources.job.blackout", "with two different ends")]
-    [InlineData("run: command, command: [/bin/true], days: someday", "roles.j.resources.job.days", "'someday' is no day")]
+    [InlineData("run: command, command: [/bin/true], zone: Europe/Berlun", "roles.j.resources.job.zone", "not a known time zone")]
+    [InlineData("run: command, command: [/bin/true], window: 22:00-22:00", "roles.j.resources.job.window", "different start and end times")]
+    [InlineData("run: command, command: [/bin/true], blackout: [fri 18:00]", "roles.j.resources.job.blackout", "different start and end times")]
+    [InlineData("run: command, command: [/bin/true], days: someday", "roles.j.resources.job.days", "'someday' is not a valid day rule")]
     [InlineData("run: command, command: [/bin/true], jitter: 2d", "roles.j.resources.job.jitter", "from 1s to")]
     [InlineData("run: command, command: [/bin/true], caps: { vault: 0 }", "roles.j.resources.job.caps.vault", "from 1 to 100")]
     [InlineData("run: command, command: [/bin/true], missed: sometimes", "roles.j.resources.job.missed", "run-within AGE")]
-    [InlineData("run: command, command: [/bin/true], missed: run-within 2h, late: 1h", "roles.j.resources.job.late", "leave one of them out")]
+    [InlineData("run: command, command: [/bin/true], missed: run-within 2h, late: 1h", "roles.j.resources.job.late", "remove one of them")]
     [InlineData("run: command, command: [/bin/true], retries: { transent: 1 }", "roles.j.resources.job.retries.transent", "transient")]
     [InlineData("run: command, command: [/bin/true], bandwidth: fast", "roles.j.resources.job.bandwidth", "10MiB")]
     [InlineData("run: backup, vault: /v, password-file: /p, paths: [/d], volumes: { /d: maybe }", "roles.j.resources.job.volumes./d", "in or out")]
     [InlineData("run: command, command: [/bin/true], comand: x", "roles.j.resources.job.comand", "did you mean 'command'?")]
-    [InlineData("run: command, command: [/bin/true], keep: { daily: 7 }", "roles.j.resources.job.keep", "means nothing to a command job; it is for prune jobs.")]
+    [InlineData("run: command, command: [/bin/true], keep: { daily: 7 }", "roles.j.resources.job.keep", "does not apply to command jobs; it is for prune jobs.")]
     [InlineData("run: image, vault: /v, password-file: /p", "roles.j.resources.job.path", "is missing")]
     [InlineData("run: database, vault: /v, password-file: /p, database: orders", "roles.j.resources.job.data", "is missing")]
     [InlineData("run: database, vault: /v, password-file: /p, database: orders, type: log", "roles.j.resources.job.spool", "is missing")]
     [InlineData("run: command, command: [/bin/true], placement: elsewhere", "placement", "must be any")]
-    [InlineData("run: command, command: [/bin/true], placement: { with: web, required: [a] }", "placement", "has with beside preferred or required")]
+    [InlineData("run: command, command: [/bin/true], placement: { with: web, required: [a] }", "placement", "cannot combine 'with' with 'preferred' or 'required'")]
     [InlineData("run: command, command: [/bin/true], placement: { required: [c] }", "roles.j.possible-owners", "there is no node 'c'")]
     public void A_mistake_is_named_with_its_place(string properties, string path, string sentence)
     {
@@ -148,8 +148,8 @@ public sealed class JobDeclarationTests
     }
 
     [Theory]
-    [InlineData("kind: Jib\nname: j", "the kinds that are written so are Job, Calendar and Policy")]
-    [InlineData("kind: Job\nrun: command", "the name of the job")]
+    [InlineData("kind: Jib\nname: j", "it must be Job, Calendar or Policy")]
+    [InlineData("kind: Job\nrun: command", "a job needs a name")]
     [InlineData("kind: Job\nname: No\nrun: command", "is not a valid job name")]
     public void What_is_no_job_is_refused(string yaml, string sentence) =>
         Assert.Contains(DeclarationReader.Read(yaml, "job.yaml", Nodes).Problems, problem => problem.Message.Contains(sentence, StringComparison.Ordinal));

@@ -137,7 +137,7 @@ public sealed class JobDeskTests : IAsyncLifetime
         var row = (await _world.LedgerAsync(ledger => ledger.Open is { State: JobState.Resuming })).Open!;
         await _world.PlaceBesideAsync("films", "a");
 
-        Assert.Equal("films, which it goes with, leaves a", row.Reason);
+        Assert.Equal("colocated role films is leaving a", row.Reason);
         Assert.Equal(2, (await _world.WorkerAsync()).Assignment.Attempt);
     }
 
@@ -348,7 +348,7 @@ public sealed class JobDeskTests : IAsyncLifetime
 
         var open = (await _world.LedgerAsync(ledger => ledger.Open?.State == JobState.Resuming)).Open!;
         Assert.Equal(0, open.Retried);
-        Assert.Contains("goes on where the job goes", open.Reason, StringComparison.Ordinal);
+        Assert.Contains("resumes on its next owner", open.Reason, StringComparison.Ordinal);
     }
 
     private Task WantAsync(Func<JobLedger, LedgerVerdict> want) => _world.Jobs.WantAsync(_world.Role.Name, want, TimeProvider.System.GetUtcNow(), CancellationToken.None);

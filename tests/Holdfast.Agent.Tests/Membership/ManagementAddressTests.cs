@@ -14,9 +14,9 @@ public sealed class ManagementAddressTests
     ];
 
     [Theory]
-    [InlineData("10.0.0.10", "Write it like 10.0.0.10/24.")]
+    [InlineData("10.0.0.10", "For example: 10.0.0.10/24.")]
     [InlineData("10.9.0.10/24", "This machine has 10.0.0.11.")]
-    [InlineData("10.0.0.11/24", "Choose a free one in the same subnet, or leave out --management-address: the console is on every node too.")]
+    [InlineData("10.0.0.11/24", "Choose an unused address in the same subnet, or omit --management-address: every node also serves the console.")]
     public void An_address_that_the_service_could_not_have_is_refused_before_there_is_a_cluster(string address, string hint)
     {
         var refused = Assert.Throws<HoldfastException>(() => ManagementAddress.Require(address, Interfaces));

@@ -22,12 +22,12 @@ public sealed class NodeSettingsTests
         var asked = cluster["a"];
         var operations = new NodeSettingsOperations(asked.Agent!.Operations, asked.Journal);
 
-        Assert.Equal("Node b is set: description rack 4 (was as by default), jobs 2 (was as by default).", await operations.PutAsync(new("b"), Json("""{ "description": " rack 4 ", "jobs": 2, "bandwidth": null }"""), CancellationToken.None));
+        Assert.Equal("Node b was updated: description rack 4 (was default), jobs 2 (was default).", await operations.PutAsync(new("b"), Json("""{ "description": " rack 4 ", "jobs": 2, "bandwidth": null }"""), CancellationToken.None));
         await asked.Agent.Operations.UpdateNodeAsync(new("b"), record => record with { Intent = NodeIntent.Paused }, CancellationToken.None);
 
         Assert.Equal(new NodeSettings { Description = "rack 4", Jobs = 2 }, operations.Show(new("b")).Settings with { Revision = null });
         Assert.Null(cluster.View().Nodes[new("a")].Value.Settings);
-        Assert.Equal("Node b was set: description rack 4 (was as by default), jobs 2 (was as by default).", Assert.Single(asked.Journal.Last(100), item => item.Kind == "node.set").Message);
+        Assert.Equal("Node b was updated: description rack 4 (was default), jobs 2 (was default).", Assert.Single(asked.Journal.Last(100), item => item.Kind == "node.set").Message);
         Assert.Contains("nothing changed", await operations.PutAsync(new("b"), Json("""{ "description": "rack 4", "jobs": 2 }"""), CancellationToken.None), StringComparison.Ordinal);
         Assert.Single(asked.Journal.Last(100), item => item.Kind == "node.set");
 
@@ -65,9 +65,9 @@ public sealed class NodeSettingsTests
     [InlineData("""{ "description": "new", "jobs": "two" }""", "jobs is two; it must be a whole number.")]
     [InlineData("""{ "description": "new", "jobs": 1.5 }""", "jobs is 1.5; it must be a whole number.")]
     [InlineData("""{ "description": "new", "jobs": 99999999999 }""", "jobs is 2147483647; it must be from 1 to 100.")]
-    [InlineData("""{ "description": 7 }""", "description is 7; it must be a text.")]
+    [InlineData("""{ "description": 7 }""", "description is 7; it must be a string.")]
     [InlineData("""{ "description": "new", "job": 2 }""", "there is no setting 'job'; did you mean 'jobs'?")]
-    [InlineData("[]", "settings are one object, such as { \"jobs\": 2 }.")]
+    [InlineData("[]", "settings must be an object, such as { \"jobs\": 2 }.")]
     public void Bad_input_is_refused_whole_with_its_name(string asked, string complaint) => SimulationRun.Play(1, async simulation =>
     {
         var cluster = await SimulatedCluster.StartAsync(simulation, ["a"]);

@@ -80,7 +80,7 @@ public sealed class ProbeRunnerTests : IDisposable
 
         var outcome = await AskAsync(ProbeKind.Http, url, timeout: TimeSpan.FromMilliseconds(100));
 
-        Assert.Equal($"http {url}: no answer within 100ms", outcome.Reason);
+        Assert.Equal($"http {url}: no response within 100ms", outcome.Reason);
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class ProbeRunnerTests : IDisposable
     [Theory]
     [InlineData(0, false, "", null)]
     [InlineData(2, false, "noise\nno response\n", "command pg_isready: exit 2: no response")]
-    [InlineData(137, true, "", "command pg_isready: no answer within 2s")]
+    [InlineData(137, true, "", "command pg_isready: no response within 2s")]
     [InlineData(1, false, "", "command pg_isready: exit 1: it printed nothing")]
     public async Task A_command_probe_runs_inside_the_unit_as_its_user(int exitCode, bool timedOut, string output, string? reason)
     {

@@ -8,9 +8,9 @@ public sealed class PromotedDatabaseTests
     [Theory]
     [InlineData(true, 7, 7L, null)]
     [InlineData(true, 8, 7L, null)] // Others had written what this node had not seen yet.
-    [InlineData(true, 6, 7L, "a backup that was restored")]
-    [InlineData(true, 7, null, "does not know what there was before")]
-    [InlineData(false, 7, 7L, "had not waited for a standby")]
+    [InlineData(true, 6, 7L, "a restored backup")]
+    [InlineData(true, 7, null, "does not know the previous revision")]
+    [InlineData(false, 7, 7L, "replication was not synchronous")]
     public void It_is_used_again_by_itself_only_with_everything_that_was_acknowledged(bool waited, long revision, long? last, string? doubt)
     {
         var found = PromotedDatabase.Doubt((waited, revision), last);

@@ -28,7 +28,7 @@ public sealed class PowerFencingTests
         Assert.Equal(PowerFencing.Rule, AIsGone.WaitingOf("orders").Rule);
         var off = AIsGone.Lease("a", _ => PowerFencing.After(turn.Next, trouble: null));
         Assert.Equal(N("b"), off.Decided("orders").Owner);
-        Assert.Contains("b switched the machine off", string.Join('\n', off.Plan().Steps[0].Because.Evidence), StringComparison.Ordinal);
+        Assert.Contains("b powered the machine off", string.Join('\n', off.Plan().Steps[0].Because.Evidence), StringComparison.Ordinal);
         Assert.Empty(TurnsOf(off, "b"));
     }
 
@@ -146,7 +146,7 @@ public sealed class PowerFencingTests
     {
         Assert.Empty(WhatIf.NodesLost(OrdersOnA.View, OrdersOnA.Seen, N("a")).Waiting);
         Assert.Equal("unconfirmed-end", WhatIf.NodesLost(OrdersOnA.Node("a").View, OrdersOnA.Seen, N("a")).Waiting[R("orders")].Rule);
-        Assert.Contains(Planner.Explain(OrdersOnA.View, OrdersOnA.Seen, R("orders")).WouldChange, sentence => sentence.Contains("once a was switched off", StringComparison.Ordinal));
+        Assert.Contains(Planner.Explain(OrdersOnA.View, OrdersOnA.Seen, R("orders")).WouldChange, sentence => sentence.Contains("after a is fenced", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -56,7 +56,7 @@ public sealed class CronExpressionTests
     [InlineData("60 2 * * *", "'60' is no minute")]
     [InlineData("0 24 * * *", "'24' is no hour")]
     [InlineData("0 2 * foo *", "'foo' is no month")]
-    [InlineData("0 2 * * 5-1", "goes backwards")]
+    [InlineData("0 2 * * 5-1", "is reversed")]
     [InlineData("*/0 2 * * *", "'0' is no minute")]
     [InlineData("1-2-3 2 * * *", "is no minute")]
     [InlineData("1/2/3 2 * * *", "is no minute")]

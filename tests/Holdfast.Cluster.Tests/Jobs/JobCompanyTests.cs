@@ -26,7 +26,7 @@ public sealed class JobCompanyTests
     {
         var obstacle = JobCompany.Find(BesideFilms.Says("films", state).View, R("nightly"), N("a"))!;
 
-        Assert.Equal("films, which it goes with, is not online on a", obstacle.Sentence);
+        Assert.Equal("colocated role films is not online on a", obstacle.Sentence);
         Assert.False(obstacle.EndsWork);
     }
 
@@ -57,7 +57,7 @@ public sealed class JobCompanyTests
     public void Where_the_role_is_not_or_not_any_more_nothing_works()
     {
         Assert.True(JobCompany.Find(BesideFilms.OnlineOn("films", "b").View, R("nightly"), N("a"))!.EndsWork);
-        Assert.Equal("there is no role films, which it goes with", JobCompany.Find(Of("a").Job("nightly", s => s with { Affinity = [new(R("films"))] }).View, R("nightly"), N("a"))!.Sentence);
+        Assert.Equal("colocated role films does not exist", JobCompany.Find(Of("a").Job("nightly", s => s with { Affinity = [new(R("films"))] }).View, R("nightly"), N("a"))!.Sentence);
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class JobCompanyTests
 
         Assert.Equal(PlacementPhase.Releasing, drained.Decided("nightly").Phase);
         var waiting = drained.Planned().Released("nightly");
-        Assert.Contains(waiting.WaitingOf("nightly").Evidence, fact => fact == "b cannot take it before films, which it goes with, has a node");
+        Assert.Contains(waiting.WaitingOf("nightly").Evidence, fact => fact == "b is not eligible until films has an owner (affinity)");
         Assert.Equal(N("b"), waiting.OnlineOn("films", "b").Role("films", s => s with { Desired = DesiredState.Online }).Decided("nightly").Owner);
     }
 }

@@ -24,9 +24,9 @@ public sealed class JobForecastTests
         Assert.Equal([6, 12, 18, 24], runs.Select(run => (run.Due - Saturday).TotalHours));
         Assert.Equal([JobState.Waiting, JobState.Skipped, JobState.Paused, JobState.Skipped], runs.Select(run => run.State));
         Assert.Equal(Saturday.AddHours(6) + job.PutOff(Saturday.AddHours(6)), runs[0].Begins);
-        Assert.Equal($"a blackout ends at 2026-11-21 19:00:00 UTC; run {runs[2].Run} is for it too", runs[1].Reason);
+        Assert.Equal($"the blackout ends at 2026-11-21 19:00:00 UTC; merged into run {runs[2].Run}", runs[1].Reason);
         Assert.Equal((Saturday.AddHours(19), (DateTimeOffset?)null), (runs[2].Begins, runs[3].Begins));
-        Assert.Equal("it is left out: not one of the job's days", runs[3].Reason);
+        Assert.Equal("excluded by the job's day rules", runs[3].Reason);
     }
 
     [Fact]

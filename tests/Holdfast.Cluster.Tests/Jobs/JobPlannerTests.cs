@@ -34,7 +34,7 @@ public sealed class JobPlannerTests
         var start = Assert.IsType<JobDecision.Start>(Decide(Hourly, ledger, null, now));
 
         Assert.Equal([("20261121T140000Z", JobState.Missed), ("20261121T130000Z", JobState.Missed)], ledger.Runs.Select(run => (run.Id, run.State)));
-        Assert.All(ledger.Runs, run => Assert.Contains("run 20261121T150000Z is for it too", run.Reason, StringComparison.Ordinal));
+        Assert.All(ledger.Runs, run => Assert.Contains("merged into run 20261121T150000Z", run.Reason, StringComparison.Ordinal));
         Assert.Equal("20261121T150000Z", start.Run);
         Assert.Contains("it was due at 2026-11-21 15:00:00 UTC", start.Reason, StringComparison.Ordinal);
     }
@@ -58,7 +58,7 @@ public sealed class JobPlannerTests
         var pass = Assert.IsType<JobDecision.Pass>(Decide(Hourly with { Missed = MissedPolicy.Skip }, JobLedger.New(Name, Noon), null, Noon.AddDays(30).AddMinutes(30)));
 
         Assert.Equal(JobPlanner.MostRowsAtOnce, pass.Rows.Length);
-        Assert.EndsWith("so were 710 before it", pass.Rows[0].Reason, StringComparison.Ordinal);
+        Assert.EndsWith("the same applies to 710 earlier runs", pass.Rows[0].Reason, StringComparison.Ordinal);
         Assert.Equal(Noon.AddDays(30), pass.Handled);
     }
 
@@ -171,9 +171,9 @@ public sealed class JobPlannerTests
         var waiting = Assert.IsType<JobDecision.Wait>(Decide(job, free, null, Noon.AddHours(2).AddMinutes(1)));
         var merged = Assert.IsType<JobDecision.Pass>(Decide(job, free, null, Noon.AddHours(4)));
 
-        Assert.Equal((JobState.Paused, "a blackout ends at 2026-11-21 16:00:00 UTC"), (paused.As, paused.Reason));
+        Assert.Equal((JobState.Paused, "the blackout ends at 2026-11-21 16:00:00 UTC"), (paused.As, paused.Reason));
         Assert.Equal((Noon.AddHours(4), JobState.Paused), (waiting.Until, waiting.State));
-        Assert.All(merged.Rows, row => Assert.Equal((JobState.Skipped, "it was due when it might not work; run 20261121T160000Z is for it too"), (row.State, row.Reason)));
+        Assert.All(merged.Rows, row => Assert.Equal((JobState.Skipped, "it was due outside its allowed hours; merged into run 20261121T160000Z"), (row.State, row.Reason)));
         Assert.Equal("20261121T160000Z", Assert.IsType<JobDecision.Start>(Decide(job, Changed(free.Pass(merged.Rows, merged.Handled)), null, Noon.AddHours(4))).Run);
     }
 
@@ -184,7 +184,7 @@ public sealed class JobPlannerTests
         var holidays = new CalendarBook(new Dictionary<string, NamedCalendar> { ["holidays"] = new() { Name = "holidays", Days = ["2026-11-23"] } });
 
         Assert.Equal(At("2026-11-24T00:00:00Z"), Assert.IsType<JobDecision.Wait>(Decide(job, JobLedger.New(Name, Noon), null, Noon, new() { Calendars = holidays })).Until);
-        Assert.Contains("the calendar holidays, which there is not", Assert.IsType<JobDecision.Wait>(Decide(job, JobLedger.New(Name, Noon), null, Noon.AddDays(30))).Reason, StringComparison.Ordinal);
+        Assert.Contains("calendar holidays does not exist", Assert.IsType<JobDecision.Wait>(Decide(job, JobLedger.New(Name, Noon), null, Noon.AddDays(30))).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -241,8 +241,8 @@ public sealed class JobPlannerTests
         var wait = Assert.IsType<JobDecision.Wait>(Decide(job, ledger, null, now.AddMinutes(50), full));
         var start = Assert.IsType<JobDecision.Start>(Decide(job, ledger, null, now.AddMinutes(50)));
 
-        Assert.Equal((JobState.Waiting, "it waits to start: other is at work in group vault, and 1 may be at once"), (wait.State, wait.Reason));
-        Assert.Equal((due.Run, "its turn has come"), (start.Run, start.Reason));
+        Assert.Equal((JobState.Waiting, "waiting to start: other is running in group vault, and the concurrency limit is 1"), (wait.State, wait.Reason));
+        Assert.Equal((due.Run, "a concurrency slot became free"), (start.Run, start.Reason));
         Assert.IsType<LedgerVerdict.Already>(ledger.Await(due.Run, due.Due, "again"));
         Assert.IsType<LedgerVerdict.Refused>(ledger.Await("another", due.Due, "again"));
     }
@@ -258,7 +258,7 @@ public sealed class JobPlannerTests
         var due = Assert.IsType<JobDecision.Await>(Decide(Hourly, JobLedger.New(Name, Noon), null, now, full));
         var waiting = Changed(JobLedger.New(Name, Noon).Await(due.Run, due.Due, due.Reason));
 
-        Assert.Equal("it waits to start: other is at work on a, whose settings let 1 job run at once", Assert.IsType<JobDecision.Wait>(Decide(Hourly, waiting, null, now, full)).Reason);
+        Assert.Equal("waiting to start: other is running on a, which is limited to 1 concurrent job", Assert.IsType<JobDecision.Wait>(Decide(Hourly, waiting, null, now, full)).Reason);
         Assert.Equal(due.Run, Assert.IsType<JobDecision.Start>(Decide(Hourly, waiting, null, now, room)).Run);
         Assert.Equal(JobState.Running, Assert.IsType<JobDecision.Wait>(Decide(Hourly, ledger, run, Noon.AddMinutes(1), full)).State);
     }

@@ -9,18 +9,18 @@ public sealed class NodeSettingsRulesTests
 
     public static TheoryData<NodeSettings, string> Wrong => new()
     {
-        { Whole with { Description = new string('x', 201) }, "description has 201 characters; 200 are the most." },
-        { Whole with { Description = "rack\n4" }, "description has a line break or another control character; it is one line." },
+        { Whole with { Description = new string('x', 201) }, "description has 201 characters; the limit is 200." },
+        { Whole with { Description = "rack\n4" }, "description must be one line without control characters." },
         { Whole with { Jobs = 0 }, "jobs is 0; it must be from 1 to 100." },
         { Whole with { Jobs = 101 }, "jobs is 101; it must be from 1 to 100." },
-        { Whole with { Bandwidth = 1023 }, "bandwidth is 1023; it must be from 1024 to 1099511627776 bytes a second." },
-        { Whole with { Bandwidth = (1L << 40) + 1 }, "bandwidth is 1099511627777; it must be from 1024 to 1099511627776 bytes a second." },
+        { Whole with { Bandwidth = 1023 }, "bandwidth is 1023; it must be from 1024 to 1099511627776 bytes per second." },
+        { Whole with { Bandwidth = (1L << 40) + 1 }, "bandwidth is 1099511627777; it must be from 1024 to 1099511627776 bytes per second." },
         { Whole with { DiskFreePercent = 0 }, "diskFreePercent is 0; it must be from 1 to 50." },
         { Whole with { MemoryFreePercent = 51 }, "memoryFreePercent is 51; it must be from 1 to 50." },
         { Whole with { Power = "reboot b" }, "power is 'reboot b'; it must begin with a fence agent, such as fence_ipmilan, followed by its options as NAME=VALUE." },
-        { Whole with { PowerPassword = "x" }, "powerPassword means nothing without power." },
-        { Whole with { StoreMilliseconds = 49 }, "storeMilliseconds is 49; it must be from 50 to 350, half a lease." },
-        { Whole with { StoreMilliseconds = 351 }, "storeMilliseconds is 351; it must be from 50 to 350, half a lease." },
+        { Whole with { PowerPassword = "x" }, "powerPassword requires the power setting." },
+        { Whole with { StoreMilliseconds = 49 }, "storeMilliseconds is 49; it must be from 50 to 350 (half the lease duration)." },
+        { Whole with { StoreMilliseconds = 351 }, "storeMilliseconds is 351; it must be from 50 to 350 (half the lease duration)." },
     };
 
     [Theory]
@@ -59,7 +59,7 @@ public sealed class NodeSettingsRulesTests
 
     [Fact]
     public void A_change_is_told_setting_by_setting() =>
-        Assert.Equal("jobs 3 (was 2), diskFreePercent as by default (was 10)", NodeSettingsRules.Difference(Whole, Whole with { Jobs = 3, DiskFreePercent = null }));
+        Assert.Equal("jobs 3 (was 2), diskFreePercent default (was 10)", NodeSettingsRules.Difference(Whole, Whole with { Jobs = 3, DiskFreePercent = null }));
 
     [Fact]
     public void Defaults_are_what_holds_without_settings()

@@ -20,7 +20,7 @@ public sealed class AffinityTests
     {
         var because = Of("a").Role("db", s => s with { Desired = DesiredState.Offline }).Role("web", s => s with { Affinity = [new(R("db"))] }).WaitingOf("web");
 
-        Assert.Contains(because.Evidence, fact => fact == "a cannot take it before db, which it goes with, has a node");
+        Assert.Contains(because.Evidence, fact => fact == "a is not eligible until db has an owner (affinity)");
     }
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class AffinityTests
         var because = Of("a").Role("db", s => s with { Deleting = true, Maintenance = new() { Since = Noon, Until = Noon + TimeSpan.FromHours(1) } }).OnlineOn("db", "a")
             .Role("web", s => s with { Affinity = [new(R("db"))] }).WaitingOf("web");
 
-        Assert.Contains(because.Evidence, fact => fact == "a cannot take it before db, which it goes with, has a node");
+        Assert.Contains(because.Evidence, fact => fact == "a is not eligible until db has an owner (affinity)");
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class AffinityTests
     {
         var because = WebBesideDb.Role("web", s => s with { PossibleOwners = [N("a")] }).OnlineOn("web", "a").WaitingOf("web");
 
-        Assert.Equal("web stays on a although it goes with db, which is on b: no other node can take it.", because.Sentence);
+        Assert.Equal("web stays on a although it has affinity with db, which is on b: no other node is eligible.", because.Sentence);
     }
 
     [Fact]
@@ -67,14 +67,14 @@ public sealed class AffinityTests
         var scene = WebBesideDb.OnlineOn("web", "b");
 
         var error = Assert.Throws<HoldfastException>(() => Planner.PlanMove(scene.View, scene.Seen, R("web"), N("c")));
-        Assert.Contains("is not where db is", error.Message, StringComparison.Ordinal);
+        Assert.Contains("does not run db", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void What_must_be_apart_is_never_put_together_whoever_said_so()
     {
         Assert.NotEqual(Twins.Planned().PlacementOf("one").Owner, Twins.Planned().PlacementOf("two").Owner);
-        Assert.Contains(Of("a").Role("one", s => s with { AntiAffinity = [new(R("two"))] }).Role("two").OnlineOn("one", "a").WaitingOf("two").Evidence, fact => fact == "a runs one, which it is kept apart from");
+        Assert.Contains(Of("a").Role("one", s => s with { AntiAffinity = [new(R("two"))] }).Role("two").OnlineOn("one", "a").WaitingOf("two").Evidence, fact => fact == "a runs one (anti-affinity)");
     }
 
     [Fact]

@@ -82,7 +82,7 @@ public sealed class EverywhereTests
     {
         var explanation = Planner.Explain(Running.View, Running.Seen, R("agents"));
 
-        Assert.Equal("agents runs on every node that may own it: it is online on 3 of 3.", explanation.Summary);
+        Assert.Equal("agents runs on every possible owner: it is online on 3 of 3.", explanation.Summary);
         Assert.Equal(["a", "b", "c"], explanation.Candidates.Select(c => c.Node.Value));
     }
 

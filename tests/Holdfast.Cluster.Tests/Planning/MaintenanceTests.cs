@@ -106,7 +106,7 @@ public sealed class MaintenanceTests
         var explanation = Planner.Explain(Maintained.OnlineOn("orders", "b").View, Maintained.Seen with { Leases = Maintained.Seen.Leases }, R("orders"));
 
         Assert.Contains(explanation.WouldChange, sentence => sentence.Contains("is in maintenance until 2026-03-01 14:00 UTC (new disk)", StringComparison.Ordinal));
-        Assert.Contains(explanation.WouldChange, sentence => sentence.StartsWith("When the maintenance ends: orders goes back to a", StringComparison.Ordinal));
+        Assert.Contains(explanation.WouldChange, sentence => sentence.StartsWith("When the maintenance ends: orders fails back to a", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -57,6 +57,6 @@ public sealed class ManyTests
         var evidence = Of([.. Enumerable.Range(10, 20).Select(n => $"n{n}")]).Role("web").Decided("web").History[0].Because.Evidence;
 
         Assert.Equal(8, evidence.Length);
-        Assert.Equal("13 other nodes, 13 of which could take it", evidence[^1]);
+        Assert.Equal("13 other nodes, 13 of them eligible", evidence[^1]);
     }
 }

@@ -29,7 +29,7 @@ public sealed class NodeHealthTests
         var scene = OnA.Unwell("a").Unwell("b").Node("c", NodeIntent.Paused);
 
         scene.StaysAsItIs("orders");
-        Assert.Contains(Planner.Explain(scene.View, scene.Seen, R("orders")).WouldChange, sentence => sentence.Contains("it moves as soon as a node that is well can take it", StringComparison.Ordinal));
+        Assert.Contains(Planner.Explain(scene.View, scene.Seen, R("orders")).WouldChange, sentence => sentence.Contains("moves as soon as a healthy node is eligible", StringComparison.Ordinal));
     }
 
     [Fact]

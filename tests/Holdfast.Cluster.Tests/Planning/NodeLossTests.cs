@@ -148,7 +148,7 @@ public sealed class NodeLossTests
     [InlineData(NodeIntent.Evicted, NodeKind.Member, "b was evicted")]
     [InlineData(NodeIntent.Active, NodeKind.Witness, "b is a witness and hosts no roles")]
     [InlineData(NodeIntent.Draining, NodeKind.Member, "b is being drained")]
-    [InlineData(NodeIntent.Active, NodeKind.Client, "b is a client machine, which is given only its own jobs")]
+    [InlineData(NodeIntent.Active, NodeKind.Client, "b is a client machine and runs only its own jobs")]
     public void A_node_that_may_not_host_is_not_chosen(NodeIntent intent, NodeKind kind, string why)
     {
         var scene = Of("a", "b").Role("orders").OnlineOn("orders", "a").Node("b", intent, kind).Lost("a");
@@ -186,7 +186,7 @@ public sealed class NodeLossTests
         var movedSince = scene.Place("orders", p => p with { Epoch = p.Epoch.Next(1) }); // What was said of an older epoch says nothing of this one.
 
         Assert.Equal(N("b"), scene.Lost("a").Decided("orders").Owner);
-        Assert.Contains("If a is lost, b takes it.", Planner.Explain(scene.View, scene.Seen, R("orders")).WouldChange);
+        Assert.Contains("If a fails, b takes over.", Planner.Explain(scene.View, scene.Seen, R("orders")).WouldChange);
         Assert.Equal("unconfirmed-end", movedSince.Lost("a").WaitingOf("orders").Rule);
     }
 

@@ -63,7 +63,7 @@ public sealed class QuarantineTests
 
         var failed = scene.PlacementOf("orders");
         Assert.Equal((PlacementPhase.Failed, Noon + TimeSpan.FromMinutes(20)), (failed.Phase, failed.QuarantinedUntil!.Value));
-        Assert.Contains("tried again by itself at 2026-03-01 12:20 UTC", scene.WaitingOf("orders").Sentence, StringComparison.Ordinal);
+        Assert.Contains("will be retried at 2026-03-01 12:20 UTC", scene.WaitingOf("orders").Sentence, StringComparison.Ordinal);
         scene.After(TimeSpan.FromMinutes(19), "a", "b").StaysAsItIs("orders");
         var over = scene.After(TimeSpan.FromMinutes(20), "a", "b");
         Assert.Equal("quarantine-over", Assert.Single(over.Plan().Steps).Because.Rule);

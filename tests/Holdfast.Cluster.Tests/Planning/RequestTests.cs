@@ -29,7 +29,7 @@ public sealed class RequestTests
         Refused("role.not-found", OrdersOnA, "nothing", "b");
         Refused("node.not-found", OrdersOnA, "orders", "nowhere");
         Refused("node.not-eligible", OrdersOnA, "orders", "a");
-        Assert.Equal("b cannot take orders: it is paused.", Refused("node.not-eligible", OrdersOnA.Node("b", NodeIntent.Paused), "orders", "b").Message);
+        Assert.Equal("b cannot run orders: it is paused.", Refused("node.not-eligible", OrdersOnA.Node("b", NodeIntent.Paused), "orders", "b").Message);
         Refused("role.not-online", OrdersOnA.Role("orders", s => s with { Desired = DesiredState.Offline }), "orders", "b");
         Refused("role.not-online", OrdersOnA.Place("orders", p => p with { Phase = PlacementPhase.Failed }), "orders", "b");
         Refused("role.not-online", OrdersOnA.Place("orders", p => p with { Phase = PlacementPhase.Releasing }), "orders", "b");
@@ -64,7 +64,7 @@ public sealed class RequestTests
         Assert.Equal("orders is online on a since epoch 1.1.", explanation.Summary);
         Assert.Equal("first-start", explanation.WhyHere!.Rule);
         Assert.Single(explanation.History);
-        Assert.Contains("If a is lost, b takes it once the end of a is confirmed.", explanation.WouldChange);
+        Assert.Contains("If a fails, b takes over after a is confirmed down.", explanation.WouldChange);
         Assert.Null(explanation.Next);
     }
 
@@ -76,7 +76,7 @@ public sealed class RequestTests
     {
         var scene = Of("a", "b").Role("orders", s => s with { Failovers = new Budget(count, TimeSpan.FromMinutes(minutes)) }).Planned().Says("orders", OnlineState.Online);
 
-        Assert.Contains($"If it fails here, it moves; {said}", Planner.Explain(scene.View, scene.Seen, R("orders")).WouldChange);
+        Assert.Contains($"If it fails here, it fails over; {said}", Planner.Explain(scene.View, scene.Seen, R("orders")).WouldChange);
     }
 
     [Fact]

@@ -61,7 +61,7 @@ public sealed class UpgradeRulesTests
         var settings = Three.View.Settings!;
         var two = Said(Said(Three, "a", 2), "b", 2);
 
-        Assert.Contains("c has not said", Assert.Throws<HoldfastException>(() => UpgradeRules.Raise(two.View, settings, 2)).Message, StringComparison.Ordinal);
+        Assert.Contains("c has not reported", Assert.Throws<HoldfastException>(() => UpgradeRules.Raise(two.View, settings, 2)).Message, StringComparison.Ordinal);
         Assert.Contains("c runs v1", Assert.Throws<HoldfastException>(() => UpgradeRules.Raise(Said(two, "c", 1).View, settings, 2)).Message, StringComparison.Ordinal);
         Assert.Equal(2, UpgradeRules.Raise(Said(two, "c", 2).View, settings, 2).Format);
         Assert.Equal(2, UpgradeRules.Raise(two.Node("c", NodeIntent.Evicted).View, settings, 2).Format);

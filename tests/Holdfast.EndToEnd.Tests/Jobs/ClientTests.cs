@@ -44,7 +44,7 @@ public sealed class ClientTests(ThreePatientNodesAndSpare lab) : IClassFixture<T
 
         var job = (await Cluster.QueryAsync(a, "job", "show", "home")).GetProperty("job");
         Assert.Equal("waiting", job.Text("state"));
-        Assert.Contains("waiting to start: machine d is not there", job.Text("reason"), StringComparison.Ordinal);
+        Assert.Contains("waiting to start: machine d is offline", job.Text("reason"), StringComparison.Ordinal);
         var status = await Cluster.QueryAsync(a, "cluster", "status");
         Assert.Equal(("ok", 0), (status.Text("store"), status.GetProperty("warnings").GetArrayLength()));
         Assert.Equal(epochs, await PlacesAsync());

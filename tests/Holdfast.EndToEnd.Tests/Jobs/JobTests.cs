@@ -81,7 +81,7 @@ public sealed class JobTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
             await lab.UntilAsync(async () => (await JobAsync(b, "second")).GetProperty("present") is { ValueKind: JsonValueKind.Object }, "the second run is in the ledger");
 
             var waiting = await JobAsync(b, "second");
-            Assert.Equal(("waiting", "it waits to start: first is at work on a, whose settings let 1 job run at once"), (waiting.Text("state"), waiting.Text("reason")));
+            Assert.Equal(("waiting", "waiting to start: first is running on a, which is limited to 1 concurrent job"), (waiting.Text("state"), waiting.Text("reason")));
             Assert.Equal("rack 4", (await Cluster.NodeAsync(b, "a")).Text("description"));
             await Cluster.RefusedAsync(b, 2, "node.settings-invalid", "node", "set", "a", "jobs=0", "description=half");
             Assert.Equal("rack 4", (await Cluster.NodeAsync(b, "a")).Text("description"));

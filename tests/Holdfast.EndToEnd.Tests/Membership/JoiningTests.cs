@@ -90,7 +90,7 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
 
         var error = await Cluster.RefusedAsync(C, 2, "token.malformed", "node", "join", "--token", token[..^30], "--address", C.Address, "--node", "c");
 
-        Assert.Contains("Copy it whole", error, StringComparison.Ordinal);
+        Assert.Contains("Copy the complete token", error, StringComparison.Ordinal);
         await RequireNothingDoneAndJoinAsync(token);
     }
 
@@ -175,7 +175,7 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
         try
         {
             await JoinAsync(C, await Cluster.TokenAsync(A));
-            await lab.UntilAsync(async () => (await b.ShellAsync($"grep node.housekeeping {State}/events.jsonl || true")).Contains("the list of voters", StringComparison.Ordinal), "b has tried to write them down");
+            await lab.UntilAsync(async () => (await b.ShellAsync($"grep node.housekeeping {State}/events.jsonl || true")).Contains("voter list update", StringComparison.Ordinal), "b has tried to write them down");
             Assert.Equal(agents, b.Find(ProductProcess.Agent));
         }
         finally

@@ -72,9 +72,9 @@ public sealed class PolicyTests(ThreePatientNodes lab) : IAsyncLifetime
             await lab["c"].ShellAsync("fallocate -l $(( $(df --output=avail -B1 /var/lib/holdfast | tail -1) * 97 / 100 )) /var/lib/holdfast/filler");
 
             await lab.UntilAsync(async () => (await Cluster.RoleAsync(A, "roomy")) is var role && role.Text("state") == "online" && role.Text("owner") != "c", "it runs on a node with room");
-            Assert.Contains("runs out of disk", (await Cluster.RoleAsync(A, "roomy")).Text("because") + (await Cluster.TryCommandAsync(A, "cluster", "status")).Output, StringComparison.Ordinal);
+            Assert.Contains("is low on disk space", (await Cluster.RoleAsync(A, "roomy")).Text("because") + (await Cluster.TryCommandAsync(A, "cluster", "status")).Output, StringComparison.Ordinal);
             Assert.Equal("up", (await Cluster.NodeAsync(A, "c")).Text("state")); // It gave the role away while it could.
-            Assert.Contains("because c runs out of disk", (await Cluster.TryCommandAsync(A, "role", "explain", "roomy", "--json")).Output, StringComparison.Ordinal);
+            Assert.Contains("because c is low on disk space", (await Cluster.TryCommandAsync(A, "role", "explain", "roomy", "--json")).Output, StringComparison.Ordinal);
         }
         finally
         {

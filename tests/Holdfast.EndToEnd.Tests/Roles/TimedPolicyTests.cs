@@ -58,7 +58,7 @@ public sealed class TimedPolicyTests(ThreeNodesWithOwnClocks lab) : IClassFixtur
                 resources: { service: { type: script, online: [/usr/bin/test, -e, /opt/beats/cured], offline: [/usr/bin/true], user: nobody } }
             """);
         await lab.UntilAsync(async () => (await Cluster.RoleAsync(A, "picky")).Text("phase") == "failed", "it failed too often");
-        Assert.Contains("It is in quarantine and tried again by itself at", (await Cluster.QueryAsync(A, "role", "explain", "picky")).GetRawText(), StringComparison.Ordinal);
+        Assert.Contains("It is in quarantine and will be retried at", (await Cluster.QueryAsync(A, "role", "explain", "picky")).GetRawText(), StringComparison.Ordinal);
 
         await A.ShellAsync("touch /opt/beats/cured");
         await lab.PassAsync(TimeSpan.FromMinutes(31));
@@ -77,7 +77,7 @@ public sealed class TimedPolicyTests(ThreeNodesWithOwnClocks lab) : IClassFixtur
         await Cluster.CommandAsync(A, "node", "resume", "b");
 
         var explained = await Cluster.QueryAsync(A, "role", "explain", "ledger");
-        Assert.Contains($"It goes back to b between {now.AddHours(2):HH:mm} and {now.AddHours(4):HH:mm} UTC.", explained.GetRawText(), StringComparison.Ordinal);
+        Assert.Contains($"It fails back to b between {now.AddHours(2):HH:mm} and {now.AddHours(4):HH:mm} UTC.", explained.GetRawText(), StringComparison.Ordinal);
         await lab.PassAsync(TimeSpan.FromHours(1));
         await Cluster.ApplyAsync(A, Declarations.Sleeping("other")); // The planner has looked at everything in that hour once this has a place.
         await lab.OnlineAsync("other");

@@ -30,7 +30,7 @@ public sealed class MoveStoreTests(OneNodeAndSpares lab) : IClassFixture<OneNode
         await OnlineAsync("nap", c, asked: c);
         Assert.NotEmpty(c.Find(ProductProcess.Etcd));
         Assert.Equal(yaml, (await Cluster.QueryAsync(c, "role", "show", "beat")).Text("declaration"));
-        Assert.Contains("Everything is as in", await Cluster.CommandAsync(c, "cluster", "restore", "/tmp/solo.backup", "--dry-run"), StringComparison.Ordinal);
+        Assert.Contains("The configuration already matches", await Cluster.CommandAsync(c, "cluster", "restore", "/tmp/solo.backup", "--dry-run"), StringComparison.Ordinal);
         Assert.True(int.Parse((await Cluster.RoleAsync(c, "beat")).Text("epoch").Split('.')[0], System.Globalization.CultureInfo.InvariantCulture) > 1_000);
         await Cluster.CommandAsync(d, "node", "join", "--token", await Cluster.TokenAsync(c), "--address", d.Address, "--node", "d");
         await lab.UntilAsync(async () => (await Cluster.TryCommandAsync(d, "role", "move", "beat", "--to", "d", "--wait")).ExitCode == 0, "the role moves to the new node");

@@ -25,7 +25,7 @@ public sealed class RecoveryTests(ThreeNodesWithStandbys lab) : IClassFixture<Th
 
         var told = await Cluster.CommandAsync(c, "cluster", "recover", "--yes");
 
-        Assert.Contains("a and b are not part of it any more", told, StringComparison.Ordinal);
+        Assert.Contains("a and b are evicted", told, StringComparison.Ordinal);
         await lab.OnlineAsync("beat", c, asked: c);
         var generation = int.Parse((await Cluster.RoleAsync(c, "beat")).Text("epoch").Split('.')[0], System.Globalization.CultureInfo.InvariantCulture);
         Assert.True(generation > 1_000);
@@ -71,7 +71,7 @@ public sealed class RecoveryTests(ThreeNodesWithStandbys lab) : IClassFixture<Th
 
         await lab.OnlineAsync("kept");
         await lab.UntilAsync(async () => !(await Cluster.RolesAsync(b)).Any(role => role.Text("name") == "later"), "what came after the backup is gone");
-        Assert.Contains("Everything is as in", await Cluster.CommandAsync(a, "cluster", "restore", "/tmp/office.backup", "--dry-run"), StringComparison.Ordinal);
+        Assert.Contains("The configuration already matches", await Cluster.CommandAsync(a, "cluster", "restore", "/tmp/office.backup", "--dry-run"), StringComparison.Ordinal);
         foreach (var host in Cluster.Hosts)
             await lab.UntilAsync(async () => (await host.ShellAsync("ls /var/lib/holdfast/backups 2>/dev/null || true")).Contains(".backup", StringComparison.Ordinal), $"{host.Name} keeps a daily backup");
     }

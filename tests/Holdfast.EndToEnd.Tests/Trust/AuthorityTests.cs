@@ -51,7 +51,7 @@ public sealed class AuthorityTests(ThreePatientNodesAndSpare lab, ITestOutputHel
         // Another node goes on with it.
         await lab.UntilAsync(async () => (await Cluster.NodeAsync(A, "d")).Text("state") == "up", "the client machine is up");
         var steps = await ReplaceAsync(B);
-        Assert.Contains("goes on with the replacement that was begun before", steps, StringComparison.Ordinal);
+        Assert.Contains("resuming the unfinished replacement", steps, StringComparison.Ordinal);
 
         Assert.NotEqual(before, await AuthorityAsync(A));
         await lab.UntilAsync(async () => (await Cluster.QueryAsync(A, "cluster", "authority", "show")).GetProperty("behind").GetArrayLength() == 0, "everybody followed");

@@ -164,7 +164,7 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         var result = await host.RunAsync(["bash", "-c", $"set -o pipefail; holdfast cluster profile {profile} 2>&1 | while IFS= read -r line; do read -r up _ </proc/uptime; echo \"$up $line\"; done"], TimeSpan.FromMinutes(3));
         var lines = result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (result.ExitCode != 0) return new(lines[^1], [], default);
-        return new(null, [.. Times("its member of etcd runs")], Times("every node's lease lives").LastOrDefault());
+        return new(null, [.. Times("its etcd member runs")], Times("every node's lease duration is").LastOrDefault());
 
         IEnumerable<TimeSpan> Times(string said) => lines.Where(line => line.Contains(said, StringComparison.Ordinal)).Select(line => TimeSpan.FromSeconds(double.Parse(line.Split(' ')[0], CultureInfo.InvariantCulture)));
     }

@@ -121,7 +121,7 @@ public abstract partial class ClusterStoreContract
         var begun = (await Task.WhenAll(jobs.Select(async job => (Job: job, Outcome: await BeginWithinAsync(job, First))))).ToLookup(each => each.Outcome is JobOutcome.Recorded);
 
         Assert.Equal(2, begun[true].Count());
-        Assert.All(begun[false], each => Assert.Contains("2 may be at once", Assert.IsType<JobOutcome.Refused>(each.Outcome).Reason, StringComparison.Ordinal));
+        Assert.All(begun[false], each => Assert.Contains("the concurrency limit is 2", Assert.IsType<JobOutcome.Refused>(each.Outcome).Reason, StringComparison.Ordinal));
         var (one, other) = (begun[true].First(), begun[true].Last().Job);
         var waiting = begun[false].Select(each => each.Job).ToList();
         await Jobs.FinishAsync(one.Job, Run, ((JobOutcome.Recorded)one.Outcome).Ledger.Open!.Attempt!, Done, RetryPolicy.Usual, Due, None);
@@ -144,7 +144,7 @@ public abstract partial class ClusterStoreContract
         var begun = (await Task.WhenAll(jobs.Select(async job => (Job: job, Outcome: await BeginOnAsync(job, 2))))).ToLookup(each => each.Outcome is JobOutcome.Recorded);
 
         Assert.Equal(2, begun[true].Count());
-        Assert.All(begun[false], each => Assert.Contains($"on {First.Node}, whose settings let 2 jobs run at once", Assert.IsType<JobOutcome.Refused>(each.Outcome).Reason, StringComparison.Ordinal));
+        Assert.All(begun[false], each => Assert.Contains($"on {First.Node}, which is limited to 2 concurrent jobs", Assert.IsType<JobOutcome.Refused>(each.Outcome).Reason, StringComparison.Ordinal));
         var (one, waiting) = (begun[true].First(), begun[false].First().Job);
         await Jobs.FinishAsync(one.Job, Run, ((JobOutcome.Recorded)one.Outcome).Ledger.Open!.Attempt!, Done, RetryPolicy.Usual, Due, None);
         Assert.IsType<JobOutcome.Recorded>(await BeginOnAsync(waiting, 2));
@@ -156,8 +156,8 @@ public abstract partial class ClusterStoreContract
         await PlaceAsync(First);
         await SetAsync(First.Node, 1);
 
-        Assert.Contains("changed at this moment", Assert.IsType<JobOutcome.Refused>(await BeginOnAsync(Job, null)).Reason, StringComparison.Ordinal);
-        Assert.Contains("changed at this moment", Assert.IsType<JobOutcome.Refused>(await BeginOnAsync(Job, 2)).Reason, StringComparison.Ordinal);
+        Assert.Contains("modified concurrently", Assert.IsType<JobOutcome.Refused>(await BeginOnAsync(Job, null)).Reason, StringComparison.Ordinal);
+        Assert.Contains("modified concurrently", Assert.IsType<JobOutcome.Refused>(await BeginOnAsync(Job, 2)).Reason, StringComparison.Ordinal);
         Assert.IsType<JobOutcome.Recorded>(await BeginOnAsync(Job, 1));
     }
 

@@ -125,7 +125,7 @@ public sealed class EtcdFailoverTests : IAsyncLifetime
         var lost = await Assert.ThrowsAsync<StoreUnavailableException>(watcher.NextChangeAsync);
         _cluster.Member(follower).Continue();
 
-        Assert.Contains("no sign of life", lost.Message, StringComparison.Ordinal); // Not only by the slower HTTP/2 ping.
+        Assert.Contains("unresponsive", lost.Message, StringComparison.Ordinal); // Not only by the slower HTTP/2 ping.
     }
 
     [Fact]

@@ -18,11 +18,11 @@ internal static class AffinityRule
         var candidates = draft.Candidates(role);
         if (candidates.FirstOrDefault(c => c.Eligible && c.Node != owner) is not { } next)
         {
-            draft.Wait(role, Because.Of("affinity", $"{role.Name} stays on {owner} although {why}: no other node can take it.", CandidateRanking.Evidence(candidates)));
+            draft.Wait(role, Because.Of("affinity", $"{role.Name} stays on {owner} although {why}: no other node is eligible.", CandidateRanking.Evidence(candidates)));
             return;
         }
 
-        draft.Place(role, placement.Releasing(ChangeKind.Affinity, next.Node), Because.Of("affinity", $"{role.Name} leaves {owner} for {next.Node}, because {why}.", $"{next}"));
+        draft.Place(role, placement.Releasing(ChangeKind.Affinity, next.Node), Because.Of("affinity", $"{role.Name} moves from {owner} to {next.Node} because {why}.", $"{next}"));
         draft.Loads.Put(role, next.Node);
     }
 }

@@ -16,7 +16,7 @@ internal static class Assignment
         if (chosen is null && ComesWithItsNode(draft, role)) return;
         if (chosen is null)
         {
-            draft.Wait(role, Because.Of("no-candidate", $"No node can take {role.Name} now.", [.. Facts(lostOwner), .. CandidateRanking.Evidence(candidates)]));
+            draft.Wait(role, Because.Of("no-candidate", $"No node is currently eligible to run {role.Name}.", [.. Facts(lostOwner), .. CandidateRanking.Evidence(candidates)]));
             return;
         }
 
@@ -24,7 +24,7 @@ internal static class Assignment
         if (!role.IsOfClient) draft.Tiers.OnItsWay(role); // Nobody waits for a machine that may be asleep.
         if (blocking is not null)
         {
-            draft.Wait(role, Because.Of("start-tier", $"{role.Name} (tier {role.Spec.StartTier}) is started after {blocking.Name} (tier {blocking.Spec.StartTier}) has come online.", Facts(lostOwner)));
+            draft.Wait(role, Because.Of("start-tier", $"{role.Name} (tier {role.Spec.StartTier}) starts after {blocking.Name} (tier {blocking.Spec.StartTier}) is online.", Facts(lostOwner)));
             return;
         }
 
@@ -56,7 +56,7 @@ internal static class Assignment
         var places = recent.GroupBy(failure => failure.From).OrderBy(on => on.Key).Select(on => $"{CandidateRanking.Times(on.Count())} on {on.Key}");
         var last = role.Placement.Value.History.FirstOrDefault(decision => decision.Kind == ChangeKind.ResourceFailure)?.Because.Sentence.TrimEnd('.');
         return Because.Of("budget-spent",
-            $"{role.Name} failed {string.Join(", ", places)}; {role.Spec.Failovers.Count} in {role.Spec.Failovers.Period.Spoken()} are allowed.{(last is null ? "" : $" At last, {last}.")} {(until is { } end ? $"It is in quarantine and tried again by itself at {MaintenanceMode.Instant(end)}; sooner" : "Find the cause, then")}: holdfast role start {role.Name}",
+            $"{role.Name} failed {string.Join(", ", places)}; the failover limit is {role.Spec.Failovers.Count} in {role.Spec.Failovers.Period.Spoken()}.{(last is null ? "" : $" Last failure: {last}.")} {(until is { } end ? $"It is in quarantine and will be retried at {MaintenanceMode.Instant(end)}. To retry now" : "Fix the cause, then")}: holdfast role start {role.Name}",
             [.. recent.Select(failure => $"failed on {failure.From} at {failure.At:u}")]);
     }
 
@@ -80,15 +80,15 @@ internal static class Assignment
         var from = role.Placement.Value.Owner;
         return kind switch
         {
-            ChangeKind.NodeLost => $"{to} takes {role.Name}, because the lease of {from} ended.",
-            ChangeKind.ResourceFailure when to == from => $"{to} tries {role.Name} again{(role.IsBound ? "" : ": no other node can take it")}.",
-            ChangeKind.ResourceFailure => $"{to} takes {role.Name}, because it did not work on {from}.",
-            ChangeKind.PlannedMove => $"{to} takes {role.Name}, because a move was asked for.",
-            ChangeKind.Drain => $"{to} takes {role.Name}, because {from} is being drained.",
-            ChangeKind.Failback => $"{to} takes {role.Name} back, because it is a more preferred owner than {from}.",
-            ChangeKind.LoadSpread => $"{to} takes {role.Name}, because {from} carried more.",
-            ChangeKind.NodeUnhealthy => $"{to} takes {role.Name}, because {from} was unwell.",
-            ChangeKind.Affinity => $"{to} takes {role.Name}, because of the roles that it goes with or is kept apart from.",
+            ChangeKind.NodeLost => $"{to} takes over {role.Name} because the lease of {from} ended.",
+            ChangeKind.ResourceFailure when to == from => $"{to} retries {role.Name}{(role.IsBound ? "" : ": no other node is eligible")}.",
+            ChangeKind.ResourceFailure => $"{to} takes over {role.Name} because it failed on {from}.",
+            ChangeKind.PlannedMove => $"{to} takes over {role.Name} because a move was requested.",
+            ChangeKind.Drain => $"{to} takes over {role.Name} because {from} is being drained.",
+            ChangeKind.Failback => $"{to} takes {role.Name} back because it is preferred over {from}.",
+            ChangeKind.LoadSpread => $"{to} takes over {role.Name} because {from} had a higher load.",
+            ChangeKind.NodeUnhealthy => $"{to} takes over {role.Name} because {from} was unhealthy.",
+            ChangeKind.Affinity => $"{to} takes over {role.Name} to satisfy affinity or anti-affinity rules.",
             _ => $"{to} starts {role.Name}, which had no owner.",
         };
     }

@@ -13,7 +13,7 @@ internal static class EverywhereRule
             if (draft.View.Placements.Values.Any(placement => placement.Value.Role.Role == name && !placement.Value.IsFree)) continue;
 
             var own = draft.View.Placements.TryGetValue(name, out var placed) ? placed.Revision : 0;
-            draft.Add(new PlanStep.RemoveRole(name, declared.Revision, own, Because.Of("delete", $"{name} is being deleted and runs nowhere any more.")));
+            draft.Add(new PlanStep.RemoveRole(name, declared.Revision, own, Because.Of("delete", $"{name} is being deleted and has stopped on all nodes.")));
         }
     }
 }

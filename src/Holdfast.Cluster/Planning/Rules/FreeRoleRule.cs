@@ -24,7 +24,7 @@ internal static class FreeRoleRule
         }
 
         draft.Place(role, placement.Released(ChangeKind.FirstStart) with { Failures = [] },
-            Because.Of("quarantine-over", $"The quarantine of {role.Name} is over, its failures are forgotten, and it is tried again."));
+            Because.Of("quarantine-over", $"The quarantine of {role.Name} has ended. Its failure count is reset and it will be retried."));
     }
 
     private static void Remove(PlanDraft draft, RoleState role)
@@ -39,7 +39,7 @@ internal static class FreeRoleRule
 
         if (role.IsInstance) return; // The role is removed as a whole, when it is free everywhere.
         draft.Add(new PlanStep.RemoveRole(role.Name, role.SpecRevision, role.Placement.Revision,
-            Because.Of("delete", $"{role.Name} is being deleted and nobody owns it.")));
+            Because.Of("delete", $"{role.Name} is being deleted and has no owner.")));
     }
 
     private static ChangeKind KindOfStart(ChangeKind recorded) => recorded is ChangeKind.Stop or ChangeKind.BudgetSpent ? ChangeKind.FirstStart : recorded;
@@ -47,5 +47,5 @@ internal static class FreeRoleRule
     private static Because WhyFailed(RoleState role) =>
         role.Placement.Value.History is [{ Phase: PlacementPhase.Failed } last, ..]
             ? last.Because
-            : Because.Of("budget-spent", $"{role.Name} failed too often. Find the cause, then: holdfast role start {role.Name}");
+            : Because.Of("budget-spent", $"{role.Name} exceeded its failover limit. Fix the cause, then: holdfast role start {role.Name}");
 }

@@ -17,8 +17,8 @@ internal static class LoadSpreadRule
 
         if (Best(draft) is not { } best) return;
 
-        var because = Because.Of("load-spread", $"{best.Role.Name} moves from {best.Role.Placement.Value.Owner} to {best.To.Node}, which carries less.",
-            $"load {best.LoadHere} against {best.LoadThere}; {best.Role.Name} counts for {best.Role.Weight}");
+        var because = Because.Of("load-spread", $"{best.Role.Name} moves from {best.Role.Placement.Value.Owner} to {best.To.Node}, which has a lower load.",
+            $"load {best.LoadHere} versus {best.LoadThere}; {best.Role.Name} has weight {best.Role.Weight}");
         draft.Place(best.Role, best.Role.Placement.Value.Releasing(ChangeKind.LoadSpread, best.To.Node), because);
     }
 

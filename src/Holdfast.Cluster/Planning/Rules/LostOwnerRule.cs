@@ -23,7 +23,7 @@ internal static class LostOwnerRule
         }
 
         draft.Place(role, placement.Released(ChangeKind.Stop),
-            Because.Of("stop", $"{role.Name} shall be offline, and the lease of {placement.Owner} ended.", fate.Evidence), fate);
+            Because.Of("stop", $"{role.Name} is set to offline, and the lease of {placement.Owner} ended.", fate.Evidence), fate);
     }
 
     // A role that was leaving because it failed has used its failover; the loss of the node does not change that.

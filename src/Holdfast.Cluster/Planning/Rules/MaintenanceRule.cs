@@ -16,7 +16,7 @@ internal static class MaintenanceRule
         draft.LookAgainIn(mode.Maintenance.Until - draft.Wall);
         if (IsBetweenOwners(role)) return false;
         if (WhatIsAmiss(draft, role) is { } amiss)
-            draft.Wait(role, Because.Of("maintenance", $"{role.Name} {mode.Phrase}: {amiss}, and nothing is done about it. To end that: {mode.HowToEnd(role.Spec)}"));
+            draft.Wait(role, Because.Of("maintenance", $"{role.Name} {mode.Phrase}: {amiss}, but automatic recovery is disabled. To end maintenance: {mode.HowToEnd(role.Spec)}"));
         return true;
     }
 
@@ -35,14 +35,14 @@ internal static class MaintenanceRule
     private static (Maintenance? Next, Because Because)? Next(PlanDraft draft, string what, Maintenance maintenance)
     {
         var now = draft.Wall;
-        if (!maintenance.IsInEffect(now)) return (null, Because.Of("maintenance-ended", $"{what} is out of maintenance again, which ended at {MaintenanceMode.Instant(maintenance.Until)} as it was to."));
+        if (!maintenance.IsInEffect(now)) return (null, Because.Of("maintenance-ended", $"{what} is out of maintenance, which ended as scheduled at {MaintenanceMode.Instant(maintenance.Until)}."));
 
         var due = maintenance.RemindersDue(now);
         draft.LookAgainIn((due < Maintenance.MostReminders ? maintenance.ReminderAt(due + 1) : maintenance.Until) - now);
         if (due <= maintenance.Reminders) return null;
 
         return (maintenance with { Reminders = due }, Because.Of("maintenance-reminder",
-            $"{what} is in maintenance since {MaintenanceMode.Instant(maintenance.Since)} and stays so until {MaintenanceMode.Instant(maintenance.Until)}{(maintenance.Reason is { } reason ? $" ({reason})" : "")}: nothing is done when something fails."));
+            $"{what} is in maintenance from {MaintenanceMode.Instant(maintenance.Since)} until {MaintenanceMode.Instant(maintenance.Until)}{(maintenance.Reason is { } reason ? $" ({reason})" : "")}: automatic recovery is disabled."));
     }
 
     private static bool IsBetweenOwners(RoleState role) => role is { IsWantedOnline: true, Placement.Value: { Phase: PlacementPhase.Released, Owner: not null, Kind: not (ChangeKind.FirstStart or ChangeKind.Stop or ChangeKind.NodeLost) } };
@@ -51,8 +51,8 @@ internal static class MaintenanceRule
     {
         { IsFree: true } => role.IsWantedOnline ? "it has no owner" : null,
         var placement when draft.Judgement.FateOfOwner(placement) is { } fate => $"its owner {placement.Owner} was lost ({fate.Evidence})",
-        { Phase: PlacementPhase.Assigned } placement when !role.IsWantedOnline => $"it shall be offline and is on {placement.Owner}",
-        { Phase: PlacementPhase.Assigned } placement when role.Status is { GivenUp: true } status => $"it does not work on {placement.Owner} ({status.Reason.TrimEnd('.')})",
+        { Phase: PlacementPhase.Assigned } placement when !role.IsWantedOnline => $"it is set to offline and is still on {placement.Owner}",
+        { Phase: PlacementPhase.Assigned } placement when role.Status is { GivenUp: true } status => $"it failed on {placement.Owner} ({status.Reason.TrimEnd('.')})",
         _ => null,
     };
 }

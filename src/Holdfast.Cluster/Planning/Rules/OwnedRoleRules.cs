@@ -28,8 +28,8 @@ internal static class OwnedRoleRules
     {
         if (role.IsWantedOnline) return false;
 
-        var why = role.SpecRevision == 0 ? "it is not declared any more" : role.Spec.Deleting ? "it is being deleted"
-            : role.IsBound && draft.Judgement[placement.Owner!.Value].Record?.Intent == NodeIntent.Draining ? $"{placement.Owner} is being drained" : "it shall be offline";
+        var why = role.SpecRevision == 0 ? "it is no longer configured" : role.Spec.Deleting ? "it is being deleted"
+            : role.IsBound && draft.Judgement[placement.Owner!.Value].Record?.Intent == NodeIntent.Draining ? $"{placement.Owner} is being drained" : "a stop was requested";
         draft.Place(role, placement.Releasing(ChangeKind.Stop), Because.Of("stop", $"{role.Name} is taken offline: {why}."));
         return true;
     }
@@ -39,7 +39,7 @@ internal static class OwnedRoleRules
         if (role.Status is not { GivenUp: true } status) return false;
 
         var recent = FailureBudget.Recent(role.Spec, placement, draft.Wall).Add(new(owner, draft.Wall));
-        var because = Because.Of("resource-failure", $"{role.Name} does not work on {owner}: {status.Reason}",
+        var because = Because.Of("resource-failure", $"{role.Name} failed on {owner}: {status.Reason}",
             $"failure {recent.Length} within {role.Spec.Failovers.Period.Spoken()}, {role.Spec.Failovers.Count} allowed");
         draft.Place(role, placement.Releasing(ChangeKind.ResourceFailure) with { Failures = recent }, because);
         draft.Loads.Remove(role);
@@ -66,16 +66,16 @@ internal static class OwnedRoleRules
             // A job has nothing to do here without the role that it goes with, and must not keep the node from becoming empty: it comes back where that does.
             if (role.Spec.IsJobOnly() && draft.Relations.FindNowhere(role.Spec) is { } nowhere)
             {
-                draft.Place(role, placement.Releasing(kind), Because.Of(rule, $"{role.Name} leaves {owner}, because {why}, and waits for {nowhere}, which it goes with."));
+                draft.Place(role, placement.Releasing(kind), Because.Of(rule, $"{role.Name} leaves {owner} because {why}, and waits for colocated role {nowhere}."));
                 draft.Loads.Remove(role);
                 return;
             }
 
-            draft.Wait(role, Because.Of(rule, $"{role.Name} stays on {owner} although {why}: no other node can take it.", CandidateRanking.Evidence(candidates)));
+            draft.Wait(role, Because.Of(rule, $"{role.Name} stays on {owner} although {why}: no other node is eligible.", CandidateRanking.Evidence(candidates)));
             return;
         }
 
-        draft.Place(role, placement.Releasing(kind), Because.Of(rule, $"{role.Name} leaves {owner}, because {why}.", $"{next}"));
+        draft.Place(role, placement.Releasing(kind), Because.Of(rule, $"{role.Name} leaves {owner} because {why}.", $"{next}"));
         draft.Loads.Remove(role);
     }
 }

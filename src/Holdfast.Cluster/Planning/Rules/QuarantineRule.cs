@@ -37,12 +37,12 @@ internal static class QuarantineRule
         var reason = $"was lost {CandidateRanking.Times(recent.Count)} within {policy.Losses.Period.Spoken()}, {policy.Losses.Count} allowed";
         var until = draft.Wall + policy.Time;
         draft.Add(new PlanStep.UpdateNode(record with { Losses = [.. recent], Quarantine = new(draft.Wall, until, reason) }, revision,
-            Because.Of("quarantine-begun", $"Node {record.Name} is in quarantine until {MaintenanceMode.Instant(until)}, because it {reason}: it is given roles only when no other node can take them. To end that: holdfast node resume {record.Name}")));
+            Because.Of("quarantine-begun", $"Node {record.Name} is in quarantine until {MaintenanceMode.Instant(until)}, because it {reason}: it receives roles only as a last resort. To end the quarantine: holdfast node resume {record.Name}")));
     }
 
     private static void End(PlanDraft draft, NodeRecord record, Quarantine quarantine, long revision)
     {
         if (draft.Wall < quarantine.Until) draft.LookAgainIn(quarantine.Until - draft.Wall);
-        else draft.Add(new PlanStep.UpdateNode(record with { Quarantine = null }, revision, Because.Of("quarantine-ended", $"Node {record.Name} is out of quarantine and may be given roles again.")));
+        else draft.Add(new PlanStep.UpdateNode(record with { Quarantine = null }, revision, Because.Of("quarantine-ended", $"Node {record.Name} is out of quarantine and accepts roles again.")));
     }
 }

@@ -39,11 +39,11 @@ internal sealed class GrpcChannel : IDisposable
             // The trailers, and the status in them, are there once the end was read.
             if (answer is not null && await GrpcFrame.ReadAsync(stream, method.Parser, cancellationToken) is not null)
             {
-                throw new GrpcException(GrpcCode.Unknown, "More than one answer came to one question.", mayHaveBeenSent: true);
+                throw new GrpcException(GrpcCode.Unknown, "Received multiple responses to one request.", mayHaveBeenSent: true);
             }
 
             ThrowUnlessOk(response, response.TrailingHeaders, isEnd: true);
-            return answer ?? throw new GrpcException(GrpcCode.Unknown, "The answer is empty.", mayHaveBeenSent: true);
+            return answer ?? throw new GrpcException(GrpcCode.Unknown, "The response is empty.", mayHaveBeenSent: true);
         }
         catch (Exception e) when (IsConnectionFailure(e, cancellationToken))
         {
@@ -71,14 +71,14 @@ internal sealed class GrpcChannel : IDisposable
     {
         if (response.StatusCode != HttpStatusCode.OK)
         {
-            throw new GrpcException(GrpcCode.Unavailable, $"etcd answered HTTP {(int)response.StatusCode}.", mayHaveBeenSent: true);
+            throw new GrpcException(GrpcCode.Unavailable, $"etcd returned HTTP {(int)response.StatusCode}.", mayHaveBeenSent: true);
         }
 
         if (!headers.TryGetValues("grpc-status", out var values))
         {
             if (isEnd)
             {
-                throw new GrpcException(GrpcCode.Unavailable, "The answer was cut off before its status.", mayHaveBeenSent: true);
+                throw new GrpcException(GrpcCode.Unavailable, "The response was cut off before its status.", mayHaveBeenSent: true);
             }
 
             return;
@@ -103,12 +103,12 @@ internal sealed class GrpcChannel : IDisposable
     /// <summary>Says what went wrong with the connection.</summary>
     internal static string Reason(Exception e, Uri address) => e switch
     {
-        OperationCanceledException => "no connection in time",
+        OperationCanceledException => "connection timed out",
         HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError } => e.Message,
 
         // All that .NET reports when etcd wants a client certificate and gets none, or one that it does not accept.
         HttpRequestException { InnerException: IOException inner } when address.Scheme == Uri.UriSchemeHttps =>
-            $"{inner.Message} If this goes on, etcd does not accept the client certificate.",
+            $"{inner.Message} If this persists, etcd is rejecting the client certificate.",
         HttpRequestException { InnerException: { } inner } => $"{e.Message} {inner.Message}",
         _ => e.Message,
     };

@@ -46,7 +46,7 @@ internal static class GrpcFrame
             var length = read == HeaderBytes ? BinaryPrimitives.ReadInt32BigEndian(buffer.AsSpan(1)) : -1;
             if (buffer[0] != 0 || length is < 0 or > MaxMessageBytes)
             {
-                throw new GrpcException(GrpcCode.Unavailable, "The answer is not a gRPC message.", mayHaveBeenSent: true);
+                throw new GrpcException(GrpcCode.Unavailable, "The response is not a gRPC message.", mayHaveBeenSent: true);
             }
 
             if (length > buffer.Length)
