@@ -8,9 +8,6 @@ namespace Holdfast.Leash;
 /// <summary>The guard process <c>holdfast-leash</c>.</summary>
 internal static class Program
 {
-    /// <summary>Makes the leash ignore its deadline, to prove that a measurement sees two owners. Never for production.</summary>
-    public const string FaultVariable = "HOLDFAST_LEASH_FAULT";
-
     private const string Usage = """
         holdfast-leash: ends everything that belongs to a role when the node's lease is over.
 
@@ -21,7 +18,7 @@ internal static class Program
           --state DIR          state folder [HOLDFAST_STATE, /var/lib/holdfast]
           --kill-time MS       K, until the agent says its own: everything is gone this long after the deadline [120]
           --stop-time SECONDS  how long the agent may hand over its roles at the end [30]
-          --reset-when-stuck   reset the machine when something outlives the deadline by K
+          --reset-when-stuck   reset the machine when a resource can still write K after the deadline
           --watchdog DEVICE    have this device reset the machine when the leash stands still. Only the leases of the timing profile
                                wan are long enough for it to do so before another node takes over; with others the log says watchdog-late
           --no-standby-agent   do not keep a second agent waiting: less memory, but when the agent is killed its lease may run out
@@ -31,11 +28,14 @@ internal static class Program
         Exit codes: 0 ended clean, 1 could not start or could not end everything, 2 wrong usage.
         """;
 
-    public static int Main(string[] arguments)
+    public static int Main(string[] arguments) => Execute(arguments, ignoreDeadline: false);
+
+    /// <param name="ignoreDeadline">The deliberate fault. Only the entry point of the test assembly sets it.</param>
+    internal static int Execute(string[] arguments, bool ignoreDeadline)
     {
         try
         {
-            return Run(arguments);
+            return Run(arguments, ignoreDeadline);
         }
         catch (UsageException wrong)
         {
@@ -53,14 +53,14 @@ internal static class Program
         }
     }
 
-    private static int Run(string[] arguments)
+    private static int Run(string[] arguments, bool ignoreDeadline)
     {
         var sweep = false;
         var settings = new LeashSettings
         {
             RunDirectory = Environment.GetEnvironmentVariable("HOLDFAST_RUN") ?? "/run/holdfast",
             StateDirectory = Environment.GetEnvironmentVariable("HOLDFAST_STATE") ?? "/var/lib/holdfast",
-            IgnoreDeadline = Environment.GetEnvironmentVariable(FaultVariable) == "ignore-deadline",
+            IgnoreDeadline = ignoreDeadline,
         };
         for (var i = 0; i < arguments.Length; i++)
         {
@@ -110,7 +110,7 @@ internal static class Program
         Directory.CreateDirectory(settings.RunDirectory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         File.SetUnixFileMode(settings.RunDirectory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         Spawn.KeepInheritedDescriptors();
-        if (settings.IgnoreDeadline) Log.Write("FAULT", $"{FaultVariable}=ignore-deadline: this leash DOES NOT END ANYTHING at its deadline and lies about it. Roles WILL run twice.");
+        if (settings.IgnoreDeadline) Log.Write("FAULT", "ignore-deadline: this leash DOES NOT END ANYTHING at its deadline and lies about it. Roles WILL run twice.");
         return new LeashHost(settings).Run(Requirements.Probe(settings.Unprivileged));
     }
 

@@ -11,7 +11,7 @@ namespace Holdfast.Leash.Guarding;
 /// The thread that enforces the deadline. It latches and kills every namespace by itself, without the queue, without allocating and without a call that could wait for
 /// anything; its siblings remove addresses, cut file systems off and unmount. It repeats until everything is verified gone.
 /// </summary>
-internal sealed class Guard(LeashShell shell) : GuardThread("guard", shell)
+internal sealed class Guard(LeashShell shell, ResetRecorder recorder) : GuardThread("guard", shell)
 {
     private const long Millisecond = 1_000_000;
 
@@ -19,8 +19,11 @@ internal sealed class Guard(LeashShell shell) : GuardThread("guard", shell)
     private volatile Watchdog? _watchdog;
     private bool _resetting;
 
-    /// <summary>Gets whether the sweep has outlived K.</summary>
+    /// <summary>Gets whether the sweep has outlived K and something can still write.</summary>
     public bool Stuck { get; private set; }
+
+    /// <summary>Gets whether the sweep has outlived K, but nothing that is left can write.</summary>
+    public bool Slow { get; private set; }
 
     /// <summary>Feeds a watchdog from now on.</summary>
     public void Feed(Watchdog watchdog)
@@ -33,6 +36,7 @@ internal sealed class Guard(LeashShell shell) : GuardThread("guard", shell)
     {
         bool sweeping, told;
         long? left = null;
+        UnitEntry? hazard = null;
         TimeSpan killTime;
         var next = Never;
         lock (Shell.Gate)
@@ -45,9 +49,15 @@ internal sealed class Guard(LeashShell shell) : GuardThread("guard", shell)
                 told |= Sweep(core);
                 told |= core.TrySettle(BootClock.Now);
                 sweeping = !core.Clean;
-                var stuck = sweeping && core.Patience(now, Shell.KillTime) < TimeSpan.Zero;
-                told |= stuck != Stuck;
-                Stuck = stuck;
+                var patience = core.Patience(now, Shell.KillTime);
+                var overdue = sweeping && patience < TimeSpan.Zero;
+                // Half of K ahead, which is the time that the recorder has for its report.
+                var lead = (Shell.KillTime / 2) - patience;
+                if (sweeping && lead >= TimeSpan.Zero) hazard = WriteHazard.Find(core, lead);
+                var stuck = overdue && hazard is not null && WriteHazard.Find(core, -patience) is not null;
+                var slow = overdue && !stuck;
+                told |= stuck != Stuck || slow != Slow;
+                (Stuck, Slow) = (stuck, slow);
             }
             else if (core is { Armed: true, Expired: false })
             {
@@ -58,6 +68,7 @@ internal sealed class Guard(LeashShell shell) : GuardThread("guard", shell)
             killTime = Shell.KillTime;
         }
 
+        recorder.Expect(hazard);
         if (told)
         {
             Shell.WakeGuards();
@@ -65,7 +76,7 @@ internal sealed class Guard(LeashShell shell) : GuardThread("guard", shell)
         }
 
         if (sweeping) next = now.BootNanoseconds + SweepAgain();
-        if (_watchdog is { } watchdog && !sweeping)
+        if (_watchdog is { } watchdog && (!sweeping || Slow))
         {
             watchdog.Feed(left, killTime);
             next = Math.Min(next, now.BootNanoseconds + Watchdog.FeedEvery);
@@ -108,7 +119,7 @@ internal sealed class Guard(LeashShell shell) : GuardThread("guard", shell)
 
     private long SweepAgain()
     {
-        if (!Stuck) return Millisecond / 2;
+        if (!Stuck) return Slow ? 5 * Millisecond : Millisecond / 2;
         if (Shell.Settings.ResetWhenStuck && !_resetting)
         {
             // The last resort (leases rule 15): what cannot be ended may write on. Nothing is synchronised to disk, on purpose.

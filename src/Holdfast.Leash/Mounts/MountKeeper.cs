@@ -31,6 +31,7 @@ internal sealed class MountKeeper(LeashShell shell, MountUnit unit) : GuardThrea
         unit.ShutDown(); // First: what waited to be written must not be written now.
         ThawWhenDue(now);
         unit.ThawWhenShutDown();
+        unit.Drain();
         // A stranger's open file keeps it busy. Lazily detached it is at least out of reach; clean it is only when the device is free.
         unit.Mount.TryDetach(lazily: ++_passes > PassesBeforeLazy);
         if (!unit.Mount.IsReleased()) return BootClock.Now.BootNanoseconds + Millisecond;

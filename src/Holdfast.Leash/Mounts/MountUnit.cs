@@ -9,6 +9,12 @@ internal sealed class MountUnit(MountRequest request) : UnitEntry(request.Unit, 
 {
     private int _rootFd = -1;
     private int _cutFd = -1;
+    private DeviceDrain? _drain;
+    private bool _isShutDown;
+    private volatile bool _isDrained;
+
+    /// <summary>Gets whether the file system is shut down and its device has completed every write.</summary>
+    public bool IsDrained => _isDrained;
 
     /// <summary>Gets or sets the mounted thing, with its paths ready for the kernel; its target is without links once that was looked for.</summary>
     public FileSystemMount Mount { get; set; } = new(request.Device, request.Target);
@@ -20,7 +26,14 @@ internal sealed class MountUnit(MountRequest request) : UnitEntry(request.Unit, 
     public Freeze? Freeze { get; set; }
 
     /// <summary>Takes the descriptor of the mounted root in care. It is what the kill path works through, since a path could lead elsewhere by then.</summary>
-    public void Keep(int rootFd) => Interlocked.Exchange(ref _rootFd, rootFd);
+    public void Keep(int rootFd)
+    {
+        _drain = new DeviceDrain(Mount);
+        Interlocked.Exchange(ref _rootFd, rootFd);
+    }
+
+    /// <summary>After the shutdown, completes the writes that the device already had. Waits for the disk.</summary>
+    public void Drain() => _isDrained = _isDrained || (_isShutDown && _drain!.TryDrain());
 
     /// <summary>Gives the descriptor to the caller, who closes it: while it is open nothing can be unmounted.</summary>
     public int TakeRoot() => Interlocked.Exchange(ref _rootFd, -1);
@@ -30,7 +43,7 @@ internal sealed class MountUnit(MountRequest request) : UnitEntry(request.Unit, 
     {
         var root = TakeRoot();
         if (root < 0) return;
-        FileSystemMount.ShutDown(root);
+        _isShutDown = FileSystemMount.ShutDown(root);
         Close(Interlocked.Exchange(ref _cutFd, root));
     }
 

@@ -13,10 +13,12 @@ internal sealed class AnyMountRevocation(string target) : Revocation
 
     private readonly string _target = MountUnits.TryRealPath(target) ?? target;
     private FileSystemMount? _own;
+    private DeviceDrain? _drain;
     private int _steps;
 
     public override bool Step(RevocationPass pass)
     {
+        IsSilenced = IsSilenced || _drain?.TryDrain() == true;
         var table = MountTable.Read();
         if (table.LastOrDefault(entry => entry.Target == _target) is not { } mounted) return _own?.IsReleased() ?? true;
         var lazily = pass.Urgent && (++_steps > StepsBeforeLazy || pass.IsLast); // When nothing hurries, busy is an answer.
@@ -29,7 +31,7 @@ internal sealed class AnyMountRevocation(string target) : Revocation
         if (_own?.Device != mounted.Source) _own = new FileSystemMount(mounted.Source, _target);
         if (pass.Urgent)
         {
-            _own.ShutDownIfMounted();
+            ShutDown(_own);
         }
         else if (_own.LookAndOpen() is var root and >= 0)
         {
@@ -40,5 +42,14 @@ internal sealed class AnyMountRevocation(string target) : Revocation
 
         _own.TryDetach(lazily);
         return false; // The next look verifies.
+    }
+
+    private void ShutDown(FileSystemMount mount)
+    {
+        var root = mount.LookAndOpen();
+        if (root < 0) return;
+        if (FileSystemMount.ShutDown(root)) _drain ??= new DeviceDrain(mount);
+        FileSystemMount.Thaw(root); // Writers that wait for a frozen file system cannot be killed.
+        Libc.close(root);
     }
 }

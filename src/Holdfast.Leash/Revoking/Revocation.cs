@@ -8,6 +8,9 @@ namespace Holdfast.Leash.Revoking;
 /// <summary>One line of the revoke list, and how far its revocation has come. Used by one thread at a time.</summary>
 internal abstract class Revocation
 {
+    /// <summary>Gets whether the effect can no longer write, even though it is not yet verified gone.</summary>
+    public bool IsSilenced { get; protected set; }
+
     /// <summary>Tries once, without waiting for anything. Returns whether the effect is verified gone <em>now</em>.</summary>
     public abstract bool Step(RevocationPass pass);
 

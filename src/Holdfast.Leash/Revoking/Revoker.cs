@@ -41,7 +41,15 @@ internal sealed class Revoker(LeashShell shell) : GuardThread("revocations", she
             lock (Shell.Gate) over = unit.Phase != UnitPhase.Pending && unit.IsOver();
             // Each is tried while the unit's processes still die; what counts is one look at all of them after that.
             var gone = true;
-            foreach (var revocation in unit.Revocations) gone &= revocation.Step(new(_netlink, urgent, over));
+            var silenced = true;
+            foreach (var revocation in unit.Revocations)
+            {
+                var revoked = revocation.Step(new(_netlink, urgent, over));
+                gone &= revoked;
+                silenced &= revoked || revocation.IsSilenced;
+            }
+
+            unit.AreEffectsSilenced = silenced;
             if (over && gone)
             {
                 unit.IsRevoked = true;

@@ -26,6 +26,7 @@ internal sealed class ServiceRevocation(string service, string grant, string con
         var granted = !new FileRevocation(grant).Step(pass);
         // A start that had passed its assertion before goes on from command to command: each finds itself frozen before it can do anything, and is killed, until the manager gives up.
         var lives = pass.Urgent && Hierarchies.Count(hierarchy => Write(hierarchy, "cgroup.freeze", '1') && KillIn(hierarchy)) > 0;
+        IsSilenced |= lives && !granted;
         if (!_stopped.Step(pass) || granted || lives) return false;
         foreach (var hierarchy in Hierarchies) Write(hierarchy, "cgroup.freeze", '0'); // The manager may keep the empty group for the next start.
         return true;

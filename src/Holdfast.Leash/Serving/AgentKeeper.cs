@@ -96,7 +96,7 @@ internal sealed class AgentKeeper(LeashShell shell)
         string[] ahead = shell.Settings.Unprivileged ? [] : ["nice", "-n", $"{(standsBy ? StandbyNice : AgentNice)}"];
         string[] chain = [.. ahead, "setpriv", "--pdeathsig", "KILL", "--", "sh", "-c", $"[ \"$PPID\" = {Environment.ProcessId} ] || exit 125; exec \"$@\"", "agent", .. shell.Settings.Agent];
         var environment = Environment.GetEnvironmentVariables().Cast<System.Collections.DictionaryEntry>()
-            .Where(variable => (string)variable.Key is not ("HOLDFAST_RUN" or "HOLDFAST_STATE" or Program.FaultVariable)).Select(variable => $"{variable.Key}={variable.Value}")
+            .Where(variable => (string)variable.Key is not ("HOLDFAST_RUN" or "HOLDFAST_STATE")).Select(variable => $"{variable.Key}={variable.Value}")
             .Concat(RuntimeSettings).Append($"HOLDFAST_RUN={shell.Settings.RunDirectory}").Append($"HOLDFAST_STATE={shell.Settings.StateDirectory}").ToArray();
         shell.Starts.Do(() => (Id: Spawn.Start(chain, environment, 0, 1, 2, -1, newSession: false, out var descriptor), Descriptor: descriptor), started => Launched(name, started.Id, started.Descriptor, standsBy));
     }

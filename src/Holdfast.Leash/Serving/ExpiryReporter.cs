@@ -12,6 +12,7 @@ internal sealed class ExpiryReporter(LeashShell shell, RevokeList revokes, Guard
     private long _expiredTold;
     private long _cleanTold;
     private bool _stuckTold;
+    private long _slowTold;
 
     public void Look()
     {
@@ -48,6 +49,14 @@ internal sealed class ExpiryReporter(LeashShell shell, RevokeList revokes, Guard
             TimeSpan killTime;
             lock (shell.Gate) (left, killTime) = (shell.Core.Describe(), shell.KillTime);
             Log.Write("stuck", $"not clean {killTime.TotalMilliseconds:0} ms after the deadline, still there: {left}{(shell.Settings.ResetWhenStuck ? "; resetting the machine" : "")}");
+        }
+
+        if (guard.Slow && _slowTold != incarnation)
+        {
+            _slowTold = incarnation;
+            string left;
+            lock (shell.Gate) left = shell.Core.Describe();
+            Log.Write("slow-exit", $"no reset is needed, these can no longer write and are still exiting: {left}");
         }
 
         _stuckTold = guard.Stuck;

@@ -69,7 +69,9 @@ internal sealed class LeashHost
     private Guard Guard(LeashShell shell, out RevokeList revokes, out Revoker revoker)
     {
         revokes = new RevokeList(_settings.RunDirectory);
-        var guard = new Guard(shell);
+        var recorder = new ResetRecorder(shell);
+        recorder.ReportPreviousBoot();
+        var guard = new Guard(shell, recorder);
         var addresses = new AddressKeeper(shell);
         var outside = revoker = new Revoker(shell);
         shell.WakeGuards = () =>
@@ -80,7 +82,7 @@ internal sealed class LeashHost
             WakeMounts(shell);
         };
         WarmUp();
-        return guard.Start() && addresses.Start() && outside.Start() ? guard : throw new IOException("The machine has no room for the threads that end roles at the deadline.");
+        return recorder.Start() && guard.Start() && addresses.Start() && outside.Start() ? guard : throw new IOException("The machine has no room for the threads that end roles at the deadline.");
     }
 
     private static void WakeMounts(LeashShell shell)
@@ -97,6 +99,7 @@ internal sealed class LeashHost
     {
         Libc.PidFdSendSignal(-1, 0);
         Libc.HasExited(-1);
+        PidNamespace.IsKilled(Environment.ProcessId, -1);
         MountUnitWarmUp();
         using var netlink = new Netlink();
         var nowhere = new InterfaceAddress("none", int.MaxValue, System.Net.IPAddress.Parse("192.0.2.1"), 32);
@@ -114,6 +117,7 @@ internal sealed class LeashHost
             var nothing = new FileSystemMount("/dev/null/nothing", "/dev/null/nothing");
             nothing.TryDetach(lazily: false);
             nothing.IsReleased();
+            new DeviceDrain(nothing).TryDrain();
         }
     }
 

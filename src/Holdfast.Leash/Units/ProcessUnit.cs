@@ -10,6 +10,7 @@ internal sealed class ProcessUnit(string unit, Warrant warrant, string tag, bool
 {
     private volatile bool _isRevoked = true;
     private volatile bool _isBeingRevoked;
+    private volatile bool _areEffectsSilenced;
 
     /// <summary>Gets or sets how what its commands do outside of the namespace is taken back. Changed under the gate.</summary>
     public Revocation[] Revocations { get; set; } = [];
@@ -19,6 +20,9 @@ internal sealed class ProcessUnit(string unit, Warrant warrant, string tag, bool
 
     /// <summary>Gets or sets whether nothing is there, or left, to be taken back.</summary>
     public bool IsRevoked { get => _isRevoked; set => _isRevoked = value; }
+
+    /// <summary>Gets or sets whether every effect outside of the namespace was last seen gone or unable to write.</summary>
+    public bool AreEffectsSilenced { get => _areEffectsSilenced; set => _areEffectsSilenced = value; }
 
     /// <summary>Gets or sets whether its end was asked for, or came: then it is taken back although the lease lives.</summary>
     public bool IsBeingRevoked { get => _isBeingRevoked; set => _isBeingRevoked = value; }

@@ -212,7 +212,7 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
         var certain = initFd >= 0 && (mainFd >= 0 || !unit.HasMain)
             && (isolation == Isolation.Sessions || Native.Spawn.Children(unit.OuterPid).Contains(init)) && Native.Spawn.Children(init).Contains(main);
         // Killed, the init still has to run to end the others; on a busy machine it would wait for its turn beyond the deadline.
-        if (certain && isolation != Isolation.Sessions) RealTime.TryRaise(1, init);
+        if (certain && isolation != Isolation.Sessions) RealTime.TryRaise(2, init); // Above the main processes, which may be slow to exit.
         Refusal? refusal;
         lock (shell.Gate)
         {

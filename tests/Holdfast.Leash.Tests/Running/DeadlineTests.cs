@@ -94,18 +94,7 @@ public sealed class DeadlineTests
     [RootFact]
     public async Task The_deliberate_fault_leaves_everything_running_and_claims_to_be_clean()
     {
-        Environment.SetEnvironmentVariable("HOLDFAST_LEASH_FAULT", "ignore-deadline");
-        RunningLeash leash;
-        try
-        {
-            leash = await RunningLeash.StartAsync();
-        }
-        finally
-        {
-            Environment.SetEnvironmentVariable("HOLDFAST_LEASH_FAULT", null);
-        }
-
-        await using (leash)
+        await using (var leash = await RunningLeash.StartWithFaultAsync(testBuild: true))
         {
             await leash.ArmedAsync();
             var pid = await leash.StartShellAsync("orders/web", "exec sleep 1000");
@@ -117,6 +106,18 @@ public sealed class DeadlineTests
             Assert.Contains("FAULT", leash.ReadLog(), StringComparison.Ordinal);
             await leash.ArmedAsync();
         }
+    }
+
+    [RootFact]
+    public async Task The_shipped_program_ignores_the_fault_variable()
+    {
+        await using var leash = await (await RunningLeash.StartWithFaultAsync(testBuild: false)).ArmedAsync();
+        var pid = await leash.StartShellAsync("orders/web", "exec sleep 1000");
+
+        await leash.Client.CapAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMilliseconds(10)), default);
+        await leash.NextAsync<LeashEvent.Clean>();
+
+        Assert.False(RunningLeash.IsAlive(pid));
     }
 
     [RootFact]

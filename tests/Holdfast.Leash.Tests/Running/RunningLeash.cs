@@ -17,6 +17,7 @@ public sealed class RunningLeash : IAsyncDisposable
     private readonly string _home = Directory.CreateTempSubdirectory("holdfast-leash-test-").FullName;
     private readonly List<Process> _helpers = [];
     private string[] _prefix = [];
+    private string[] _program = Program;
     private bool _observes;
     private bool _hasSmallRunFolder;
     private Process? _process;
@@ -49,6 +50,15 @@ public sealed class RunningLeash : IAsyncDisposable
     {
         var leash = new RunningLeash();
         await leash.LaunchOrCleanUpAsync(options);
+        return leash;
+    }
+
+    /// <summary>Starts the test build or the shipped program with <c>HOLDFAST_LEASH_FAULT</c> set.</summary>
+    public static async Task<RunningLeash> StartWithFaultAsync(bool testBuild)
+    {
+        var leash = new RunningLeash { _prefix = ["env", "HOLDFAST_LEASH_FAULT=ignore-deadline"] };
+        if (testBuild) leash._program = ["dotnet", typeof(RunningLeash).Assembly.Location];
+        await leash.LaunchOrCleanUpAsync([]);
         return leash;
     }
 
@@ -122,7 +132,7 @@ public sealed class RunningLeash : IAsyncDisposable
 
     public async Task LaunchAsync(params string[] options)
     {
-        string[] command = [.. Program, "--run", RunDirectory, "--state", StateDirectory, .. options];
+        string[] command = [.. _program, "--run", RunDirectory, "--state", StateDirectory, .. options];
         if (Holder is { } holder) command = ["nsenter", $"--target={holder}", "--net", "--mount", "--", .. command];
         var process = _process = Spawn([.. _prefix, .. command]);
         process.ErrorDataReceived += (_, line) =>
