@@ -3,7 +3,7 @@ namespace Holdfast.Cluster.Leases;
 /// <summary>The set of durations that belong together; validated as one (DESIGN section 6).</summary>
 public sealed record TimingProfile
 {
-    /// <summary>Gets the name: <c>fast</c>, <c>lan</c> or <c>wan</c>.</summary>
+    /// <summary>Gets the name: <c>fast</c>, <c>lan</c>, <c>standard</c> or <c>wan</c>.</summary>
     public required string Name { get; init; }
 
     /// <summary>Gets D: how long a lease lives from before the sending of the renewal.</summary>
@@ -36,7 +36,13 @@ public sealed record TimingProfile
     /// <summary>Gets how long the store may take to answer when its leader is lost: an election, which etcd draws between one and two of its timeouts, and a slow commit.</summary>
     public TimeSpan LeaderChange => EtcdElection * 2 + CommitTime;
 
-    /// <summary>For clusters on one local network; failover in under a second. The default.</summary>
+    /// <summary>Gets how long a node may stand still, just before a renewal is due, without losing its lease.</summary>
+    public TimeSpan ToleratedPause => LeaseDuration - RenewInterval - CommitTime;
+
+    /// <summary>Gets the record format from which on every node knows this profile.</summary>
+    public int SinceFormat { get; init; } = Upgrades.RecordFormat.First;
+
+    /// <summary>For clusters on one local network; failover in under a second.</summary>
     public static TimingProfile Lan { get; } = new()
     {
         Name = "lan",
@@ -59,6 +65,19 @@ public sealed record TimingProfile
         CommitTime = TimeSpan.FromMilliseconds(40),
     };
 
+    /// <summary>The default for new clusters: failover within 5 s, and the owner may pause for 3 s (ADR 56).</summary>
+    public static TimingProfile Standard { get; } = Lan with
+    {
+        Name = "standard",
+        SinceFormat = 2,
+        LeaseDuration = TimeSpan.FromSeconds(4),
+        RenewInterval = TimeSpan.FromMilliseconds(500),
+        KillTime = TimeSpan.FromMilliseconds(400),
+        EtcdHeartbeat = TimeSpan.FromMilliseconds(50),
+        EtcdElection = TimeSpan.FromMilliseconds(500),
+        CommitTime = TimeSpan.FromMilliseconds(500),
+    };
+
     /// <summary>For nodes in several places, with round trips of tens of milliseconds.</summary>
     public static TimingProfile Wan { get; } = Lan with
     {
@@ -77,7 +96,7 @@ public sealed record TimingProfile
     public static TimingProfile Client { get; } = Wan with { Name = "client", LeaseDuration = TimeSpan.FromSeconds(30), RenewInterval = TimeSpan.FromSeconds(5) };
 
     /// <summary>Gets the profiles that a cluster can choose from.</summary>
-    public static IReadOnlyList<TimingProfile> All { get; } = [Fast, Lan, Wan];
+    public static IReadOnlyList<TimingProfile> All { get; } = [Fast, Lan, Standard, Wan];
 
     /// <summary>The profile of a name.</summary>
     /// <exception cref="HoldfastException">Code <c>profile.unknown</c>.</exception>
