@@ -96,6 +96,12 @@ public sealed class LabNetwork : IAsyncDisposable
         return disk;
     }
 
+    /// <summary>Drops every frame on the first network; all links keep their carrier. Returns when it took effect.</summary>
+    public Task<TimeSpan> SilenceAsync() => SetSilenceAsync("iifname \"p*\" drop");
+
+    /// <summary>Ends the silence. Returns when it took effect.</summary>
+    public Task<TimeSpan> EndSilenceAsync() => SetSilenceAsync();
+
     /// <summary>Takes everything down and leaves nothing behind. May be called again.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -125,8 +131,17 @@ public sealed class LabNetwork : IAsyncDisposable
             OneWay.Out => [$"iifname \"{port}\" drop"],
             _ => Array.Empty<string>(),
         };
-        return InNamespaceAsync(_switch, ["nft", "-f", "-"], [$"table bridge {port}", $"delete table bridge {port}", $"table bridge {port} {{", "chain loss {", "type filter hook forward priority 0", .. rule, "}", "}"]);
+        return ReplaceRulesAsync(port, rule);
     }
+
+    private async Task<TimeSpan> SetSilenceAsync(params string[] rules)
+    {
+        await ReplaceRulesAsync("silence", rules);
+        return BootClock.Now;
+    }
+
+    private Task ReplaceRulesAsync(string table, string[] rules) =>
+        InNamespaceAsync(_switch, ["nft", "-f", "-"], [$"table bridge {table}", $"delete table bridge {table}", $"table bridge {table} {{", "chain loss {", "type filter hook forward priority 0", .. rules, "}", "}"]);
 
     private static async Task InNamespaceAsync(NetNamespace network, string[] tool, string[] lines)
     {
@@ -153,6 +168,11 @@ public sealed class LabNetwork : IAsyncDisposable
             "link set lo up",
             $"link add {Bridge} type bridge forward_delay 0 stp_state 0 mcast_snooping 0",
             $"link set {Bridge} up");
+        if (Options.SecondSubnet is not null)
+        {
+            await SwitchAsync("link add br1 type bridge forward_delay 0 stp_state 0 mcast_snooping 0", "link set br1 up");
+        }
+
         Client = new LabHost(this, "client", 240, $"{Options.Subnet}250", state: null);
         await Client.PowerOnAsync();
     }

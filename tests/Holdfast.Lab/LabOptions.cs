@@ -7,6 +7,9 @@ public sealed record LabOptions
     /// <value>The default is <c>10.77.0.</c>.</value>
     public string Subnet { get; init; } = "10.77.0.";
 
+    /// <summary>Gets the IPv4 prefix of a second network on <c>eth1</c>, such as <c>10.78.0.</c>; null for none. Cable faults and silence spare it.</summary>
+    public string? SecondSubnet { get; init; }
+
     /// <summary>Gets the folder under which the lab keeps disk images and logs.</summary>
     /// <value>The default is <c>/dev/shm</c>, so that the machine's own disk does not take part in measurements.</value>
     public string Folder { get; init; } = "/dev/shm";
@@ -25,7 +28,7 @@ public sealed record LabOptions
     public long StateDiskBytes { get; init; } = 1L << 30;
 
     /// <summary>Gets what <see cref="Hosts.LabHost.StartProduct"/> runs on a host.</summary>
-    public IReadOnlyList<string> ProductCommand { get; init; } = ["holdfast-leash", "--", "holdfast", "agent"];
+    public IReadOnlyList<string> ProductCommand { get; init; } = ["holdfast-leash", .. Hosts.ShippedUnit.LeashOptions, "--", "holdfast", "agent"];
 
     /// <summary>Gets variables that every process on a host has, beside a small clean environment.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();

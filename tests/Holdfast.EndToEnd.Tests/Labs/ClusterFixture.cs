@@ -40,6 +40,9 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
     /// <summary>Gets what the hosts' addresses begin with.</summary>
     protected virtual string Subnet => new LabOptions().Subnet;
 
+    /// <summary>Gets what the hosts' addresses on a second network begin with; null for none.</summary>
+    protected virtual string? SecondSubnet => null;
+
     /// <summary>Gets the folder of the services' beats, <c>/opt/beats</c> on every host.</summary>
     private string BeatFolder { get; } = Path.Combine(Path.GetTempPath(), $"holdfast-beats-{Guid.NewGuid():n}");
 
@@ -58,9 +61,10 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
             ProductFolder = Repository.Product,
             NextProductFolder = nextBuild ? Repository.NextProduct : null,
             ServiceManager = serviceManager,
-            ProductCommand = ["env", .. NoPublicAuthorities, .. Variables, "holdfast-leash", .. standbyAgents ? (string[])[] : ["--no-standby-agent"], "--", "holdfast", "agent"],
+            ProductCommand = ["env", .. NoPublicAuthorities, .. Variables, "holdfast-leash", .. ShippedUnit.LeashOptions, .. standbyAgents ? (string[])[] : ["--no-standby-agent"], "--", "holdfast", "agent"],
             Environment = new Dictionary<string, string> { ["DOTNET_EnableWriteXorExecute"] = "0" }, // A thousand commands start as fast as an agent does.
             Subnet = Subnet,
+            SecondSubnet = SecondSubnet,
             Folders = new Dictionary<string, string>
             {
                 ["/opt/samples"] = Path.Combine(Repository.Root, "samples"),
@@ -204,7 +208,7 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
         var text = new System.Text.StringBuilder();
         foreach (var host in Cluster.Hosts.Where(host => host.IsOn))
         {
-            text.AppendLine($"--- as {host.Name} sees it").AppendLine((await Cluster.TryCommandAsync(host, "cluster", "status")).Output);
+            text.AppendLine($"--- as {host.Name} sees it, after {host.Resets} resets").AppendLine((await Cluster.TryCommandAsync(host, "cluster", "status")).Output);
             text.AppendLine((await Cluster.TryCommandAsync(host, "events", "--node", host.Name, "--limit", "25")).Output);
         }
 

@@ -2,7 +2,7 @@ using Holdfast.Lab.Linux;
 
 namespace Holdfast.Lab.Hosts;
 
-/// <summary>The control groups of hosts that a systemd runs: one folder each, named by the lab, in the machine's hierarchy of the second version.</summary>
+/// <summary>The control groups of hosts: one folder each, named by the lab, in the machine's hierarchy of the second version.</summary>
 internal static class ControlGroups
 {
     private const string Prefix = "holdfast-lab-";

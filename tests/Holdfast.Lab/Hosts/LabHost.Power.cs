@@ -8,8 +8,13 @@ namespace Holdfast.Lab.Hosts;
 public sealed partial class LabHost
 {
     private static readonly string InitScript = ReadScript("host-init.sh");
-    private static readonly string SupervisorScript = ReadScript("product-supervisor.sh");
+    internal static readonly string SupervisorScript = ReadScript("product-supervisor.sh");
     private NetNamespace? _network;
+
+    /// <summary>Gets the directory of the control group that the product runs in, as the machine sees it.</summary>
+    public string ProductGroup => Path.Combine(ControlGroup, "product");
+
+    internal string ControlGroup => ControlGroups.PathOf(_lab.Id, Name);
 
     /// <summary>Boots the host, and starts the product again if it ran when the power went.</summary>
     public async Task PowerOnAsync()
@@ -126,7 +131,8 @@ public sealed partial class LabHost
             ["LAB_SHARED"] = string.Join('\n', _doors.Skip(1).Select(door => string.Create(CultureInfo.InvariantCulture, $"{door.Image.Name}={door.Device.Number}"))),
             ["LAB_BOOT_ID"] = Guid.NewGuid().ToString(),
             ["LAB_LOG"] = LogPath("boot"),
-            ["LAB_CONTROL_GROUP"] = options.ServiceManager ? ControlGroups.PathOf(_lab.Id, Name) : "",
+            ["LAB_CONTROL_GROUP"] = ControlGroup,
+            ["LAB_SYSTEMD"] = options.ServiceManager ? "1" : "",
             ["LAB_SCRIPT"] = InitScript,
         };
     }
@@ -140,7 +146,7 @@ public sealed partial class LabHost
 
         var begun = BootClock.Now;
         _init = null; // From here on the end of process 1 is expected.
-        await _lab.SwitchAsync($"link set {Port} down");
+        await _lab.SwitchAsync([.. Ports.Select(port => $"link set {port} down")]);
         var linkDown = BootClock.Now;
         await Task.WhenAll(_doors.Select(door => door.CutAsync()));
         var disksCut = BootClock.Now;
@@ -159,6 +165,7 @@ public sealed partial class LabHost
     {
         _processes.ForEach(process => process.Abandon());
         _processes.Clear();
+        _paused.Clear();
         _product = null;
         InitId = 0;
         foreach (var door in _doors)
@@ -167,11 +174,7 @@ public sealed partial class LabHost
         }
 
         _doors.Clear();
-        if (_lab.Options.ServiceManager)
-        {
-            await ControlGroups.RemoveAsync(ControlGroups.PathOf(_lab.Id, Name));
-        }
-
+        await ControlGroups.RemoveAsync(ControlGroup);
         await DisconnectAsync();
     }
 

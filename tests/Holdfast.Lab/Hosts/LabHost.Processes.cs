@@ -11,10 +11,13 @@ public sealed partial class LabHost
     /// <param name="command">The command; looked up in PATH, where the product comes first.</param>
     /// <param name="environment">Variables beside the host's own.</param>
     /// <param name="log">The name of the log that its output is appended to, in <see cref="LabNetwork.LogFolder"/>; null discards it.</param>
-    public HostProcess Start(IReadOnlyList<string> command, IReadOnlyDictionary<string, string>? environment = null, string? log = null)
+    public HostProcess Start(IReadOnlyList<string> command, IReadOnlyDictionary<string, string>? environment = null, string? log = null) =>
+        Spawn(Enter(command), environment, log);
+
+    private HostProcess Spawn(IReadOnlyList<string> command, IReadOnlyDictionary<string, string>? environment, string? log)
     {
         var target = log is null ? "/dev/null" : LogPath(log);
-        var start = Command.StartInfo(["sh", "-c", "exec \"$@\" </dev/null >>\"$LAB_LOG\" 2>&1", "sh", .. Enter(command)], ProcessEnvironment(environment));
+        var start = Command.StartInfo(["sh", "-c", "exec \"$@\" </dev/null >>\"$LAB_LOG\" 2>&1", "sh", .. command], ProcessEnvironment(environment));
         start.Environment["LAB_LOG"] = target;
         var process = new HostProcess(Process.Start(start)!);
         _processes.Add(process);
@@ -107,7 +110,14 @@ public sealed partial class LabHost
             ? [.. Find(arguments => IsProgram(arguments, "holdfast") && arguments.Contains("agent")).Where(process => ProcFs.IdInOwnNamespace(process) == id.Trim())]
             : [];
 
-    private HostProcess Supervise() => Start(["sh", "-c", SupervisorScript, "supervisor", .. _lab.Options.ProductCommand], log: "product");
+    private HostProcess Supervise() => Spawn(
+        [
+            "sh", "-c", "mkdir -p \"$0\" && echo 0 >\"$0/cgroup.procs\" && exec \"$@\"", ProductGroup,
+            "nsenter", $"--target={InitId}", "--cgroup", "--",
+            .. Enter(["sh", "-c", SupervisorScript, "supervisor", .. _lab.Options.ProductCommand]),
+        ],
+        new Dictionary<string, string> { ["LAB_OUTER_PIDS"] = new FileInfo("/proc/self/ns/pid").LinkTarget! },
+        log: "product");
 
     private string[] Enter(IReadOnlyList<string> command) =>
         IsOn ? ["nsenter", $"--target={InitId}", "--mount", "--uts", "--ipc", "--net", "--pid", "--", .. command] : throw NoPower();

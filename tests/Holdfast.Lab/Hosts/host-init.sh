@@ -3,12 +3,12 @@
 #
 # LAB_NAME, LAB_HOSTS (lines of /etc/hosts), LAB_FOLDERS (lines SOURCE=TARGET), LAB_INSTALLED (folder that /opt/holdfast
 # is a link to, or empty), LAB_STATE (block device or empty),
-# LAB_SHARED (lines NAME=MINOR), LAB_BOOT_ID, LAB_LOG, LAB_CONTROL_GROUP (folder; a systemd runs the host then)
+# LAB_SHARED (lines NAME=MINOR), LAB_BOOT_ID, LAB_LOG, LAB_CONTROL_GROUP (folder), LAB_SYSTEMD (not empty: systemd runs the host)
 set -eu
 exec 2>>"$LAB_LOG"
 
 # The root of the control groups that the host sees is its own.
-if [ -n "$LAB_CONTROL_GROUP" ] && [ -z "${LAB_IN_CONTROL_GROUP-}" ]; then
+if [ -z "${LAB_IN_CONTROL_GROUP-}" ]; then
     mkdir -p "$LAB_CONTROL_GROUP"
     echo 0 >"$LAB_CONTROL_GROUP/cgroup.procs"
     LAB_IN_CONTROL_GROUP=1 exec unshare --cgroup sh -c "$LAB_SCRIPT"
@@ -16,6 +16,7 @@ fi
 
 hostname "$LAB_NAME"
 mount -t sysfs sysfs /sys
+mount -t cgroup2 cgroup2 /sys/fs/cgroup
 mount -t tmpfs -o mode=755 tmpfs /run
 mkdir -p /run/lab/home /run/lab/folders /run/lab/dev /run/lock
 lines() { printf '%s\n' "$1" | while IFS='=' read -r left right; do [ -z "$left" ] || "$2" "$left" "$right"; done; }
@@ -66,9 +67,8 @@ fi
 # As systemd has it: what is unmounted is unmounted in every namespace below.
 mount --make-rshared /
 
-if [ -n "$LAB_CONTROL_GROUP" ]; then
+if [ -n "$LAB_SYSTEMD" ]; then
     # Nothing of the machine's own services: not what is enabled, and not what comes up with any system.
-    mount -t cgroup2 cgroup2 /sys/fs/cgroup
     mkdir -p /run/lab/none /run/systemd/system
     mount -t tmpfs -o mode=755 tmpfs /etc/systemd/system
     for wants in /lib/systemd/system/*.wants; do mount --bind /run/lab/none "$wants"; done

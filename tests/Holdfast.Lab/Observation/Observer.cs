@@ -25,7 +25,7 @@ public sealed class Observer : IDisposable
         _lab = lab;
         _addresses = new AddressWatch(_loop, _log);
         _mounts = new MountWatch(_loop, _log);
-        _watches = [_addresses, _mounts, new ProcessWatch(_loop, _log)];
+        _watches = [_addresses, _mounts, new ProcessWatch(_loop, _log), new FreezerWatch(_log)];
         _thread = new Thread(() => _loop.Run(Look)) { IsBackground = true, Name = "lab-observer" };
         _thread.Start();
         foreach (var host in lab.Hosts)

@@ -1,0 +1,60 @@
+using Holdfast.Lab.Linux;
+
+namespace Holdfast.Lab.Hosts;
+
+/// <content>Faults that hold something still and later let it continue.</content>
+public sealed partial class LabHost
+{
+    private readonly List<int> _paused = [];
+
+    /// <summary>
+    /// Pauses the host as a hypervisor does for a snapshot: no process runs and no frame leaves it, while its clocks
+    /// keep running. Returns when it took effect.
+    /// </summary>
+    public async Task<TimeSpan> PauseAsync()
+    {
+        // Repeated, because a process may fork between the search and the signal.
+        while (Find(_ => true).Except(_paused).ToList() is [_, ..] running)
+        {
+            running.ForEach(process => Libc.kill(process, (int)Signal.Stop));
+            _paused.AddRange(running);
+        }
+
+        var paused = BootClock.Now;
+        await Task.WhenAll(Ports.Select(port => _lab.FilterAsync(port, OneWay.Out)));
+        return paused;
+    }
+
+    /// <summary>Ends the pause. Returns when it took effect.</summary>
+    public async Task<TimeSpan> ResumeAsync()
+    {
+        await Task.WhenAll(Ports.Select(port => _lab.FilterAsync(port, lost: null)));
+        // Children first: nsenter stops itself again when it finds its child stopped.
+        foreach (var process in Enumerable.Reverse(_paused))
+        {
+            if (ProcFs.HostNetworkOf(process) == Network.Inode)
+                Send(process, Signal.Continue);
+        }
+
+        _paused.Clear();
+        return BootClock.Now;
+    }
+
+    /// <summary>Stops the host's etcd member.</summary>
+    public void StallStore() => SignalStore(Signal.Stop);
+
+    /// <summary>Lets the host's etcd member continue.</summary>
+    public void ResumeStore() => SignalStore(Signal.Continue);
+
+    /// <summary>Makes all I/O to the disk at <c>/var/lib/holdfast</c> wait.</summary>
+    public void StallStateDisk() => _doors[0].Halt();
+
+    /// <summary>Lets I/O to the state disk continue.</summary>
+    public void ResumeStateDisk() => _doors[0].GoOn();
+
+    private void SignalStore(Signal signal)
+    {
+        foreach (var member in Find(ProductProcess.Etcd))
+            Send(member, signal);
+    }
+}
