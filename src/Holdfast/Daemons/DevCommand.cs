@@ -92,7 +92,7 @@ internal static class DevCommand
         {
             var account = new ConsoleAccount(api, run.Surroundings.Time);
             var password = await account.IsEmptyAsync(cancellationToken) ? await account.OneTimePasswordAsync("admin", AccessLevel.Admin, cancellationToken) : null;
-            report.Line($"The console is at http://{listen}{(password is null ? "" : $"; sign in as admin with the one-time password {password}")}.");
+            report.Line($"The console is at http://{listen}{(password is null ? "" : $"; sign in as admin with {password} (a one-time password)")}.");
             report.Line();
         }
         report.Line("Try, in another terminal:");
