@@ -88,7 +88,7 @@ public sealed class DeclarationTests : IDisposable
 
         var ran = await CommandLineRun.OfAsync(["config", "check", file]);
 
-        Assert.Equal(($"{file} is well: 2 roles (web, orders).\n", 0), (ran.Out, ran.Exit));
+        Assert.Equal(($"{file} is valid: 2 roles (web, orders).\n", 0), (ran.Out, ran.Exit));
     }
 
     [Fact]

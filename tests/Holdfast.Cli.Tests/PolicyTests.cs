@@ -81,7 +81,7 @@ public sealed class PolicyTests : IDisposable
         var well = await CommandLineRun.OfAsync(["config", "check", await FileAsync(Mixed)]);
         var wrong = await CommandLineRun.OfAsync(["config", "check", await FileAsync(Mixed.Replace("schedule", "schedul", StringComparison.Ordinal))]);
 
-        Assert.EndsWith("is well: 1 role (web), 1 policy (gold).\n", well.Out, StringComparison.Ordinal);
+        Assert.EndsWith("is valid: 1 role (web), 1 policy (gold).\n", well.Out, StringComparison.Ordinal);
         Assert.Contains("did you mean 'schedule'", wrong.Error, StringComparison.Ordinal);
         Assert.Contains(":7:", wrong.Error, StringComparison.Ordinal); // The line in the file.
     }

@@ -70,7 +70,7 @@ public static class DeclarationReader
                 break;
         }
 
-        top.RefuseRest("declaration");
+        top.RefuseRest("configuration file");
     }
 
     private static void ReadNamed(YamlNode item, string path, YamlReading reading, ImmutableArray<RoleSpec>.Builder roles)

@@ -49,7 +49,7 @@ internal static class JobDeclaration
         var resource = new ResourceSpec { Name = Resource, Type = JobResourceType.TypeName };
         resource = resource with { StopTimeout = fields.TakeDuration("stop-timeout", resource.StopTimeout) };
         var properties = ImmutableSortedDictionary.CreateBuilder<string, PropertyValue>(StringComparer.Ordinal);
-        foreach (var (key, node) in fields.TakeRest())
+        foreach (var (key, node) in JobAliases.TakeProperties(fields, reading))
         {
             reading.Give($"{inner}.{key}", node); // So that what the resource type says of a property is told of this line.
             if (ResourceReader.ReadProperty(node, key, reading) is { } value) properties[key] = value;

@@ -17,10 +17,10 @@ public static partial class PolicyText
         return words switch
         {
             ["never"] => (Failback.Never, null),
-            ["at-once"] => (new Failback(FailbackPolicy.AtOnce), null),
+            ["at-once" or "immediate"] => (new Failback(FailbackPolicy.AtOnce), null),
             ["when-idle"] => (new Failback(FailbackPolicy.WhenIdle), null),
-            ["ask"] => (new Failback(FailbackPolicy.Ask), null),
-            ["never" or "at-once" or "when-idle" or "ask", ..] => (null, $"'{text}' has extra text after {words[0]}; only window takes times."),
+            ["ask" or "manual"] => (new Failback(FailbackPolicy.Ask), null),
+            ["never" or "at-once" or "immediate" or "when-idle" or "ask" or "manual", ..] => (null, $"'{text}' has extra text after {words[0]}; only window takes times."),
             ["window"] => (null, "the window has no times; use the form window 02:00-04:00 (UTC)."),
             ["window", var times] when Window().Match(times) is { Success: true } match
                 && TryReadTime(match.Groups[1].Value, out var from) && TryReadTime(match.Groups[2].Value, out var to) =>

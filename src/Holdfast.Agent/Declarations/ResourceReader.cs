@@ -30,7 +30,8 @@ internal static class ResourceReader
         };
 
         var properties = ImmutableSortedDictionary.CreateBuilder<string, PropertyValue>(StringComparer.Ordinal);
-        foreach (var (key, node) in fields.TakeRest())
+        var rest = type == Jobs.JobResourceType.TypeName ? JobAliases.TakeProperties(fields, reading) : fields.TakeRest();
+        foreach (var (key, node) in rest)
         {
             if (ReadProperty(node, fields.PathOf(key), reading) is { } value) properties[key == OwnType ? "type" : key] = value;
         }

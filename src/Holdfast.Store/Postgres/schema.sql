@@ -25,10 +25,10 @@ $$;
 CREATE FUNCTION {schema}.require(m {schema}.meta) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     IF m.origin <> {schema}.origin() THEN
-        RAISE EXCEPTION 'The store was last written by database %, and this is %: it was promoted, restored or copied, and what it lost nobody knows', m.origin, {schema}.origin() USING ERRCODE = 'HF001';
+        RAISE EXCEPTION 'The store was last written by database %, but this is %: it was promoted, restored or copied, and may have lost commits', m.origin, {schema}.origin() USING ERRCODE = 'HF001';
     END IF;
     IF m.synchronous AND NOT {schema}.is_synchronous() THEN
-        RAISE EXCEPTION 'Commits do not wait for a synchronous standby any more, as they did when the cluster was made' USING ERRCODE = 'HF002';
+        RAISE EXCEPTION 'Commits no longer wait for a synchronous standby' USING ERRCODE = 'HF002';
     END IF;
 END
 $$;

@@ -8,4 +8,10 @@ namespace Holdfast.Cli.Client;
 /// <param name="Roles">The roles that it declares, as far as they could be read.</param>
 /// <param name="Problems">What is wrong, each with its place.</param>
 /// <param name="Policies">The policies that it declares, as far as they could be read.</param>
-internal sealed record CheckResult(string File, bool Valid, IReadOnlyList<string> Roles, IReadOnlyList<DeclarationProblem> Problems, IReadOnlyList<string> Policies);
+internal sealed record CheckResult(string File, bool Valid, IReadOnlyList<string> Roles, IReadOnlyList<DeclarationProblem> Problems, IReadOnlyList<string> Policies)
+{
+    /// <summary>Gets those of <see cref="Roles"/> that are jobs.</summary>
+    public IReadOnlyList<string> Jobs { get; init; } = [];
+
+    public IReadOnlyList<string> Calendars { get; init; } = [];
+}

@@ -20,7 +20,7 @@ internal static class AuthorityCommands
     private static void Write(AuthorityStatus status, Report report)
     {
         var table = new TextTable("AUTHORITY", "EXPIRES", "FINGERPRINT");
-        Row("signs", status.Present);
+        Row("current", status.Present);
         Row("next", status.Next);
         Row("previous", status.Former);
         table.Write(report.Out, report.Palette, report.Width);

@@ -4,7 +4,7 @@ using System.CommandLine.Invocation;
 
 namespace Holdfast.Cli.CommandLine;
 
-/// <summary>The library's help, followed by examples, and at the root by the exit codes.</summary>
+/// <summary>A command's help, followed by examples, and at the root by the exit codes.</summary>
 internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLineAction
 {
     public override bool Terminating => true;
@@ -13,9 +13,11 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
 
     public override int Invoke(ParseResult parseResult)
     {
-        help.Invoke(parseResult);
         var output = parseResult.InvocationConfiguration.Output;
         var command = parseResult.CommandResult.Command;
+        command.Hidden = false; // The library prints nothing for a hidden command, even when it is asked for by name.
+        if (command is RootCommand) RootHelp.Write(command, output);
+        else help.Invoke(parseResult);
         var examples = ExamplesOf(command);
         if (examples.Count > 0)
         {

@@ -31,8 +31,8 @@ internal static class HoldfastCommandLine
         var root = new RootCommand("Failover clustering and backup for Linux.")
         {
             DevCommand.Create(),
-            AgentCommand.Create(),
-            ManagementCommand.Create(),
+            Hide(AgentCommand.Create()),
+            Hide(ManagementCommand.Create()),
             ConsoleCommands.Create(),
             SettingsCommands.Create(),
             ApprovalCommands.Create(),
@@ -86,6 +86,7 @@ internal static class HoldfastCommandLine
         var help = root.Options.OfType<HelpOption>().Single();
         help.Description = "Show help and examples.";
         help.Action = new HelpWithExamples((HelpAction)help.Action!);
+        StandardAliases.AddTo(root);
         return root;
     }
 
@@ -130,6 +131,12 @@ internal static class HoldfastCommandLine
             signal.Cancel = !(signal.Signal == PosixSignal.SIGINT && interrupted.IsCancellationRequested);
             interrupted.Cancel();
         }
+    }
+
+    private static Command Hide(Command command)
+    {
+        command.Hidden = true;
+        return command;
     }
 
     // A line that does not parse may hide its --json from the parser; whoever wrote it still wants JSON.

@@ -55,6 +55,17 @@ internal static class UsageErrors
 
     private static UsageException UnknownCommand(string word, Command command, string path)
     {
+        // restic has 'forget' and 'prune' at the top level; here they are in a group.
+        var nested = command.Subcommands
+            .Where(group => !group.Hidden && group.Subcommands.Any(c => c.Name == word || c.Aliases.Contains(word)))
+            .Select(group => $"'{path} {group.Name} {word}'")
+            .ToList();
+        if (nested.Count is > 0 and <= 3)
+        {
+            var hint = $"Did you mean {string.Join(" or ", nested)}?";
+            return new UsageException("unknown-command", $"'{word}' is not a command of '{path}'.", hint);
+        }
+
         var near = NearestName.Of(word, command.Subcommands.Where(c => !c.Hidden).SelectMany(c => c.Aliases.Prepend(c.Name)));
         return new UsageException("unknown-command", $"'{word}' is not a command of '{path}'.", near is null ? $"Try '{path} --help'." : $"Did you mean '{path} {near}'?");
     }
@@ -62,6 +73,12 @@ internal static class UsageErrors
     private static UsageException UnknownOption(string word, Command command, string path, ParseResult parsed)
     {
         var name = word.Split('=')[0];
+        var isBeforeCommand = parsed.Tokens
+            .TakeWhile(token => token != parsed.CommandResult.IdentifierToken)
+            .Any(token => token.Value == word);
+        if (isBeforeCommand && command.Options.Any(o => o.Name == name || o.Aliases.Contains(name)))
+            return new UsageException("unknown-option", "Options must follow the command.", $"Put '{name}' after '{path}'.");
+
         var known = command.Options.Concat(parsed.RootCommandResult.Command.Options.Where(o => o.Recursive)).Where(o => !o.Hidden);
         var near = NearestName.Of(name, known.SelectMany(o => o.Aliases.Prepend(o.Name)).Where(n => n.StartsWith("--", StringComparison.Ordinal)));
         return new UsageException("unknown-option", $"'{path}' has no option '{name}'.", near is null ? $"Try '{path} --help'." : $"Did you mean '{near}'?");

@@ -13,6 +13,18 @@ internal static class ConfigCommands
         Check(),
     };
 
+    private static string Contents(CheckResult result)
+    {
+        string?[] parts =
+        [
+            Phrases.Named([.. result.Roles.Except(result.Jobs)], "role", "roles"),
+            Phrases.Named(result.Jobs, "job", "jobs"),
+            Phrases.Named(result.Calendars, "calendar", "calendars"),
+            Phrases.Named(result.Policies, "policy", "policies"),
+        ];
+        return string.Join(", ", parts.OfType<string>());
+    }
+
     private static Verb Check()
     {
         var file = new Argument<string?>("FILE") { Description = "The YAML configuration file; '-' reads standard input.", Arity = ArgumentArity.ZeroOrOne };
@@ -27,7 +39,7 @@ internal static class ConfigCommands
                 if (!result.Valid) throw DeclarationCheck.Refusal(result);
 
                 run.Report.Result(result, NodeApiJson.Printed.CheckResult, r =>
-                    run.Report.Line($"{r.File} is valid: {string.Join(", ", new[] { Phrases.Named(r.Roles, "role", "roles"), Phrases.Named(r.Policies, "policy", "policies") }.OfType<string>())}."));
+                    run.Report.Line($"{r.File} is valid: {Contents(r)}."));
             });
     }
 }

@@ -1,6 +1,7 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Client;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Management.Policies;
 using PolicyText = Holdfast.Management.Policies.PolicyText;
 
@@ -15,7 +16,11 @@ internal static class DeclarationCheck
         var (policies, mistakes) = documents.Policies.Length == 0 ? ([], []) : PolicyText.Read(documents.Policies, file.Name);
         var others = documents is { Policies.Length: > 0, Others.Length: 0 } ? null : DeclarationReader.Read(documents.Others, file.Name, nodes: null);
         DeclarationProblem[] problems = [.. others?.Problems ?? [], .. mistakes];
-        return new CheckResult(file.Name, problems.Length == 0, [.. others?.Roles.Select(role => role.Name.Value) ?? []], problems, [.. policies.Select(policy => policy.Name)]);
+        return new CheckResult(file.Name, problems.Length == 0, [.. others?.Roles.Select(role => role.Name.Value) ?? []], problems, [.. policies.Select(policy => policy.Name)])
+        {
+            Jobs = [.. others?.Roles.Where(role => role.IsJobOnly()).Select(role => role.Name.Value) ?? []],
+            Calendars = [.. others?.Calendars.Select(calendar => calendar.Name) ?? []],
+        };
     }
 
     public static HoldfastException Refusal(CheckResult result) => new(ErrorKind.Invalid, "declaration.invalid",

@@ -33,7 +33,7 @@ internal static class TypesCommand
 
     private static TextTable PropertiesOf(ResourceTypeInfo type)
     {
-        var table = new TextTable("PROPERTY", "IS", "ON CHANGE", "HELP");
+        var table = new TextTable("PROPERTY", "VALUE", "ON CHANGE", "HELP");
         foreach (var property in type.Properties) table.Row(property.Name, property.Required ? $"{property.Shape}, required" : property.Shape, property.InPlace ? "in place" : "restarts", property.Help);
         return table;
     }

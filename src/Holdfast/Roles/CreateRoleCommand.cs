@@ -23,7 +23,7 @@ internal static class CreateRoleCommand
         var probe = Arguments.Repeated("--probe", "A health probe for the program: tcp:HOST:PORT or an http URL.", "PROBE");
         var possible = Arguments.List("--possible-owners", "The nodes that may own it. The default is every member.", "NODES");
         var preferred = Arguments.List("--preferred-owners", "The preferred nodes, in order of preference.", "NODES");
-        var failback = Arguments.Text("--failback", "When to fail back to a preferred node: never, at-once, ask, or a daily window HH:MM-HH:MM in UTC.", "WHEN");
+        var failback = Arguments.Text("--failback", "When to fail back to a preferred node: never, immediate (or at-once), manual (or ask), or a daily window HH:MM-HH:MM in UTC.", "WHEN");
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
         return new Verb("create", "Create a simple role without a configuration file.",

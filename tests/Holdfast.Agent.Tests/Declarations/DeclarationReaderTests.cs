@@ -131,7 +131,7 @@ public sealed class DeclarationReaderTests
             string.Join('\n', result.Problems));
         var error = Assert.Throws<HoldfastException>(result.ThrowIfInvalid);
         Assert.Equal((ErrorKind.Invalid, "declaration.invalid"), (error.Kind, error.Code));
-        Assert.Contains("23 mistakes", error.Message, StringComparison.Ordinal);
+        Assert.Contains("23 errors", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]

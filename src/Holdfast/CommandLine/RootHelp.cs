@@ -1,0 +1,62 @@
+using System.CommandLine;
+using Holdfast.Cli.Output;
+
+namespace Holdfast.Cli.CommandLine;
+
+/// <summary>The top-level help: commands grouped by task, each with the first sentence of its description.</summary>
+internal static class RootHelp
+{
+    private const int Width = 80;
+    private const int NameWidth = 17;
+
+    /// <summary>Gets the groups in display order. Commands that are in none are listed under "Other".</summary>
+    public static IReadOnlyList<(string Title, string[] Commands)> Groups { get; } =
+    [
+        ("Set up a cluster", ["dev", "cluster", "node"]),
+        ("Manage configuration", ["apply", "diff", "config", "delete"]),
+        ("Run highly available services", ["role", "resource"]),
+        ("Back up and restore", ["backup", "restore", "database", "vault", "vault-server", "volumes"]),
+        ("Browse snapshots", ["snapshots", "ls", "find", "dump", "stats", "tag"]),
+        ("Schedule backups and jobs", ["policy", "job", "calendar", "scheduler"]),
+        ("Monitor and troubleshoot", ["events", "doctor", "what-if", "can-i-reboot", "rehearse"]),
+        ("Manage access and settings", ["console", "access", "approval", "audit", "settings"]),
+    ];
+
+    public static void Write(Command root, TextWriter output)
+    {
+        output.WriteLine(root.Description);
+        output.WriteLine();
+        output.WriteLine("Usage:");
+        output.WriteLine("  holdfast COMMAND [options]");
+        output.WriteLine("  holdfast COMMAND --help");
+        output.WriteLine();
+
+        var commands = root.Subcommands.Where(command => !command.Hidden).ToDictionary(command => command.Name);
+        var ungrouped = commands.Keys.Except(Groups.SelectMany(group => group.Commands)).ToArray();
+        foreach (var (title, names) in Groups.Append(("Other", ungrouped)))
+            WriteSection(output, title, names.Select(name => (name, Summary(commands[name]))));
+
+        var options = root.Options.Where(option => !option.Hidden);
+        WriteSection(output, "Options", options.Select(option => (Syntax(option), option.Description ?? "")));
+    }
+
+    private static string Summary(Command command) => (command.Description ?? "").Split(". ")[0].TrimEnd('.');
+
+    private static string Syntax(Option option)
+    {
+        var names = option.Aliases.Where(alias => alias.StartsWith('-')).Append(option.Name);
+        return $"{string.Join(", ", names)} {option.HelpName}".TrimEnd();
+    }
+
+    private static void WriteSection(TextWriter output, string title, IEnumerable<(string Name, string Text)> rows)
+    {
+        output.WriteLine($"{title}:");
+        foreach (var (name, text) in rows)
+        {
+            foreach (var (index, line) in TextWrap.Lines(text, Width - NameWidth - 1).Index())
+                output.WriteLine($"{(index == 0 ? $"  {name}" : "").PadRight(NameWidth)} {line}");
+        }
+
+        output.WriteLine();
+    }
+}

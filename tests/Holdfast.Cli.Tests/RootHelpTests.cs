@@ -1,0 +1,44 @@
+using Holdfast.Cli.CommandLine;
+
+namespace Holdfast.Cli.Tests;
+
+public sealed class RootHelpTests
+{
+    [Fact]
+    public async Task Every_public_command_is_listed_once_within_80_columns()
+    {
+        var help = await CommandLineRun.OfAsync("--help");
+
+        foreach (var command in HoldfastCommandLine.Build().Subcommands.Where(command => !command.Hidden))
+            Assert.Single(help.Lines, line => line.StartsWith($"  {command.Name} ", StringComparison.Ordinal));
+        Assert.Contains("Back up and restore:\n  backup ", help.Out, StringComparison.Ordinal);
+        Assert.All(help.Lines, line => Assert.InRange(line.Length, 1, 80));
+    }
+
+    [Theory]
+    [InlineData("agent")]
+    [InlineData("management")]
+    [InlineData("rehearsal")]
+    [InlineData("worker")]
+    public async Task An_internal_command_is_not_listed_but_has_its_own_help(string name)
+    {
+        var root = await CommandLineRun.OfAsync("--help");
+        var own = await CommandLineRun.OfAsync($"{name} --help");
+
+        Assert.DoesNotContain($"\n  {name} ", root.Out, StringComparison.Ordinal);
+        Assert.Contains("Options:", own.Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("forget --keep-last 1", "Did you mean 'holdfast vault forget'?")]
+    [InlineData("status", "'holdfast cluster status'")]
+    [InlineData("check", "Did you mean 'holdfast config check' or 'holdfast vault check'?")]
+    [InlineData("--vault /srv/vault snapshots", "Put '--vault' after 'holdfast snapshots'.")]
+    public async Task A_misplaced_command_or_option_gets_a_hint(string line, string hint)
+    {
+        var ran = await CommandLineRun.OfAsync(line);
+
+        Assert.Equal(2, ran.Exit);
+        Assert.Contains(hint, ran.Error, StringComparison.Ordinal);
+    }
+}
