@@ -14,7 +14,11 @@ internal static class Dependencies
 
         void Visit(ResourceSpec from)
         {
-            foreach (var dependency in role.Resources.Where(other => from.DependsOn.Contains(other.Name) && !found.Contains(other)))
+            foreach (
+                var dependency in role.Resources.Where(other =>
+                    from.DependsOn.Contains(other.Name) && !found.Contains(other)
+                )
+            )
             {
                 found.Add(dependency);
                 Visit(dependency);

@@ -1,0 +1,5 @@
+import js from '@eslint/js';
+import reactHooks from 'eslint-plugin-react-hooks';
+import typescript from 'typescript-eslint';
+
+export default [js.configs.recommended, ...typescript.configs.recommended, reactHooks.configs['recommended-latest']];
