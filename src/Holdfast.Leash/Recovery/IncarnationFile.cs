@@ -17,7 +17,7 @@ internal sealed class IncarnationFile : IDisposable
         if (!File.Exists(path)) return;
         var text = File.ReadAllText(path).Trim();
         // An unreadable number must not become 0: incarnations are never reused (leases rule 6).
-        Last = long.TryParse(text, out var last) && last >= 0 ? last : throw new IOException($"{path} does not hold a number but '{text}'. Restore it, or write a number above every incarnation that this node ever had.");
+        Last = long.TryParse(text, out var last) && last >= 0 ? last : throw new IOException($"{path} must contain a number, not '{text}'. Restore it, or write a number higher than any incarnation this node has had.");
     }
 
     public long Last { get; private set; }
@@ -37,7 +37,7 @@ internal sealed class IncarnationFile : IDisposable
             if (now > until)
             {
                 Libc.close(fd);
-                throw new IOException($"Another leash holds {path}; there is one leash for each state folder. End it first.");
+                throw new IOException($"Another leash has locked {path}. Stop it first; only one leash can use a state directory.");
             }
 
             pause.SleepUntil(now + 20_000_000);
@@ -60,7 +60,7 @@ internal sealed class IncarnationFile : IDisposable
         var folder = Libc.Open(_directory, Libc.O_RDONLY | Libc.O_DIRECTORY);
         var synced = Libc.fsync(folder) == 0;
         Libc.close(folder);
-        if (!synced) throw new IOException($"Cannot make {path} durable.");
+        if (!synced) throw new IOException($"Cannot fsync {path}.");
         Last = incarnation;
     }
 

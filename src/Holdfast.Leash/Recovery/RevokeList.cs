@@ -44,7 +44,7 @@ internal sealed class RevokeList(string runDirectory)
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            return Refusal.Failure($"{unit.Unit}: it cannot be written down for the case that this leash dies, so it is not done: {failed.Message}");
+            return Refusal.Failure($"{unit.Unit}: refused because its crash recovery record could not be written: {failed.Message}");
         }
 
         _lines[unit] = line;
@@ -61,7 +61,7 @@ internal sealed class RevokeList(string runDirectory)
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            Log.Write("not-written", $"the revoke list still names what {unit.Unit} was: {failed.Message}");
+            Log.Write("not-written", $"could not remove {unit.Unit} from the revoke list: {failed.Message}");
         }
     }
 

@@ -105,10 +105,10 @@ public sealed class DeclarationReaderTests
         Assert.Equal(
             """
             o.yaml:3:5: roles.orders.posible-owners: there is no key 'posible-owners' in a role; did you mean 'possible-owners'?
-            o.yaml:4:5: roles.orders.preferred-owners: there is no node 'd'; there are a, b, c.
+            o.yaml:4:5: roles.orders.preferred-owners: there is no node 'd'; available: a, b, c.
             o.yaml:4:5: roles.orders.preferred-owners: d is preferred but not a possible owner; add it to possible-owners or remove it here.
             o.yaml:5:5: roles.orders.possible-owners: there is no node 'bb'; did you mean 'b'?
-            o.yaml:6:15: roles.orders.failback: 'at-once 02:00-04:00' has something after at-once; only window takes times.
+            o.yaml:6:15: roles.orders.failback: 'at-once 02:00-04:00' has extra text after at-once; only window takes times.
             o.yaml:7:15: roles.orders.restarts: '15' is not a duration; use a number and a unit, such as 250ms, 30s, 5m, 1h or 2d.
             o.yaml:8:13: roles.orders.weight: 'heavy' is not a whole number.
             o.yaml:10:43: roles.orders.resources.data.target: is 'srv'; it must be an absolute path.
@@ -118,15 +118,15 @@ public sealed class DeclarationReaderTests
             o.yaml:14:7: roles.orders.resources.two.command: is missing. The program and its arguments; it must stay in the foreground.
             o.yaml:16:9: roles.orders.resources.two.comand: resource type process has no property 'comand'; did you mean 'command'?
             o.yaml:17:24: roles.orders.resources.two.start-timeout: '30' is not a duration; use a number and a unit, such as 250ms, 30s, 5m, 1h or 2d.
-            o.yaml:19:9: roles.orders.resources.two.depends-on: the dependencies go round in a circle: two → three → two; remove one of them.
+            o.yaml:19:9: roles.orders.resources.two.depends-on: the dependencies form a cycle: two → three → two; remove one of them.
             o.yaml:21:15: roles.orders.resources.two.probes[0].tcp: '10.0.0.1' is not host:port, such as 10.0.0.100:5432 or [2001:db8::1]:5432.
             o.yaml:21:32: roles.orders.resources.two.probes[0].intervall: there is no key 'intervall' in a probe; did you mean 'interval'?
-            o.yaml:22:13: roles.orders.resources.two.probes[1]: asks nothing; give one of tcp, http or command.
-            o.yaml:23:13: roles.orders.resources.two.probes[2]: has tcp and http; a probe asks one thing.
+            o.yaml:22:13: roles.orders.resources.two.probes[1]: needs one of tcp, http or command.
+            o.yaml:23:13: roles.orders.resources.two.probes[2]: has tcp and http; a probe can have only one of them.
             o.yaml:26:9: roles.orders.resources.three.address: 10.0.0.0/24 is the address of the network itself.
-            o.yaml:27:9: roles.orders.resources.three.user: resource type ip-address has no property 'user'; it has address, interface, duplicate-check.
+            o.yaml:27:9: roles.orders.resources.three.user: resource type ip-address has no property 'user'; available: address, interface, duplicate-check.
             o.yaml:29:3: roles.Web: 'Web' is not a valid role name; use 1 to 63 of a-z, 0-9 and '-', starting and ending with a letter or digit.
-            o.yaml:30:1: rolls: there is no key 'rolls' in a declaration; did you mean 'roles'?
+            o.yaml:30:1: rolls: there is no key 'rolls' in a configuration file; did you mean 'roles'?
             """,
             string.Join('\n', result.Problems));
         var error = Assert.Throws<HoldfastException>(result.ThrowIfInvalid);

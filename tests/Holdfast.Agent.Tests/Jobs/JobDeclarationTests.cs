@@ -117,7 +117,7 @@ public sealed class JobDeclarationTests
     [InlineData("run: dance", "roles.j.resources.job.run", "dance")]
     [InlineData("run: command", "roles.j.resources.job.command", "is missing")]
     [InlineData("run: backup, vault: /v, paths: [/d]", "roles.j.resources.job.password-file", "is missing")]
-    [InlineData("run: command, command: [/bin/true], schedule: 0 25 * * *", "roles.j.resources.job.schedule", "'25' is no hour")]
+    [InlineData("run: command, command: [/bin/true], schedule: 0 25 * * *", "roles.j.resources.job.schedule", "'25' is not a valid hour")]
     [InlineData("run: command, command: [/bin/true], schedule: every 1s", "roles.j.resources.job.schedule", "from 10s")]
     [InlineData("run: command, command: [/bin/true], zone: Europe/Berlun", "roles.j.resources.job.zone", "not a known time zone")]
     [InlineData("run: command, command: [/bin/true], window: 22:00-22:00", "roles.j.resources.job.window", "different start and end times")]

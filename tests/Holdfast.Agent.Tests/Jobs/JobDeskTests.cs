@@ -278,7 +278,7 @@ public sealed class JobDeskTests : IAsyncLifetime
 
         var row = (await _world.LedgerAsync(ledger => ledger.Open is null && ledger.Runs.Length == 1)).Runs[0];
         Assert.Equal((JobState.Failed, 1), (row.State, row.Retried));
-        Assert.Contains("it exited with 1", row.Reason, StringComparison.Ordinal);
+        Assert.Contains("it exited with code 1", row.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

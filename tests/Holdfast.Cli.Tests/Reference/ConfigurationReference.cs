@@ -36,7 +36,7 @@ internal static class ConfigurationReference
         | `preferred-owners` | Preferred nodes, best first. | none |
         | `affinity` | Roles to run with: `[db]` is required, `[prefer db]` is a preference. | none |
         | `anti-affinity` | Roles to stay apart from, in the same form. | none |
-        | `failback` | `never`, `at-once`, `window 02:00-04:00` (UTC), `when-idle` or `ask`. | `{PolicyText.Format(role.Failback)}` |
+        | `failback` | `never`, `at-once` (alias `immediate`), `window 02:00-04:00` (UTC), `when-idle` or `ask` (alias `manual`). | `{PolicyText.Format(role.Failback)}` |
         | `restarts` | Restarts on one node before the role fails over. | `{PolicyText.Format(role.Restarts)}` |
         | `failovers` | Failovers for resource failures before the role is failed. | `{PolicyText.Format(role.Failovers)}` |
         | `quarantine` | Delay before a failed role is retried (1m to 30d), or `until-started`. | `{PolicyText.Format(role.Quarantine)}` |

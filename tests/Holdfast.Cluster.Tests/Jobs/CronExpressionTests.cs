@@ -53,14 +53,14 @@ public sealed class CronExpressionTests
 
     [Theory]
     [InlineData("0 2 * *", "4 fields")]
-    [InlineData("60 2 * * *", "'60' is no minute")]
-    [InlineData("0 24 * * *", "'24' is no hour")]
-    [InlineData("0 2 * foo *", "'foo' is no month")]
+    [InlineData("60 2 * * *", "'60' is not a valid minute")]
+    [InlineData("0 24 * * *", "'24' is not a valid hour")]
+    [InlineData("0 2 * foo *", "'foo' is not a valid month")]
     [InlineData("0 2 * * 5-1", "is reversed")]
-    [InlineData("*/0 2 * * *", "'0' is no minute")]
-    [InlineData("1-2-3 2 * * *", "is no minute")]
-    [InlineData("1/2/3 2 * * *", "is no minute")]
-    [InlineData("-1 2 * * *", "is no minute")]
+    [InlineData("*/0 2 * * *", "'0' is not a valid minute")]
+    [InlineData("1-2-3 2 * * *", "is not a valid minute")]
+    [InlineData("1/2/3 2 * * *", "is not a valid minute")]
+    [InlineData("-1 2 * * *", "is not a valid minute")]
     [InlineData("", "0 fields")]
     public void A_wrong_expression_names_the_field(string cron, string sentence) =>
         Assert.Contains(sentence, Assert.Throws<FormatException>(() => CronExpression.Parse(cron)).Message, StringComparison.Ordinal);
