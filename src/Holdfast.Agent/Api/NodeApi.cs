@@ -123,6 +123,7 @@ internal static class NodeApi
     /// <exception cref="HoldfastException">Code <c>request.invalid</c>.</exception>
     public static async Task<T> BodyAsync<T>(HttpContext http, JsonTypeInfo<T> type)
     {
+        if (NodeRequestFilter.AppliesTo(http.Request)) RequestValidator.ValidateFields(await RequestValidator.PeekJsonAsync(http), type);
         try
         {
             return await JsonSerializer.DeserializeAsync(http.Request.Body, type, http.RequestAborted) ?? throw new JsonException("The body is null.");

@@ -281,6 +281,7 @@ public sealed class AgentHost : IAsyncDisposable
         var app = builder.Build();
         app.Use(Spans().ServeAsync);
         app.Use(new Gate(this, _time).LocalAsync);
+        app.Use(NodeRequestFilter.InvokeAsync);
         new MachineEndpoints(this).Map(app);
         new JournalEndpoint(this).Map(app);
         new ClusterEndpoints(this, _time).Map(app);
@@ -320,6 +321,7 @@ public sealed class AgentHost : IAsyncDisposable
         var app = builder.Build();
         app.Use(Spans().ServeAsync);
         app.Use(gate.RemoteAsync);
+        app.Use(NodeRequestFilter.InvokeAsync);
         new PeerEndpoints(this).Map(app);
         new JournalEndpoint(this).Map(app);
         new ClusterEndpoints(this, _time).Map(app);

@@ -26,7 +26,13 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
     /// <summary>Maps the operations.</summary>
     public void Map(IEndpointRouteBuilder app, IEnumerable<Operation> operations)
     {
-        foreach (var operation in operations) app.MapMethods(Base + operation.Path, [operation.Method], http => HandleAsync(http, operation));
+        foreach (var operation in operations)
+        {
+            app.MapMethods(Base + operation.Path, [operation.Method], http => HandleAsync(http, operation));
+            if (ApiAliases.OfPath(operation.Path) is { } alias)
+                app.MapMethods(Base + alias, [operation.Method], http => HandleAsync(http, operation));
+        }
+
         app.Map(Base + "/{**rest}", http => NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.NotFound, "request.unknown", $"There is no {http.Request.Method} {http.Request.Path}.", "See /openapi/v1.json.")));
     }
 
@@ -50,6 +56,7 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
             if (person.Level < operation.Level) throw person.Level == AccessLevel.None ? Unknown() : Forbidden(person, operation.Level);
             if (operation.Changes && person.Session is { } session && !IsSame(http.Request.Headers[CsrfHeader].ToString(), session.Csrf))
                 throw new HoldfastException(ErrorKind.Forbidden, "session.csrf", $"The header {CsrfHeader} is missing or wrong.", "A change repeats in it what GET /api/v1/session says.");
+            await RequestFilter.ValidateAsync(http, operation);
             await idempotency.HandleAsync(http, operation, person);
         }
         catch (BadHttpRequestException broken) when (!http.Response.HasStarted)

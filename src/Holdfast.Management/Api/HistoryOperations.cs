@@ -21,8 +21,8 @@ internal sealed class HistoryOperations(RepositoryDatabase repository, Func<stri
     public IEnumerable<Operation> All() =>
     [
         Get("/operations", AccessLevel.Viewer, "Runs of jobs.", HistoryJson.Default.PageOperationRow, (http, _) => repository.Operations.ListAsync(
-            Paged(http, new OperationsQuery(Text(http, "job"), Text(http, "state"), Text(http, "node"), Text(http, "kind"), Text(http, "policy"), Text(http, "thing"))), http.RequestAborted))
-            with { Query = Described(("job", "Of this job."), ("state", "In this state."), ("node", "Of this node."), ("kind", "Of this kind of job."), ("policy", "Of this policy."), ("thing", "Of this protected thing.")) },
+            Paged(http, new OperationsQuery(Text(http, "job"), Text(http, "state"), Text(http, "node"), Text(http, "kind"), Text(http, "policy"), Text(http, "item") ?? Text(http, "thing"))), http.RequestAborted))
+            with { Query = Described(("job", "Of this job."), ("state", "In this state."), ("node", "Of this node."), ("kind", "Of this kind of job."), ("policy", "Of this policy."), ("item", "Filter by protected item."), ("thing", "Same as item.")) },
         Get("/operations/{id}", AccessLevel.Viewer, "One run of a job.", HistoryJson.Default.OperationRow, async (http, _) =>
             await repository.Operations.FindAsync(NodeApi.Part(http, "id"), http.RequestAborted) ?? throw new HoldfastException(ErrorKind.NotFound, "operation.not-found", $"There is no run {NodeApi.Part(http, "id")} in the history.", "GET /api/v1/operations lists them; older ones are forgotten.")),
         Get("/events", AccessLevel.Viewer, "What happened on the nodes.", HistoryJson.Default.PageEventRow, (http, _) => repository.Events.ListAsync(
@@ -33,7 +33,7 @@ internal sealed class HistoryOperations(RepositoryDatabase repository, Func<stri
         Get("/history/placements", AccessLevel.Viewer, "Who owned which role when.", HistoryJson.Default.PagePlacementRow, (http, _) => repository.Placements.ListAsync(
             Paged(http, new PlacementsQuery(Text(http, "role"), Text(http, "node"))), http.RequestAborted)) with { Query = Described(("role", "Of this role."), ("node", "By this node.")) },
         Get("/snapshots", AccessLevel.Viewer, "The snapshots of all vaults that were seen.", HistoryJson.Default.PageSnapshotRow, (http, _) => repository.Snapshots.ListAsync(
-            Paged(http, new SnapshotsQuery(Text(http, "vault") is { } vault ? locationOf(vault) : null, Text(http, "thing"), Text(http, "host"), Text(http, "node"))), http.RequestAborted)) with { Query = Described(("vault", "In this vault, by its name or by where it is."), ("thing", "Of this protected thing."), ("host", "Of this host."), ("node", "Made on this machine.")) },
+            Paged(http, new SnapshotsQuery(Text(http, "vault") is { } vault ? locationOf(vault) : null, Text(http, "item") ?? Text(http, "thing"), Text(http, "host"), Text(http, "node"))), http.RequestAborted)) with { Query = Described(("vault", "In this vault, by its name or by where it is."), ("item", "Filter by protected item."), ("thing", "Same as item."), ("host", "Of this host."), ("node", "Made on this machine.")) },
         Get("/charts/{chart}", AccessLevel.Viewer, "What was measured over time: throughput, deduplication, outages or rpo; at most 500 points a line.", HistoryJson.Default.ChartAnswer, async (http, _) =>
         {
             var name = NodeApi.Part(http, "chart");

@@ -71,6 +71,7 @@ internal static partial class OpenApi
             },
         };
         if (operation.Level == AccessLevel.None) described["security"] = new JsonArray(); // It is how somebody becomes somebody.
+        if (ApiAliases.OfPath(operation.Path) is { } alias) described["x-alias"] = ApiRoutes.Base + alias;
         if (operation.Acts.Count > 0)
         {
             described["x-second-person"] = new JsonArray([.. operation.Acts.Select(act => (JsonNode)act.Name)]);
