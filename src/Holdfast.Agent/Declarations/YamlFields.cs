@@ -48,6 +48,15 @@ internal sealed class YamlFields
         return _left.Remove(key, out var field) ? field.Value : null;
     }
 
+    /// <summary>Returns which of two names of one key to take, and reports a map that has both.</summary>
+    public string KeyOrAlias(string key, string alias)
+    {
+        if (!_left.ContainsKey(key)) return alias;
+        if (_left.Remove(alias, out var duplicate))
+            _reading.Report(PathOf(alias), $"is an alias of '{key}'; specify only one of them.", duplicate.Key);
+        return key;
+    }
+
     /// <summary>Takes a text.</summary>
     public string? TakeText(string key) => Take(key) is { } node ? _reading.Text(node, PathOf(key)) : null;
 

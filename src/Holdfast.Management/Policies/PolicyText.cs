@@ -14,6 +14,18 @@ public static class PolicyText
     /// <summary>A mistake or note in the words of a file, where the API's policy has others.</summary>
     public static string AsWritten(PolicyProblem problem) => $"{problem with { Field = KeyOf(problem.Field) }}";
 
+    private static string AsTyped(string key, YamlNode root)
+    {
+        if (key.StartsWith("things", StringComparison.Ordinal) && Child(root, "items") is not null)
+            return "items" + key["things".Length..];
+        return key == "verification.proof" && Child(Child(root, "verification"), "verify") is not null
+            ? "verification.verify"
+            : key;
+
+        static YamlNode? Child(YamlNode? node, string name) =>
+            node is YamlMappingNode map && map.Children.TryGetValue(new YamlScalarNode(name), out var child) ? child : null;
+    }
+
     private static string KeyOf(string field) => field switch
     {
         "rpoSeconds" => "rpo", "rtoSeconds" => "rto", "alertChannels" => "alert-channels",
@@ -37,7 +49,7 @@ public static class PolicyText
 
             var before = reading.Problems.Count;
             if (ReadOne(root, reading) is not { } policy || reading.Problems.Count > before) continue;
-            foreach (var problem in PolicyValidator.Validate(policy)) reading.Report($"policies.{policy.Name}.{KeyOf(problem.Field)}", problem.Message, root);
+            foreach (var problem in PolicyValidator.Validate(policy)) reading.Report($"policies.{policy.Name}.{AsTyped(KeyOf(problem.Field), root)}", problem.Message, root);
             policies.Add(policy);
         }
 
@@ -127,7 +139,7 @@ public static class PolicyText
     {
         var verification = new PolicyVerification
         {
-            CheckWhen = fields.TakeText("check"), CheckRead = fields.TakeText("read"), ProofWhen = fields.TakeText("proof"), Scratch = fields.TakeText("scratch"), Sample = fields.TakeText("sample"), MaxAge = TakeSpan(fields, "max-age"),
+            CheckWhen = fields.TakeText("check"), CheckRead = fields.TakeText("read"), ProofWhen = fields.TakeText(fields.KeyOrAlias("proof", "verify")), Scratch = fields.TakeText("scratch"), Sample = fields.TakeText("sample"), MaxAge = TakeSpan(fields, "max-age"),
         };
         fields.RefuseRest("verification");
         return verification;
@@ -135,14 +147,15 @@ public static class PolicyText
 
     private static ImmutableArray<PolicyThing> ReadThings(YamlFields fields, YamlReading reading)
     {
-        if (fields.Take("things") is not { } node) return [];
+        var key = fields.KeyOrAlias("things", "items");
+        if (fields.Take(key) is not { } node) return [];
         if (node is not YamlSequenceNode list)
         {
-            reading.Report("things", "must be a list: - tree: /srv/data", node);
+            reading.Report(key, "must be a list: - directory: /srv/data", node);
             return [];
         }
 
-        return [.. list.Children.Select((item, index) => YamlFields.Of(item, $"things[{index}]", reading) is { } thing ? ReadThing(thing, item, reading) : null).OfType<PolicyThing>()];
+        return [.. list.Children.Select((item, index) => YamlFields.Of(item, $"{key}[{index}]", reading) is { } thing ? ReadThing(thing, item, reading) : null).OfType<PolicyThing>()];
     }
 
     private static PolicyThing? ReadThing(YamlFields fields, YamlNode item, YamlReading reading)
@@ -151,7 +164,8 @@ public static class PolicyText
         string? name = null;
         foreach (var candidate in new[] { ThingKind.Tree, ThingKind.Volume, ThingKind.SharedVolume, ThingKind.Image, ThingKind.Database })
         {
-            if (fields.TakeText(ProtectedThing.KindWord(candidate)) is not { } text) continue;
+            var key = candidate == ThingKind.Tree ? fields.KeyOrAlias("tree", "directory") : ProtectedThing.KindWord(candidate);
+            if (fields.TakeText(key) is not { } text) continue;
             if (kind is not null) reading.Report(fields.Path, $"is a {ProtectedThing.KindWord(kind.Value)} and a {ProtectedThing.KindWord(candidate)}; each thing is one.", item);
             (kind, name) = (candidate, text);
         }
