@@ -20,6 +20,12 @@ public sealed record AlertChannel
     /// <summary>Gets, in an answer, which state of it this is; in a change, the state that it was made of: when it is another one meanwhile, nothing is changed. Null for whichever there is, <c>none</c> for one that must
     /// not be there yet.</summary>
     public string? Revision { get; init; }
+
+    /// <summary>Gets whether it receives the alerts of the default rules. Only in responses; never stored.</summary>
+    public bool? IsDefault { get; init; }
+
+    /// <summary>Gets the last delivery error while it is failing. Only in responses; never stored.</summary>
+    public string? Problem { get; init; }
 }
 
 /// <summary>E-mail by SMTP.</summary>
@@ -31,8 +37,8 @@ public sealed record MailChannel
     /// <summary>Gets its port. The default is 587.</summary>
     public int Port { get; init => field = value == 0 ? 587 : value; } = 587;
 
-    /// <summary>Gets how the connection is encrypted. The default is STARTTLS.</summary>
-    public MailSecurity Security { get; init; }
+    /// <summary>Gets how the connection is encrypted. The default is implicit TLS on port 465, else STARTTLS.</summary>
+    public MailSecurity? Security { get => field ?? (Port == 465 ? MailSecurity.Tls : MailSecurity.StartTls); init; }
 
     /// <summary>Gets the file with the certificates (PEM) that vouch for the server, at the same absolute path on every node; null for those that the system trusts.</summary>
     public string? CaFile { get; init; }

@@ -20,4 +20,13 @@ public sealed record AlertDelivery
 
     /// <summary>Gets how often it was tried in vain.</summary>
     public int Tries { get; init; }
+
+    /// <summary>Creates a test message with a new id.</summary>
+    internal static AlertDelivery Test(string channel, string user, DateTimeOffset now) => new()
+    {
+        Id = $"test-{Guid.NewGuid().ToString("N")[..12]}-{channel}", Channel = channel, Created = now, NextTry = now,
+        Message = new(
+            "test", "", "test", AlertSeverity.Info, AlertOutbox.SubjectOf(channel),
+            $"This is a test of channel {channel}.", $"Requested by {user}.", "No action is needed.", now, 1),
+    };
 }

@@ -47,7 +47,7 @@ internal sealed class AlertDesk(Documents documents, ClusterFollower follower, T
     {
         RequireName(name, rule.Name);
         Require(AlertValidator.Validate(rule, [.. Channels.Select(channel => channel.Name)]), "alert-rule.invalid");
-        var next = rule with { Revision = null };
+        var next = rule with { Revision = null, DeliversTo = null, Problem = null };
         return ChangeRulesAsync(rules =>
         {
             Revisions.Require(rule.Revision, rules.Concat(DefaultAlertRules.All).FirstOrDefault(other => other.Name == name), next, AlertJson.Default.AlertRule, "alert-rule.changed", $"alert rule {name}");
@@ -68,11 +68,14 @@ internal sealed class AlertDesk(Documents documents, ClusterFollower follower, T
     {
         RequireName(name, channel.Name);
         Require(AlertValidator.Validate(channel), "channel.invalid");
-        var next = channel with { Revision = null };
+        var next = channel with { Revision = null, IsDefault = null, Problem = null };
         return ChangeChannelsAsync(channels =>
         {
             Revisions.Require(channel.Revision, channels.FirstOrDefault(other => other.Name == name), next, AlertJson.Default.AlertChannel, "channel.changed", $"channel {name}");
-            return [.. channels.Where(other => other.Name != name), next];
+            // An edited channel keeps its position, because the first one is the default.
+            return channels.Any(other => other.Name == name)
+                ? [.. channels.Select(other => other.Name == name ? next : other)]
+                : channels.Add(next);
         }, by.Did($"set channel {name}"), cancellationToken);
     }
 
@@ -107,7 +110,7 @@ internal sealed class AlertDesk(Documents documents, ClusterFollower follower, T
         if (!problems.IsEmpty) throw new HoldfastException(ErrorKind.Invalid, code, string.Join('\n', problems.Select(problem => problem.ToString())), "Nothing was changed.");
     }
 
-    private static HoldfastException Missing(string kind, string name) => new(ErrorKind.NotFound, $"{kind}.not-found", $"There is no {kind.Replace('-', ' ')} {name}.", "Look at the list again: somebody else may have removed it.");
+    internal static HoldfastException Missing(string kind, string name) => new(ErrorKind.NotFound, $"{kind}.not-found", $"There is no {kind.Replace('-', ' ')} {name}.", "Look at the list again: somebody else may have removed it.");
 
     private Task ChangeRulesAsync(Func<ImmutableArray<AlertRule>, ImmutableArray<AlertRule>> change, DocumentAudit audit, CancellationToken cancellationToken) =>
         documents.ChangeAsync(RulesDocument, AlertJson.Default.AlertRules, record => new AlertRules(change(record?.Rules ?? [])), audit, cancellationToken);

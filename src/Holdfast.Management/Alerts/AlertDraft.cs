@@ -188,11 +188,19 @@ internal sealed class AlertDraft
         if (reason != alert.Muted || telling != alert.Telling) alert = Put(alert with { Muted = reason, Telling = telling });
         if (telling is null || alert.Status != AlertStatus.Open) return;
 
+        var routing = new AlertRouting(_settings.Channels);
+        var opening = alert.Flapping ? "flapping" : "opened";
+
+        // A channel that was added after its step was taken still has to learn of the open alert.
+        var reached = Enumerable.Range(0, Math.Min(alert.Steps, rule.Escalation.Length));
+        List<string> added = [.. reached.SelectMany(step => routing.Recipients(rule, step, alert.Signal)).Except(alert.Told)];
+        foreach (var channel in added) Outbox.Add(alert, opening, channel);
+        if (added.Count > 0) alert = Put(alert with { Told = [.. alert.Told, .. added] });
+
         while (alert.Steps < rule.Escalation.Length && _now - telling >= rule.Escalation[alert.Steps].After)
         {
-            var channels = alert.Steps == 0 && !alert.Signal.Channels.IsEmpty ? alert.Signal.Channels : rule.Escalation[alert.Steps].Channels;
-            var kind = alert.Steps > 0 ? "escalated" : alert.Flapping ? "flapping" : "opened";
-            List<string> told = [.. channels.Distinct().Where(channel => alert.Signal.Subject != AlertOutbox.SubjectOf(channel) && _settings.Channels.Contains(channel))];
+            var kind = alert.Steps > 0 ? "escalated" : opening;
+            List<string> told = [.. routing.Recipients(rule, alert.Steps, alert.Signal)];
             foreach (var channel in told) Outbox.Add(alert, kind, channel);
             alert = Put(alert with { Steps = alert.Steps + 1, Told = [.. alert.Told.Union(told)] });
         }

@@ -33,8 +33,8 @@ public static class AlertEngine
             case AlertInput.NotDelivered lost:
                 draft.Outbox.Failed(lost.Delivery, lost.Reason, lost.Permanent);
                 break;
-            case AlertInput.Test test:
-                draft.Outbox.AddTest(test.Channel, test.By, test.Id);
+            case AlertInput.Tested test:
+                draft.Outbox.SetFailing(test.Channel, test.Error);
                 break;
         }
 

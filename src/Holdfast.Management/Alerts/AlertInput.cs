@@ -25,9 +25,9 @@ public abstract record AlertInput
     /// <param name="Permanent">Whether it would be the same again: it is not tried any more.</param>
     public sealed record NotDelivered(string Delivery, string Reason, bool Permanent) : AlertInput;
 
-    /// <summary>Somebody wants to see whether a channel works.</summary>
-    /// <param name="Id">A new id for the message.</param>
-    public sealed record Test(string Channel, string By, string Id) : AlertInput;
+    /// <summary>A test message was sent.</summary>
+    /// <param name="Error">Why it was not delivered, or null if it was.</param>
+    public sealed record Tested(string Channel, string? Error) : AlertInput;
 
     /// <summary>Time went by.</summary>
     public sealed record Tick : AlertInput;

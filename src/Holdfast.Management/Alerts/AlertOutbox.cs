@@ -28,12 +28,6 @@ internal sealed class AlertOutbox(AlertState state, AlertSettings settings, Date
         });
     }
 
-    public void AddTest(string channel, string by, string id) => Add(new AlertDelivery
-    {
-        Id = $"test-{id}-{channel}", Channel = channel, Created = now, NextTry = now,
-        Message = new("test", "", "test", AlertSeverity.Info, SubjectOf(channel), $"This is a test of channel {channel}.", $"{by} asked for it.", "There is nothing to do.", now, 1),
-    });
-
     public void Arrived(string id)
     {
         if (Take(id) is { } delivery) SetFailing(delivery.Channel, null);
@@ -43,8 +37,8 @@ internal sealed class AlertOutbox(AlertState state, AlertSettings settings, Date
     {
         if (Take(id) is not { } delivery) return;
         var tries = delivery.Tries + 1;
-        var isLast = permanent || delivery.Message.Kind == "test" || now - delivery.Created >= AlertTiming.GiveUp; // Who tests looks at the answer, and may test again.
-        if (isLast || tries >= AlertTiming.FailingAfter) SetFailing(delivery.Channel, reason.Length > 300 ? reason[..300] : reason);
+        var isLast = permanent || delivery.Message.Kind == "test" || now - delivery.Created >= AlertTiming.GiveUp; // Only an older version queues tests.
+        if (isLast || tries >= AlertTiming.FailingAfter) SetFailing(delivery.Channel, reason);
         if (isLast) Dropped++;
         else _waiting.Add(delivery with { Tries = tries, NextTry = now + AlertTiming.BackOff(tries) });
     }
@@ -100,8 +94,9 @@ internal sealed class AlertOutbox(AlertState state, AlertSettings settings, Date
         return null;
     }
 
-    private void SetFailing(string channel, string? reason)
+    public void SetFailing(string channel, string? reason)
     {
+        if (reason is { Length: > 300 }) reason = reason[..300];
         if (Failing.GetValueOrDefault(channel) == reason) return;
         Failing = reason is null ? Failing.Remove(channel) : Failing.SetItem(channel, reason);
         IsChanged = true;

@@ -42,6 +42,12 @@ public sealed record AlertRule
     /// <summary>Gets, in an answer, which state of it this is; in a change, the state that it was made of: when it is another one meanwhile, nothing is changed. Null for whichever there is, <c>none</c> for one that must
     /// not be there yet.</summary>
     public string? Revision { get; init; }
+
+    /// <summary>Gets the existing channels that it notifies. Only in responses; never stored.</summary>
+    public IReadOnlyList<string>? DeliversTo { get; init; }
+
+    /// <summary>Gets why it has no working channel. Only in responses; never stored.</summary>
+    public string? Problem { get; init; }
 }
 
 /// <summary>Who hears of an alert that nobody acknowledged for so long.</summary>

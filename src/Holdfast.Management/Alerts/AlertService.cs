@@ -43,6 +43,29 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
         return await told.Answer.Task.WaitAsync(cancellationToken);
     }
 
+    /// <summary>Reports where alerts are delivered under the current settings.</summary>
+    internal DeliveryReport Report() => new(settings(), _saved);
+
+    /// <summary>Sends a test message once, bypassing the outbox, and records whether the channel works.</summary>
+    /// <exception cref="HoldfastException">Codes <c>channel.not-found</c>, <c>alert.not-delivered</c>.</exception>
+    public async Task TestAsync(string channel, string user, CancellationToken cancellationToken)
+    {
+        if (!settings().Channels.Contains(channel)) throw AlertDesk.Missing("channel", channel);
+        try
+        {
+            await sender.SendAsync(AlertDelivery.Test(channel, user, time.GetUtcNow()), cancellationToken);
+        }
+        catch (AlertDeliveryException failure)
+        {
+            await TellAsync(new AlertInput.Tested(channel, failure.Reason), cancellationToken);
+            // Not Unavailable: clients take status 503 for a failover and repeat the request.
+            throw new HoldfastException(
+                ErrorKind.Conflict, failure.Code, failure.Message, "Fix the channel and test it again.", failure);
+        }
+
+        await TellAsync(new AlertInput.Tested(channel, null), cancellationToken);
+    }
+
     /// <summary>Works until it is cancelled, or until the store says that somebody else is the owner.</summary>
     /// <exception cref="HoldfastException">Kind Conflict: somebody else is.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)

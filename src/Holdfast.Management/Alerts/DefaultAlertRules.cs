@@ -5,7 +5,7 @@ namespace Holdfast.Management.Alerts;
 /// <summary>The rules of a cluster that nobody wrote rules for: what is no longer protected or not served is critical, what must not get worse is a warning.</summary>
 public static class DefaultAlertRules
 {
-    /// <summary>The channel that they name; who makes a channel of this name is told.</summary>
+    /// <summary>The name that stands for the default channel; see <see cref="AlertRouting.DefaultChannel"/>.</summary>
     public const string Channel = "admins";
 
     /// <summary>Gets the rules.</summary>

@@ -1,52 +1,110 @@
 using System.Net.Sockets;
-using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using MailKit;
+using MailKit.Net.Smtp;
+using MailKit.Security;
+using MimeKit;
 
 namespace Holdfast.Management.Alerts;
 
-/// <summary>Sends e-mail by SMTP.</summary>
-/// <param name="cluster">The cluster's name, for those who look after several.</param>
+/// <summary>Sends notifications by SMTP.</summary>
+/// <param name="cluster">The cluster's name, shown in the subject.</param>
 public sealed class MailSender(string cluster, TimeProvider time)
 {
+    private const int MaxSubjectLength = 200;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Sends one message.</summary>
-    /// <exception cref="AlertDeliveryException">The server did not take it for everybody.</exception>
+    /// <exception cref="AlertDeliveryException">The server did not accept it for every recipient.</exception>
     public async Task SendAsync(MailChannel channel, AlertDelivery delivery, CancellationToken cancellationToken)
     {
-        var where = $"{channel.Host}:{channel.Port}";
-        using var patience = new CancellationTokenSource(Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, patience.Token);
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            var password = channel.PasswordFile is { } file ? await SecretFile.ReadAsync(file, either.Token) : null;
-            await using var smtp = await SmtpConnection.OpenAsync(channel.Host, channel.Port, channel.Security, channel.CaFile is { } authorities ? Authorities(authorities) : null, either.Token);
-            if (channel.User is { } user && password is not null) await smtp.SignInAsync(user, password, either.Token);
-            await smtp.SendAsync(channel.From, channel.To, MailText.Write(cluster, channel.From, channel.To, delivery, time.GetUtcNow()), either.Token);
-            await smtp.QuitAsync(either.Token);
+            using var message = Compose(channel, delivery);
+            await SubmitAsync(channel, message, linked.Token);
         }
-        catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception exception)
+            when (!cancellationToken.IsCancellationRequested && Describe(exception, channel) is { } reason)
         {
-            throw new AlertDeliveryException($"{where} did not answer within {Timeout.TotalSeconds:0} s", permanent: false, exception);
-        }
-        catch (Exception exception) when (exception is IOException or SocketException or AuthenticationException)
-        {
-            throw new AlertDeliveryException($"{where}: {exception.Message.TrimEnd('.')}", permanent: false, exception);
+            // Retried, because a password or a server setting can be fixed while the message waits.
+            var server = $"{channel.Host}:{channel.Port}";
+            throw new AlertDeliveryException($"{server}: {reason.TrimEnd('.')}", permanent: false, exception);
         }
     }
 
-    private static X509Certificate2Collection Authorities(string file)
+    private static async Task SubmitAsync(MailChannel channel, MimeMessage message, CancellationToken cancellationToken)
     {
+        // Never Auto or StartTlsWhenAvailable: both fall back to plain text.
+        var security = channel.Security switch
+        {
+            MailSecurity.None => SecureSocketOptions.None,
+            MailSecurity.Tls => SecureSocketOptions.SslOnConnect,
+            _ => SecureSocketOptions.StartTls,
+        };
+        using var client = new AlertSmtpClient(channel.CaFile is { } caFile ? LoadAuthorities(caFile) : null);
+        await client.ConnectAsync(channel.Host, channel.Port, security, cancellationToken);
+        if (channel is { User: { } user, PasswordFile: { } file })
+            await client.AuthenticateAsync(user, await SecretFile.ReadAsync(file, cancellationToken), cancellationToken);
+        await client.SendAsync(message, cancellationToken);
+        await client.DisconnectAsync(quit: true, cancellationToken);
+        client.ThrowIfAnyRecipientRejected();
+    }
+
+    private MimeMessage Compose(MailChannel channel, AlertDelivery delivery)
+    {
+        var alert = delivery.Message;
+        var from = new MailboxAddress("", channel.From);
+        var message = new MimeMessage
+        {
+            From = { from },
+            Subject = string.Concat(AlertText.Headline(cluster, alert).EnumerateRunes().Take(MaxSubjectLength)),
+            Date = time.GetUtcNow(),
+            // The same for every retry, so that mail clients can drop duplicates.
+            MessageId = $"{delivery.Id}@{from.Domain}",
+            Body = new TextPart("plain")
+            {
+                Text = AlertText.MailBody(cluster, alert),
+                ContentTransferEncoding = ContentEncoding.Base64,
+            },
+        };
+        message.To.AddRange(channel.To.Select(address => new MailboxAddress("", address)));
+        if (alert.Alert.Length > 0)
+            message.References.Add($"{alert.Alert}@{from.Domain}"); // One thread per alert.
+        message.Headers.Add("X-Holdfast-Alert", alert.Alert.Length > 0 ? alert.Alert : "test");
+        message.Headers.Add("Auto-Submitted", "auto-generated"); // Suppresses out-of-office replies (RFC 3834).
+        return message;
+    }
+
+    private static string? Describe(Exception exception, MailChannel channel) =>
+        exception switch
+        {
+            OperationCanceledException => $"no response within {Timeout.TotalSeconds:0} s",
+            SslHandshakeException => $"TLS handshake failed: {exception.GetBaseException().Message}",
+            AuthenticationException => $"authentication as {channel.User} failed: {exception.Message}",
+            SmtpCommandException rejected => $"{(int)rejected.StatusCode} {rejected.Message}",
+            ServiceNotAuthenticatedException => $"the server requires authentication: {exception.Message}",
+            ParseException => $"invalid email address: {exception.Message}",
+            IOException or SocketException or ProtocolException or NotSupportedException => exception.Message,
+            _ => null,
+        };
+
+    private static X509Certificate2Collection LoadAuthorities(string file)
+    {
+        var authorities = new X509Certificate2Collection();
         try
         {
-            var all = new X509Certificate2Collection();
-            all.ImportFromPemFile(file);
-            return all.Count > 0 ? all : throw new AlertDeliveryException($"{file} has no certificate", permanent: false);
+            authorities.ImportFromPemFile(file);
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw new AlertDeliveryException($"{file} cannot be read: {exception.Message.TrimEnd('.')}", permanent: false, exception);
+            throw new AlertDeliveryException($"cannot read {file}: {error.Message.TrimEnd('.')}", permanent: false, error);
         }
+
+        return authorities.Count > 0
+            ? authorities
+            : throw new AlertDeliveryException($"{file} contains no certificate", permanent: false);
     }
 }

@@ -5,4 +5,8 @@ namespace Holdfast.Management.Alerts;
 /// <param name="Sent">When this try was made; a signature counts for a while after it.</param>
 /// <param name="Cluster">The cluster that it comes from.</param>
 /// <param name="Message">What it says.</param>
-public sealed record WebhookBody(string Id, DateTimeOffset Sent, string Cluster, AlertMessage Message);
+public sealed record WebhookBody(string Id, DateTimeOffset Sent, string Cluster, AlertMessage Message)
+{
+    /// <summary>Gets the message as text. Slack-style receivers reject a body without this field.</summary>
+    public string Text => AlertText.Chat(Cluster, Message);
+}

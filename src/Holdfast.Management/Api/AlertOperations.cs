@@ -26,32 +26,34 @@ internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, Repos
             await alerts.TellAsync(new AlertInput.Acknowledged(NodeApi.Part(http, "id"), by.Name, body.Comment), http.RequestAborted);
             return new Done($"{by.Name} looks after it.");
         }),
-        Get("/alert-rules", AccessLevel.Viewer, "The rules.", AlertJson.Default.ImmutableArrayAlertRule, (_, _) => Task.FromResult<ImmutableArray<AlertRule>>([.. desk.Rules.Select(AlertDesk.Numbered)])),
+        Get("/alert-rules", AccessLevel.Viewer, "The rules.", AlertJson.Default.ImmutableArrayAlertRule, (_, _) => Task.FromResult<ImmutableArray<AlertRule>>([.. desk.Rules.Select(AlertDesk.Numbered).Select(alerts.Report().Annotate)])),
         Send("PUT", "/alert-rules/{name}", AccessLevel.Admin, "Sets a rule.", AlertJson.Default.AlertRule, ApiJson.Default.Done, async (http, by, rule) =>
         {
             await desk.PutRuleAsync(NodeApi.Part(http, "name"), rule, by, http.RequestAborted);
-            return new Done($"Rule {rule.Name} is set.");
+            return new Done($"Rule {rule.Name} saved. {alerts.Report().Annotate(rule).Problem}".TrimEnd());
         }),
         Act("DELETE", "/alert-rules/{name}", AccessLevel.Admin, "Removes a rule; one that comes with the product is again as it came.", async (http, by) =>
         {
             await desk.RemoveRuleAsync(NodeApi.Part(http, "name"), by, http.RequestAborted);
             return $"Rule {NodeApi.Part(http, "name")} is removed.";
         }),
-        Get("/channels", AccessLevel.Operator, "The channels.", AlertJson.Default.ImmutableArrayAlertChannel, (_, _) => Task.FromResult<ImmutableArray<AlertChannel>>([.. desk.Channels.Select(AlertDesk.Numbered)])),
+        Get("/channels", AccessLevel.Operator, "The channels.", AlertJson.Default.ImmutableArrayAlertChannel, (_, _) => Task.FromResult<ImmutableArray<AlertChannel>>([.. desk.Channels.Select(AlertDesk.Numbered).Select(alerts.Report().Annotate)])),
         Send("PUT", "/channels/{name}", AccessLevel.Admin, "Sets a channel: e-mail, webhook or command.", AlertJson.Default.AlertChannel, ApiJson.Default.Done, async (http, by, channel) =>
         {
             await desk.PutChannelAsync(NodeApi.Part(http, "name"), channel, by, http.RequestAborted);
-            return new Done($"Channel {channel.Name} is set.");
+            var report = alerts.Report();
+            return new Done($"Channel {channel.Name} saved. {report.UsageOf(channel.Name)} {report.DefaultChannelNotice}");
         }),
         Act("DELETE", "/channels/{name}", AccessLevel.Admin, "Removes a channel.", async (http, by) =>
         {
             await desk.RemoveChannelAsync(NodeApi.Part(http, "name"), by, http.RequestAborted);
-            return $"Channel {NodeApi.Part(http, "name")} is removed.";
+            var report = alerts.Report();
+            return $"Channel {NodeApi.Part(http, "name")} deleted. {report.Warning ?? report.DefaultChannelNotice}".TrimEnd();
         }),
-        Act("POST", "/channels/{name}/test", AccessLevel.Admin, "Sends a message over a channel.", async (http, by) =>
+        Act("POST", "/channels/{name}/test", AccessLevel.Admin, "Sends a test message and returns the delivery result.", async (http, by) =>
         {
-            await alerts.TellAsync(new AlertInput.Test(NodeApi.Part(http, "name"), by.Name, Guid.NewGuid().ToString("N")[..12]), http.RequestAborted);
-            return $"A message is on its way over {NodeApi.Part(http, "name")}; what keeps it is an alert.";
+            await alerts.TestAsync(NodeApi.Part(http, "name"), by.Name, http.RequestAborted);
+            return $"Channel {NodeApi.Part(http, "name")} delivered the test message. {alerts.Report().UsageOf(NodeApi.Part(http, "name"))}";
         }),
         Get("/mutes", AccessLevel.Viewer, "What is muted.", AlertJson.Default.ImmutableArrayAlertMute, (_, _) => Task.FromResult(desk.Mutes)),
         Send("POST", "/mutes", AccessLevel.Operator, "Mutes alerts about something for a time.", AlertApiJson.Default.MuteAsked, AlertJson.Default.AlertMute, (http, by, asked) =>

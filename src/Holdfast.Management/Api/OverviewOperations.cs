@@ -40,9 +40,13 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
             Enum.GetValues<ComplianceState>().ToDictionary(state => state.ToString().ToLowerInvariant(), state => compliance.Things.Count(thing => thing.State == state)),
             new Dictionary<string, int> { ["open"] = Open.Count(), ["critical"] = Open.Count(alert => alert.Severity == AlertSeverity.Critical) },
             new Dictionary<string, int> { ["running"] = jobs.Count(job => job.State is JobState.Running), ["failed24h"] = jobs.Count(job => job.Last is { State: JobState.Failed } last && last.Ended >= dayAgo) },
-            [.. Open.OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, "/alerts")), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} asks for a second person: {approval.What}.", "Look at it, then approve or refuse it.", "/approvals")), .. NeedsOf(cluster)],
+            [.. Open.OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, "/alerts")), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} asks for a second person: {approval.What}.", "Look at it, then approve or refuse it.", "/approvals")), .. NeedsOf(cluster), .. DeliveryProblems()],
             new Dictionary<string, int> { ["waiting"] = waiting.Count, ["forMe"] = forMe.Count });
     }
+
+    private Need[] DeliveryProblems() => alerts.Report().Warning is { } warning
+        ? [new Need("warning", warning, "Add or fix a channel under Alerts, then test it.", "/alerts?tab=rules")]
+        : [];
 
     // What somebody acknowledged needs nobody else.
     private IEnumerable<Alert> Open => alerts.State.Alerts.Values.Where(alert => alert.Status == AlertStatus.Open);

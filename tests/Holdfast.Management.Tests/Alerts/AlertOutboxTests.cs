@@ -58,16 +58,15 @@ public sealed class AlertOutboxTests
         _world.Settings = _world.Settings with { Channels = ["boss"] };
         _world.Pass(0);
 
-        Assert.Empty(_world.State.Outbox);
+        Assert.Equal("boss", Assert.Single(_world.State.Outbox).Channel); // The new default channel gets the open alert.
     }
 
     [Fact]
     public void A_test_is_sent_once_and_never_again()
     {
-        _world.Tell(new AlertInput.Test("boss", "ann", "7"));
-        Assert.Equal(["test→boss"], _world.Told);
+        _world.Tell(new AlertInput.Tested("boss", "no route"));
 
-        _world.Tell(new AlertInput.NotDelivered(_world.Sent[0].Id, "no route", false));
+        Assert.Equal("no route", _world.State.Failing["boss"]);
 
         Assert.Empty(_world.State.Outbox);
     }

@@ -22,7 +22,7 @@ public sealed class MailSenderTests
         var (head, body) = Parts(mail.GetProperty("content").GetString()!);
         Assert.Contains("Subject: [lab] critical: The RPO of /srv/data is broken.", head, StringComparison.Ordinal);
         Assert.Contains("Message-ID: <0011223344556677-1-opened-admins@example.org>", head, StringComparison.OrdinalIgnoreCase);
-        Assert.Contains("=?utf-8?B?", Parts((await SendAgainAsync(server)).GetProperty("content").GetString()!).Head, StringComparison.Ordinal);
+        Assert.Contains("=?utf-8?B?", Parts((await SendAgainAsync(server)).GetProperty("content").GetString()!).Head, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("älter als erlaubt", body, StringComparison.Ordinal);
         Assert.Contains("holdfast job show gold", body, StringComparison.Ordinal);
     }
@@ -43,7 +43,7 @@ public sealed class MailSenderTests
     {
         await using var server = await MailServer.StartAsync(isSecure: false);
 
-        Assert.Contains("no STARTTLS", (await Fails(Plain(server) with { Security = MailSecurity.StartTls })).Reason, StringComparison.Ordinal);
+        Assert.Contains("does not support the STARTTLS", (await Fails(Plain(server) with { Security = MailSecurity.StartTls })).Reason, StringComparison.Ordinal);
         await _sender.SendAsync(Plain(server), Deliveries.Some("What came second"), CancellationToken.None);
 
         Assert.Contains("What came second", Parts((await server.NextAsync()).GetProperty("content").GetString()!).Head, StringComparison.Ordinal);
@@ -56,7 +56,7 @@ public sealed class MailSenderTests
         await File.WriteAllTextAsync(server.PasswordFile, "wrong");
 
         var refused = await Fails(Signed(server));
-        Assert.Contains("does not let holdfast sign in: 535", refused.Reason, StringComparison.Ordinal);
+        Assert.Contains("authentication as holdfast failed: 535", refused.Reason, StringComparison.Ordinal);
         Assert.DoesNotContain("wrong", refused.Message, StringComparison.Ordinal);
         File.Delete(server.PasswordFile);
 

@@ -22,7 +22,7 @@ internal sealed class MailServer : IAsyncDisposable
 
     public string PasswordFile => Path.Combine(_folder, "password");
 
-    public static async Task<MailServer> StartAsync(bool isSecure)
+    public static async Task<MailServer> StartAsync(bool isSecure, bool implicitTls = false)
     {
         var folder = Directory.CreateTempSubdirectory("holdfast-smtp-").FullName;
         var start = new ProcessStartInfo("/usr/bin/python3") { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, ArgumentList = { Path.Combine(AppContext.BaseDirectory, "Alerts", "smtp_server.py") } };
@@ -39,6 +39,7 @@ internal sealed class MailServer : IAsyncDisposable
             await File.WriteAllTextAsync(Path.Combine(folder, "key"), key.ExportPkcs8PrivateKeyPem());
             start.ArgumentList.Add(Path.Combine(folder, "crt"));
             start.ArgumentList.Add(Path.Combine(folder, "key"));
+            if (implicitTls) start.ArgumentList.Add("implicit");
         }
 
         var server = new MailServer(folder, Process.Start(start)!);

@@ -23,16 +23,16 @@ def authenticate(server, session, envelope, mechanism, data):
     return AuthResult(success=isinstance(data, LoginPassword) and data.login == b"holdfast" and data.password == b"pass word", handled=False)
 
 
-async def main(certificate, key):
+async def main(certificate, key, implicit=False):
     context = None
     if certificate:
         context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
         context.load_cert_chain(certificate, key)
     loop = asyncio.get_running_loop()
     controller = UnthreadedController(
-        Handler(), hostname="127.0.0.1", port=0, loop=loop, tls_context=context, require_starttls=bool(certificate),
-        authenticator=authenticate, auth_required=bool(certificate), auth_require_tls=True)
-    server = await loop.create_server(controller._factory_invoker, host="127.0.0.1", port=0)
+        Handler(), hostname="127.0.0.1", port=0, loop=loop, tls_context=None if implicit else context, require_starttls=bool(certificate),
+        authenticator=authenticate, auth_required=bool(certificate), auth_require_tls=not implicit)
+    server = await loop.create_server(controller._factory_invoker, host="127.0.0.1", port=0, ssl=context if implicit else None)
     print(server.sockets[0].getsockname()[1], flush=True)
     await loop.run_in_executor(None, sys.stdin.read)
     server.close()

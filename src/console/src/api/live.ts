@@ -24,7 +24,7 @@ const touches: Record<string, string[]> = {
   cluster: ['/overview', '/nodes', '/roles', '/machines'],
   event: ['/events', '/history', '/overview'],
   operation: ['/operations', '/jobs', '/schedulers', '/things', '/snapshots'],
-  alert: ['/alerts', '/overview'],
+  alert: ['/alerts', '/alert-rules', '/channels', '/overview'],
   approval: ['/approvals', '/overview', '/settings', '/acts'],
 };
 

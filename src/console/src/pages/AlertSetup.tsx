@@ -17,17 +17,31 @@ interface Rule {
   disabled?: boolean;
   subjects?: string[];
   escalation?: { afterSeconds?: number; channels?: string[] }[];
+  deliversTo?: string[];
+  problem?: string;
 }
 
 interface Channel {
   name: string;
   revision?: string;
+  isDefault?: boolean;
+  problem?: string;
   mail?: { host?: string; to?: string[] } | null;
   webhook?: { url?: string } | null;
   command?: { command?: string[] } | null;
 }
 
-const newRule = { trigger: 'job-failed', severity: 'warning', escalation: [{ afterSeconds: 0, channels: ['mail'] }] };
+const touches = ['/channels', '/alert-rules', '/overview'];
+
+/** Leaves the read-only fields out of the editor. */
+const editable = (row: Rule | Channel) => ({ ...row, deliversTo: undefined, isDefault: undefined, problem: undefined });
+
+function DeliveryState({ problem, label }: { problem: string | undefined; label: string }) {
+  if (!problem) return <State of="active" />;
+  return <><State of="problem" text={label} /><Text size="xs" c="dimmed">{problem}</Text></>;
+}
+
+const newRule = { trigger: 'job-failed', severity: 'warning', escalation: [{ afterSeconds: 0, channels: ['admins'] }] };
 const newChannel = { mail: { host: 'mail.example.com', port: 587, from: 'holdfast@example.com', to: ['ops@example.com'] } };
 
 /** When an alert is raised. */
@@ -42,17 +56,17 @@ export function Rules() {
         { title: 'When', cell: row => row.trigger ?? '–' },
         { title: 'Severity', cell: row => <State of={row.severity} />, look: 'tight' },
         { title: 'Subjects', cell: row => row.subjects?.join(', ') || 'all' },
-        { title: 'Tells', cell: row => [...new Set(row.escalation?.flatMap(step => step.channels ?? []))].join(', ') || 'nobody' },
-        { title: 'State', cell: row => <State of={row.disabled ? 'paused' : 'active'} text={row.disabled ? 'Disabled' : 'Active'} />, look: 'tight' },
+        { title: 'Tells', cell: row => row.deliversTo?.join(', ') || 'none' },
+        { title: 'State', cell: row => (row.disabled ? <State of="paused" text="Disabled" /> : <DeliveryState problem={row.problem} label="No working channel" />) },
         { title: '', cell: row => (
           <Group gap={6} wrap="nowrap">
             {can('PUT /alert-rules/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
-            <Act size="compact-xs" needs="DELETE /alert-rules/{name}" label={`Delete ${row.name}`} change={{ method: 'DELETE', path: path`/alert-rules/${row.name}` }} touches={['/alert-rules']}
+            <Act size="compact-xs" needs="DELETE /alert-rules/{name}" label={`Delete ${row.name}`} change={{ method: 'DELETE', path: path`/alert-rules/${row.name}` }} touches={touches}
               confirm={{ title: `Delete ${row.name}`, verb: 'Delete', typed: row.name, children: <Text size="sm">Nobody is alerted by it any more. One that comes with the product is again as it came.</Text> }}>Delete</Act>
           </Group>
         ) },
       ]} />
-      {edited && <DocumentDialog title={edited === 'new' ? 'New rule' : `Rule ${edited.name}`} document={edited === 'new' ? newRule : edited} name={edited === 'new' ? null : edited.name} pathOf={name => path`/alert-rules/${name}`} touches={['/alert-rules']} onClose={() => setEdited(null)} />}
+      {edited && <DocumentDialog title={edited === 'new' ? 'New rule' : `Rule ${edited.name}`} document={edited === 'new' ? newRule : editable(edited)} name={edited === 'new' ? null : edited.name} pathOf={name => path`/alert-rules/${name}`} touches={touches} onClose={() => setEdited(null)} />}
     </Panel>
   );
 }
@@ -67,18 +81,19 @@ export function Channels() {
   return (
     <Panel title="Channels" flush actions={can('PUT /channels/{name}') && <Button variant="default" onClick={() => setEdited('new')}>Add channel…</Button>}>
       <DataTable<Channel> label="Channels" rows={channels.items} error={channels.error} pending={channels.pending} rowKey={row => row.name} empty="There are no channels: alerts are shown here and nobody is told." columns={[
-        { title: 'Channel', cell: row => row.name, look: 'tight' },
+        { title: 'Channel', cell: row => <>{row.name} {row.isDefault && <State of="default" plain />}</>, look: 'tight' },
         { title: 'How', cell: kindOf },
+        { title: 'State', cell: row => <DeliveryState problem={row.problem} label="Failing" /> },
         { title: '', cell: row => (
           <Group gap={6} wrap="nowrap">
-            <Act size="compact-xs" needs="POST /channels/{name}/test" label={`Test ${row.name}`} change={{ method: 'POST', path: path`/channels/${row.name}/test` }} touches={['/channels']} done="The test message was delivered.">Test</Act>
+            <Act size="compact-xs" needs="POST /channels/{name}/test" label={`Test ${row.name}`} change={{ method: 'POST', path: path`/channels/${row.name}/test` }} touches={touches}>Test</Act>
             {can('PUT /channels/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
-            <Act size="compact-xs" needs="DELETE /channels/{name}" label={`Delete ${row.name}`} change={{ method: 'DELETE', path: path`/channels/${row.name}` }} touches={['/channels']}
+            <Act size="compact-xs" needs="DELETE /channels/{name}" label={`Delete ${row.name}`} change={{ method: 'DELETE', path: path`/channels/${row.name}` }} touches={touches}
               confirm={{ title: `Delete ${row.name}`, verb: 'Delete', typed: row.name, children: <Text size="sm">Nobody is told through it any more.</Text> }}>Delete</Act>
           </Group>
         ) },
       ]} />
-      {edited && <DocumentDialog title={edited === 'new' ? 'New channel' : `Channel ${edited.name}`} document={edited === 'new' ? newChannel : edited} name={edited === 'new' ? null : edited.name} pathOf={name => path`/channels/${name}`} touches={['/channels']} onClose={() => setEdited(null)} />}
+      {edited && <DocumentDialog title={edited === 'new' ? 'New channel' : `Channel ${edited.name}`} document={edited === 'new' ? newChannel : editable(edited)} name={edited === 'new' ? null : edited.name} pathOf={name => path`/channels/${name}`} touches={touches} onClose={() => setEdited(null)} />}
     </Panel>
   );
 }
