@@ -6,8 +6,8 @@ public sealed class PageTests(Browser browser)
 {
     private static readonly (string Path, string Title)[] Pages =
     [
-        ("/", "Overview"), ("/cluster", "Cluster"), ("/roles", "Roles"), ("/roles/management", "management"), ("/new-role", "New role"), ("/nodes", "Nodes"), ("/jobs", "Jobs"), ("/jobs/broken", "broken"), ("/schedules", "Schedules"),
-        ("/charts", "Charts"), ("/events", "Events"), ("/audit", "Audit"), ("/people", "People and tokens"), ("/snapshots", "Snapshots"), ("/machines", "Machines"), ("/policies", "Policies"), ("/policies/library", "library"), ("/new-policy", "New policy"), ("/things", "Protected things"), ("/vaults", "Vaults"), ("/vaults/archive", "archive"), ("/alerts", "Alerts"), ("/alerts?tab=rules", "Alerts"), ("/approvals", "Approvals"), ("/settings", "Settings"),
+        ("/", "Overview"), ("/cluster", "Topology"), ("/roles", "Roles"), ("/roles/management", "management"), ("/new-role", "New role"), ("/nodes", "Nodes"), ("/jobs", "Jobs"), ("/jobs/broken", "broken"), ("/schedules", "Schedules"),
+        ("/charts", "Charts"), ("/events", "Events"), ("/audit", "Audit log"), ("/people", "Users and API tokens"), ("/snapshots", "Snapshots"), ("/machines", "Machines"), ("/policies", "Policies"), ("/policies/library", "library"), ("/new-policy", "New policy"), ("/things", "Protected items"), ("/vaults", "Vaults"), ("/vaults/archive", "archive"), ("/alerts", "Alerts"), ("/alerts?tab=rules", "Alerts"), ("/approvals", "Approvals"), ("/settings", "Settings"),
     ];
 
     // What is on a page of a service that has been at work: it is full, and not only there.
@@ -50,7 +50,7 @@ public sealed class PageTests(Browser browser)
         await window.GoAsync("/", "Overview");
         await window.Page.Locator("body").PressAsync("Tab");
 
-        Assert.Equal("Skip to the page", await window.Page.EvaluateAsync<string>("document.activeElement.textContent"));
+        Assert.Equal("Skip to content", await window.Page.EvaluateAsync<string>("document.activeElement.textContent"));
         await window.Page.GetByRole(Microsoft.Playwright.AriaRole.Link, new() { Name = "Roles", Exact = true }).FocusAsync();
         await window.Page.Keyboard.PressAsync("Enter");
 

@@ -40,7 +40,7 @@ public sealed class StepTests(Browser browser)
         await window.KeepAsync("change-password");
         Assert.Empty(await window.AxeFaultsAsync());
         await window.PressAsync("Change");
-        await window.SeesAsync("Your password is changed.");
+        await window.SeesAsync("Password changed.");
 
         await using var other = await browser.OpenAsync();
         await other.SignInAsync("paula", "a quiet harbour at night");
@@ -58,7 +58,7 @@ public sealed class StepTests(Browser browser)
         await window.Page.GetByRole(AriaRole.Textbox, new() { Name = "Location" }).FillAsync("/srv/second");
         await api.SetAsync(HttpMethod.Put, "vaults/loft", new { location = "/srv/first", passwordFile = "/etc/loft.key" });
 
-        await window.PressAsync("Keep");
+        await window.PressAsync("Save");
 
         await window.SeesAsync("Another user changed vault loft since you loaded it.");
         await window.KeepAsync("changed-meanwhile");
@@ -75,9 +75,9 @@ public sealed class StepTests(Browser browser)
 
         await window.GoAsync("/roles/management", "management");
 
-        await window.SeesAsync("Who stands by");
+        await window.SeesAsync("Standby nodes");
         Assert.Equal(0, await window.Page.GetByRole(AriaRole.Button, new() { NameRegex = new("^(Move|Stop|Start|Edit|Delete|Maintenance|Rehearse|Add resource)") }).CountAsync());
-        Assert.Equal(0, await window.Page.GetByRole(AriaRole.Link, new() { Name = "People and tokens" }).CountAsync());
+        Assert.Equal(0, await window.Page.GetByRole(AriaRole.Link, new() { Name = "Users and API tokens" }).CountAsync());
     }
 
     [ConsoleFact]
@@ -87,16 +87,16 @@ public sealed class StepTests(Browser browser)
         await using (var window = await browser.SignedInAsync())
         {
             await window.GoAsync($"/nodes/{node}", node);
-            var jobs = window.Page.GetByLabel("Jobs at once");
+            var jobs = window.Page.GetByLabel("Concurrent jobs");
             await Assertions.Expect(jobs).ToHaveAttributeAsync("placeholder", "any number");
             await jobs.FillAsync("0");
             await window.SeesAsync("A whole number from 1 to 100.");
             await Assertions.Expect(window.Page.GetByRole(AriaRole.Button, new() { Name = "Save", Exact = true })).ToBeDisabledAsync();
             await jobs.FillAsync("2");
-            await window.Page.GetByLabel("Bandwidth of each run").FillAsync("10M");
+            await window.Page.GetByLabel("Bandwidth limit per run").FillAsync("10M");
             await window.PressAsync("Save");
             await window.SeesAsync($"Node {node} was updated: jobs 2 (was default)");
-            await Assertions.Expect(window.Page.GetByLabel("Bandwidth of each run")).ToHaveValueAsync("10MiB");
+            await Assertions.Expect(window.Page.GetByLabel("Bandwidth limit per run")).ToHaveValueAsync("10MiB");
             await window.KeepAsync("node-settings");
         }
 
@@ -105,8 +105,8 @@ public sealed class StepTests(Browser browser)
         {
             await window.SignInAsync("vera", "only looking, thank you");
             await window.GoAsync($"/nodes/{node}", node);
-            await Assertions.Expect(window.Page.GetByLabel("Jobs at once")).ToHaveValueAsync("2");
-            await Assertions.Expect(window.Page.GetByLabel("Jobs at once")).Not.ToBeEditableAsync();
+            await Assertions.Expect(window.Page.GetByLabel("Concurrent jobs")).ToHaveValueAsync("2");
+            await Assertions.Expect(window.Page.GetByLabel("Concurrent jobs")).Not.ToBeEditableAsync();
             Assert.Equal(0, await window.Page.GetByRole(AriaRole.Button, new() { Name = "Save", Exact = true }).CountAsync());
         }
 
@@ -125,7 +125,7 @@ public sealed class StepTests(Browser browser)
         await window.PressAsync("Add resource…");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Name", Exact = true }).FillAsync("nap");
         await page.GetByLabel("Command").FillAsync("/bin/sleep infinity");
-        await page.GetByLabel("Account").FillAsync(Environment.UserName);
+        await page.GetByLabel("Run as user").FillAsync(Environment.UserName);
         await window.PressAsync("Add");
         await window.PressAsync("Next");
         await window.SeesAsync("+ ");
@@ -158,31 +158,31 @@ public sealed class StepTests(Browser browser)
         await api.SetAsync(HttpMethod.Put, "vaults/cellar", new { location = "/srv/cellar", passwordFile = "/etc/cellar.key" });
         await using var window = await browser.SignedInAsync();
         await window.GoAsync("/settings", "Settings");
-        await window.Page.GetByLabel("Forget a vault").CheckAsync();
-        await window.PressAsync("Keep");
+        await window.Page.GetByLabel("Unregister a vault").CheckAsync();
+        await window.PressAsync("Save");
         await window.SeesAsync("secondPerson.acts none → vault.delete");
         await window.GoAsync("/vaults", "Vaults");
-        await window.Page.GetByRole(AriaRole.Button, new() { Name = "Forget cellar" }).ClickAsync();
+        await window.Page.GetByRole(AriaRole.Button, new() { Name = "Unregister cellar" }).ClickAsync();
         var dialog = window.Page.GetByRole(AriaRole.Dialog);
-        await Assertions.Expect(dialog.GetByText("This needs a second person")).ToBeVisibleAsync();
+        await Assertions.Expect(dialog.GetByText("only after a second administrator approves")).ToBeVisibleAsync();
         await dialog.GetByRole(AriaRole.Textbox).First.FillAsync("cellar");
-        await dialog.GetByLabel("Why, for whoever approves it").FillAsync("It was flooded");
-        await dialog.GetByRole(AriaRole.Button, new() { NameRegex = new("^Ask: ") }).ClickAsync();
-        await window.SeesAsync("it waits for a second person");
+        await dialog.GetByLabel("Reason for the request").FillAsync("It was flooded");
+        await dialog.GetByRole(AriaRole.Button, new() { NameRegex = new("^Request approval: ") }).ClickAsync();
+        await window.SeesAsync("Not executed yet");
         await window.GoAsync("/approvals", "Approvals");
         await window.SeesAsync("It was flooded");
         Assert.Equal(0, await window.Page.GetByRole(AriaRole.Button, new() { NameRegex = new("^Approve") }).CountAsync());
 
         await using var other = await browser.OpenAsync();
         await other.SignInAsync("second", Password);
-        await other.Page.GetByRole(AriaRole.Link, new() { Name = "Look at it" }).ClickAsync();
+        await other.Page.GetByRole(AriaRole.Link, new() { Name = "Review" }).ClickAsync();
         await other.HeadingAsync("Approvals");
         await other.KeepAsync("approvals");
         Assert.Empty(await other.AxeFaultsAsync());
         await other.Page.GetByRole(AriaRole.Button, new() { NameRegex = new("^Approve: ") }).ClickAsync();
         await other.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Approve", Exact = true }).ClickAsync();
 
-        await other.SeesAsync("is forgotten");
+        await other.SeesAsync("Vault cellar unregistered");
         await Assertions.Expect(window.Page.GetByText("Done").First).ToBeVisibleAsync(new() { Timeout = 30_000 }); // It came to whoever asked by itself.
         Assert.Empty(window.Faults);
         Assert.Empty(other.Faults);
@@ -197,15 +197,15 @@ public sealed class StepTests(Browser browser)
     {
         await using var window = await browser.SignedInAsync();
         var page = window.Page;
-        await window.GoAsync("/people", "People and tokens");
+        await window.GoAsync("/people", "Users and API tokens");
         await window.PressAsync("New token…");
-        await page.GetByRole(AriaRole.Textbox, new() { Name = "What it is for" }).FillAsync("prometheus");
+        await page.GetByRole(AriaRole.Textbox, new() { Name = "Name" }).FillAsync("prometheus");
         await page.Locator(".mantine-MultiSelect-input").First.ClickAsync(); // The field inside has no size until something is typed.
         await page.GetByRole(AriaRole.Option, new() { NameRegex = new("^metrics") }).ClickAsync();
         await page.Keyboard.PressAsync("Escape");
         await window.KeepAsync("token-areas");
         Assert.Empty(await window.AxeFaultsAsync());
-        await window.PressAsync("Make");
+        await window.PressAsync("Create");
 
         var row = page.GetByRole(AriaRole.Row).Filter(new() { HasText = "prometheus" });
         await Assertions.Expect(row.GetByText("metrics", new() { Exact = true })).ToBeVisibleAsync();
@@ -229,7 +229,7 @@ public sealed class StepTests(Browser browser)
         await window.SeesAsync("things[0]");
         await Assertions.Expect(apply).ToBeDisabledAsync();
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Path" }).FillAsync(browser.Service.State);
-        await Assertions.Expect(page.GetByLabel("Jobs of the policy, table")).ToBeVisibleAsync();
+        await Assertions.Expect(page.GetByLabel("Policy jobs, table")).ToBeVisibleAsync();
         await window.KeepAsync("policy-preview");
         await apply.ClickAsync();
 
@@ -248,7 +248,7 @@ public sealed class StepTests(Browser browser)
         await window.PressAsync("Run now");
 
         await Assertions.Expect(window.Page.Locator("h1 + .badge")).ToHaveTextAsync("Running");
-        await Assertions.Expect(window.Page.GetByLabel("Ledger, table").GetByText("Completed")).ToBeVisibleAsync(new() { Timeout = 90_000 });
+        await Assertions.Expect(window.Page.GetByLabel("Recent runs, table").GetByText("Completed")).ToBeVisibleAsync(new() { Timeout = 90_000 });
     }
 
     [ConsoleFact]
@@ -272,7 +272,7 @@ public sealed class StepTests(Browser browser)
         await page.GetByLabel($"Restore {Contents.Register}").CheckAsync();
         await window.KeepAsync("restore-files");
         await window.PressAsync("Next");
-        await page.GetByRole(AriaRole.Textbox, new() { Name = "On node" }).ClickAsync();
+        await page.GetByRole(AriaRole.Textbox, new() { Name = "Target node" }).ClickAsync();
         await page.GetByRole(AriaRole.Option, new() { Name = contents.Machine, Exact = true }).ClickAsync();
         var target = Path.Combine(browser.Service.State, "restored");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Folder" }).FillAsync(target);
@@ -280,7 +280,7 @@ public sealed class StepTests(Browser browser)
         var restore = page.GetByRole(AriaRole.Button, new() { Name = "Restore", Exact = true });
         await Assertions.Expect(restore).ToBeDisabledAsync();
         await window.PressAsync("Dry run");
-        await Assertions.Expect(page.GetByLabel("What would change, table").GetByText(Contents.Register)).ToBeVisibleAsync();
+        await Assertions.Expect(page.GetByLabel("Planned changes, table").GetByText(Contents.Register)).ToBeVisibleAsync();
         await window.KeepAsync("restore-dry-run");
         Assert.False(Directory.Exists(target));
         await restore.ClickAsync();
@@ -303,9 +303,9 @@ public sealed class StepTests(Browser browser)
         await dialog.GetByRole(AriaRole.Textbox, new() { Name = "Name" }).FillAsync("pantry");
         await dialog.GetByRole(AriaRole.Textbox, new() { Name = "Location" }).FillAsync(Path.Combine(state, "pantry"));
         await dialog.GetByRole(AriaRole.Textbox, new() { Name = "Password file" }).FillAsync(Path.Combine(state, "pantry.key"));
-        await dialog.GetByLabel("There is none yet: make it").CheckAsync();
-        await dialog.GetByRole(AriaRole.Button, new() { Name = "Keep" }).ClickAsync();
-        await window.SeesAsync("Vault pantry was made");
+        await dialog.GetByLabel("Initialize a new vault at this location").CheckAsync();
+        await dialog.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
+        await window.SeesAsync("Vault pantry was created");
         foreach (var content in (string[])["flour", "flour and sugar"])
         {
             await File.WriteAllTextAsync(Path.Combine(state, "list.txt"), content);
@@ -314,11 +314,11 @@ public sealed class StepTests(Browser browser)
         }
 
         await window.GoAsync("/vaults/pantry", "pantry");
-        await window.PressAsync("Forget by rules…");
+        await window.PressAsync("Apply retention…");
         var forget = dialog.GetByRole(AriaRole.Button, new() { Name = "Forget", Exact = true });
         await dialog.GetByLabel("Keep last").FillAsync("1");
         await Assertions.Expect(forget).ToBeDisabledAsync();
-        await dialog.GetByRole(AriaRole.Button, new() { Name = "Show what it would do" }).ClickAsync();
+        await dialog.GetByRole(AriaRole.Button, new() { Name = "Dry run" }).ClickAsync();
         await Assertions.Expect(dialog.GetByText("1 of 2 snapshots would be forgotten.")).ToBeVisibleAsync();
         await Assertions.Expect(forget).ToBeEnabledAsync();
         await window.KeepAsync("vault-forget");
@@ -329,9 +329,9 @@ public sealed class StepTests(Browser browser)
 
         await window.PressAsync("Add password…");
         await dialog.GetByLabel("New password").FillAsync("in the safe");
-        await dialog.GetByLabel("The same again").FillAsync("in the safe");
+        await dialog.GetByLabel("Confirm password").FillAsync("in the safe");
         await dialog.GetByRole(AriaRole.Button, new() { Name = "Add", Exact = true }).ClickAsync();
-        await Assertions.Expect(page.GetByText("Opens it too")).ToBeVisibleAsync();
+        await Assertions.Expect(page.GetByText("Additional key")).ToBeVisibleAsync();
 
         await window.GoAsync("/find?vault=pantry&pattern=list.txt", "Find a file");
         var download = await page.RunAndWaitForDownloadAsync(() => page.GetByRole(AriaRole.Link, new() { Name = "Download list.txt" }).First.ClickAsync());
@@ -358,7 +358,7 @@ public sealed class StepTests(Browser browser)
         await using var window = await browser.SignedInAsync();
         var page = window.Page;
         await window.GoAsync("/vaults", "Vaults");
-        await window.PressAsync("Restore a database of databases");
+        await window.PressAsync("Restore a database from databases");
         await window.HeadingAsync("Restore a database");
         await ChooseAsync(page, "Database", "shop (postgresql");
         await page.GetByRole(AriaRole.Radio, new() { Name = "The end of a base backup" }).CheckAsync();
@@ -367,7 +367,7 @@ public sealed class StepTests(Browser browser)
         await window.KeepAsync("restore-database");
         Assert.Empty(await window.AxeFaultsAsync());
         await window.PressAsync("Next");
-        await ChooseAsync(page, "On node", (await browser.Service.Admin.GetAsync("nodes"))[0].GetProperty("name").GetString()!);
+        await ChooseAsync(page, "Target node", (await browser.Service.Admin.GetAsync("nodes"))[0].GetProperty("name").GetString()!);
         var target = Path.Combine(vault.Folder, "restored");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Folder" }).FillAsync(target);
         await window.PressAsync("Next");
@@ -393,21 +393,21 @@ public sealed class StepTests(Browser browser)
         await window.GoAsync("/snapshots", "Snapshots");
         await ChooseAsync(page, "Vault", vault.Name);
 
-        await ActAsync("Put on hold…", "Put on hold", typed: false);
+        await ActAsync("Place legal hold…", "Place legal hold", typed: false);
         await SeesAsync("Held");
-        await ActAsync("Release…", "Release", typed: true);
+        await ActAsync("Release hold…", "Release hold", typed: true);
         await SeesAsync("Complete");
         await ActAsync("Forget…", "Forget", typed: true);
         await SeesAsync("Forgotten");
         Assert.Equal(0, await page.GetByRole(AriaRole.Link, new() { NameRegex = new("^Restore from") }).CountAsync());
-        await ActAsync("Bring back…", "Bring back", typed: false);
+        await ActAsync("Undelete…", "Undelete", typed: false);
         await SeesAsync("Complete");
         Assert.Empty(window.Faults);
 
         async Task ActAsync(string item, string verb, bool typed)
         {
             var short8 = (await vault.CatalogueAsync())[0].GetProperty("id").GetString()![..8];
-            await page.GetByRole(AriaRole.Button, new() { Name = $"Change {short8}" }).ClickAsync();
+            await page.GetByRole(AriaRole.Button, new() { Name = $"Actions for {short8}" }).ClickAsync();
             await page.GetByRole(AriaRole.Menuitem, new() { Name = item }).ClickAsync();
             var dialog = page.GetByRole(AriaRole.Dialog);
             if (typed) await dialog.GetByRole(AriaRole.Textbox, new() { NameRegex = new("^Type") }).FillAsync(short8);
@@ -451,7 +451,7 @@ public sealed class StepTests(Browser browser)
         await browser.Service.Admin.SetAsync(HttpMethod.Post, "cluster/maintenance", new { seconds = 120, reason = Markup });
         await using var window = await browser.SignedInAsync();
 
-        foreach (var (path, title) in ((string, string)[])[("/jobs", "Jobs"), ("/cluster", "Cluster"), ("/jobs/marked", "marked"), ("/", "Overview")]) await MarkupIsTextAsync(window, path, title, Markup);
+        foreach (var (path, title) in ((string, string)[])[("/jobs", "Jobs"), ("/cluster", "Topology"), ("/jobs/marked", "marked"), ("/", "Overview")]) await MarkupIsTextAsync(window, path, title, Markup);
         await browser.Service.Admin.SetAsync(HttpMethod.Delete, "cluster/maintenance");
 
         Assert.Empty(window.Faults);

@@ -4,7 +4,7 @@ namespace Holdfast.Management.Alerts;
 /// <param name="reason">Why, a clause without a full stop.</param>
 /// <param name="permanent">Whether it would be the same again.</param>
 public sealed class AlertDeliveryException(string reason, bool permanent, Exception? inner = null) : HoldfastException(
-    permanent ? ErrorKind.Invalid : ErrorKind.Unavailable, "alert.not-delivered", $"The message was not delivered: {reason}.", permanent ? "Correct the channel, then test it." : "It is tried again.", inner)
+    permanent ? ErrorKind.Invalid : ErrorKind.Unavailable, "alert.not-delivered", $"The message was not delivered: {reason}.", permanent ? "Fix the channel and test it again." : "Delivery will be retried.", inner)
 {
     /// <summary>Gets why, a clause.</summary>
     public string Reason { get; } = reason;

@@ -59,7 +59,7 @@ internal sealed class AlertDesk(Documents documents, ClusterFollower follower, T
     /// <exception cref="HoldfastException">Codes <c>alert-rule.not-found</c>, <c>alert-rule.own</c>.</exception>
     public Task RemoveRuleAsync(string name, Person by, CancellationToken cancellationToken) =>
         ChangeRulesAsync(rules => rules.Any(rule => rule.Name == name) ? rules.RemoveAll(rule => rule.Name == name)
-            : DefaultAlertRules.All.Any(rule => rule.Name == name) ? throw new HoldfastException(ErrorKind.Conflict, "alert-rule.own", $"Rule {name} comes with the product, and is as it came.", "Disable it if it shall not count.")
+            : DefaultAlertRules.All.Any(rule => rule.Name == name) ? throw new HoldfastException(ErrorKind.Conflict, "alert-rule.own", $"Rule {name} is built in and cannot be deleted.", "Disable it instead.")
             : throw Missing("alert-rule", name), by.Did($"removed alert rule {name}"), cancellationToken);
 
     /// <summary>Sets a channel.</summary>
@@ -102,7 +102,7 @@ internal sealed class AlertDesk(Documents documents, ClusterFollower follower, T
     private static void RequireName(string name, string said)
     {
         EntityName.Require(name, "name");
-        if (said != name) throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"name: is '{said}', and the address names '{name}'.", "Nothing was changed.");
+        if (said != name) throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"name: '{said}' does not match '{name}' in the URL.", "Nothing was changed.");
     }
 
     private static void Require(ImmutableArray<PolicyProblem> problems, string code)
@@ -110,7 +110,7 @@ internal sealed class AlertDesk(Documents documents, ClusterFollower follower, T
         if (!problems.IsEmpty) throw new HoldfastException(ErrorKind.Invalid, code, string.Join('\n', problems.Select(problem => problem.ToString())), "Nothing was changed.");
     }
 
-    internal static HoldfastException Missing(string kind, string name) => new(ErrorKind.NotFound, $"{kind}.not-found", $"There is no {kind.Replace('-', ' ')} {name}.", "Look at the list again: somebody else may have removed it.");
+    internal static HoldfastException Missing(string kind, string name) => new(ErrorKind.NotFound, $"{kind}.not-found", $"The {kind.Replace('-', ' ')} {name} does not exist.", "Reload the list; another user may have deleted it.");
 
     private Task ChangeRulesAsync(Func<ImmutableArray<AlertRule>, ImmutableArray<AlertRule>> change, DocumentAudit audit, CancellationToken cancellationToken) =>
         documents.ChangeAsync(RulesDocument, AlertJson.Default.AlertRules, record => new AlertRules(change(record?.Rules ?? [])), audit, cancellationToken);

@@ -59,8 +59,8 @@ internal sealed class AlertDraft
     public void Acknowledge(string id, string by, string? comment)
     {
         var alert = _alerts.Values.FirstOrDefault(alert => alert.Id == id && alert.Status != AlertStatus.Pending)
-            ?? throw new HoldfastException(ErrorKind.NotFound, "alert.not-found", $"There is no alert {id} that is open.", "See the list of open alerts.");
-        if (alert.Status == AlertStatus.Closed) throw new HoldfastException(ErrorKind.Conflict, "alert.closed", $"Alert {id} is over since {alert.Closed?.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.", "There is nothing to do.");
+            ?? throw new HoldfastException(ErrorKind.NotFound, "alert.not-found", $"No open alert has the ID {id}.", "See the list of open alerts.");
+        if (alert.Status == AlertStatus.Closed) throw new HoldfastException(ErrorKind.Conflict, "alert.closed", $"Alert {id} was resolved at {alert.Closed?.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.", "No action is needed.");
         if (alert.Status == AlertStatus.Acknowledged && alert.AcknowledgedBy == by && alert.Comment == comment) return;
         Put(alert with { Status = AlertStatus.Acknowledged, AcknowledgedBy = by, Comment = Clipped(comment) });
     }

@@ -24,7 +24,7 @@ internal sealed class AlertOutbox(AlertState state, AlertSettings settings, Date
         Add(new AlertDelivery
         {
             Id = $"{alert.Id}-{alert.Count}-{kind}{(kind == "escalated" ? alert.Steps : "")}-{channel}", Channel = channel, Created = now, NextTry = now,
-            Message = new(kind, alert.Id, alert.Rule, alert.Severity, signal.Subject, signal.Sentence, signal.Because, kind == "closed" ? "It is over; there is nothing to do." : signal.Hint, alert.Opened, alert.Count),
+            Message = new(kind, alert.Id, alert.Rule, alert.Severity, signal.Subject, signal.Sentence, signal.Because, kind == "closed" ? "The alert is resolved. No action is needed." : signal.Hint, alert.Opened, alert.Count),
         });
     }
 
@@ -62,8 +62,8 @@ internal sealed class AlertOutbox(AlertState state, AlertSettings settings, Date
     [
         .. Failing.Select(channel => new AlertSignal
         {
-            Trigger = AlertTrigger.ChannelFailing, Subject = SubjectOf(channel.Key), Sentence = $"Messages of channel {channel.Key} are not delivered.", Because = $"{channel.Value}.",
-            Hint = "Look at the channel's settings and at what it talks to, then send a test.",
+            Trigger = AlertTrigger.ChannelFailing, Subject = SubjectOf(channel.Key), Sentence = $"Channel {channel.Key} is failing to deliver notifications.", Because = $"{channel.Value}.",
+            Hint = "Check the channel's settings and its receiver, then send a test message.",
         }),
     ];
 

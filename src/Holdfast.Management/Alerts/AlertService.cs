@@ -217,7 +217,7 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
     }
 
     private static HoldfastException NotOwner() =>
-        new(ErrorKind.Unavailable, "alert.not-owner", "The alerts are not kept by this copy of the management service any more.", "Ask again: the present owner answers.");
+        new(ErrorKind.Unavailable, "alert.not-owner", "This instance of the management service is no longer active.", "Retry; the request will reach the new owner.");
 
     private sealed record Told(AlertInput Input, TaskCompletionSource<ImmutableArray<Alert>> Answer);
 
@@ -226,7 +226,7 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
         [LoggerMessage(5200, LogLevel.Warning, "Message {Id} was not delivered on channel {Channel}: {Reason}")]
         public static partial void NotDelivered(ILogger logger, string id, string channel, string reason);
 
-        [LoggerMessage(5201, LogLevel.Warning, "The state of the alerts cannot be read or written now: {Reason}")]
+        [LoggerMessage(5201, LogLevel.Warning, "Cannot read or write the alert state: {Reason}")]
         public static partial void StoreUnavailable(ILogger logger, string reason);
     }
 }

@@ -109,7 +109,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
 
     private static partial class Log // Event ids 6300-6319: what alerts are told from.
     {
-        [LoggerMessage(6300, LogLevel.Warning, "What alerts are told from could not be seen now: {Reason}")]
+        [LoggerMessage(6300, LogLevel.Warning, "Cannot evaluate alert conditions: {Reason}")]
         public static partial void NotLooked(ILogger logger, string reason);
     }
 }

@@ -17,6 +17,6 @@ public sealed class ChannelSender(Func<IReadOnlyCollection<AlertChannel>> channe
         { Mail: { } settings } => mail.SendAsync(settings, delivery, cancellationToken),
         { Webhook: { } settings } => webhook.SendAsync(settings, delivery, cancellationToken),
         { Command: { } settings } => command.SendAsync(settings, delivery, cancellationToken),
-        _ => throw new AlertDeliveryException($"there is no channel {delivery.Channel}", permanent: true),
+        _ => throw new AlertDeliveryException($"channel {delivery.Channel} does not exist", permanent: true),
     };
 }

@@ -15,6 +15,6 @@ public sealed class CommandSender(Func<CommandRequest, CancellationToken, Task<i
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(new WebhookBody(delivery.Id, time.GetUtcNow(), cluster, delivery.Message), AlertJson.Default.WebhookBody);
         var code = await run(new CommandRequest(channel.Command, channel.User, body, TimeSpan.FromSeconds(channel.TimeoutSeconds)), cancellationToken);
-        if (code != 0) throw new AlertDeliveryException($"{channel.Command[0]} exited with {code}", permanent: code is not TemporaryFailure and < 128);
+        if (code != 0) throw new AlertDeliveryException($"{channel.Command[0]} exited with code {code}", permanent: code is not TemporaryFailure and < 128);
     }
 }

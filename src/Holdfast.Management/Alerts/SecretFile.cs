@@ -10,7 +10,7 @@ internal static class SecretFile
     {
         try
         {
-            if (new FileInfo(path).Length > MostBytes) throw new AlertDeliveryException($"{path} is larger than {MostBytes} bytes, and no secret", permanent: false);
+            if (new FileInfo(path).Length > MostBytes) throw new AlertDeliveryException($"secret file {path} is larger than {MostBytes} bytes", permanent: false);
             var text = (await File.ReadAllTextAsync(path, cancellationToken)).TrimEnd('\r', '\n');
             return text.Length > 0 ? text : throw new AlertDeliveryException($"{path} is empty", permanent: false);
         }

@@ -38,7 +38,7 @@ public sealed class UserProcess(TimeProvider time)
     private static IEnumerable<string> Prefix(string user) =>
         user == Environment.UserName ? []
         : Account.Find(user) is { } account ? ["/usr/bin/setpriv", $"--reuid={account.UserId}", $"--regid={account.Groups[0]}", "--init-groups", "--no-new-privs", "--"]
-        : throw new AlertDeliveryException($"there is no account {user} on this node", permanent: false);
+        : throw new AlertDeliveryException($"user {user} does not exist on this node", permanent: false);
 
     private static Process Start(ProcessStartInfo start, CommandRequest request)
     {

@@ -41,11 +41,11 @@ public sealed class WebhookSender(string cluster, TimeProvider time) : IDisposab
         {
             // The head of the answer is all of it that counts: a body without an end is not waited for.
             using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
-            if (!answer.IsSuccessStatusCode) throw new AlertDeliveryException($"{Host(channel)} answered {(int)answer.StatusCode}{(IsRedirect(answer.StatusCode) ? ", a redirect, which is not followed" : "")}", IsPermanent(answer.StatusCode));
+            if (!answer.IsSuccessStatusCode) throw new AlertDeliveryException($"{Host(channel)} returned HTTP {(int)answer.StatusCode}{(IsRedirect(answer.StatusCode) ? " (redirects are not followed)" : "")}", IsPermanent(answer.StatusCode));
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new AlertDeliveryException($"{Host(channel)} did not answer within {channel.TimeoutSeconds} s", permanent: false, exception);
+            throw new AlertDeliveryException($"{Host(channel)} did not respond within {channel.TimeoutSeconds} s", permanent: false, exception);
         }
         catch (HttpRequestException exception)
         {

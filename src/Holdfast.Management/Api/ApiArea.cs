@@ -25,15 +25,15 @@ internal static class ApiArea
     /// <summary>Gets all of them, with what is in each.</summary>
     public static ImmutableArray<(string Name, string Meaning)> All { get; } =
     [
-        (Cluster, "Nodes, machines and roles: how they are, and what is done with them."),
-        (Jobs, "Jobs, their schedulers and calendars."),
-        (Policies, "Policies, and what they protect."),
+        (Cluster, "Status and management of nodes, machines and roles."),
+        (Jobs, "Jobs, schedulers and calendars."),
+        (Policies, "Backup policies and protected items."),
         (Vaults, "Vaults, snapshots and restores."),
-        (History, "What was: runs, events, owners, changes, charts."),
-        (Alerts, "Alerts, their rules, channels and mutes."),
-        (People, "Who may do what, and what waits for a second person."),
-        (Settings, "How the service is set."),
-        (Metrics, "Figures for a monitoring system."),
+        (History, "Job runs, events, role ownership, audit log and charts."),
+        (Alerts, "Alerts, rules, channels and mutes."),
+        (People, "Users, API tokens, access grants and approvals."),
+        (Settings, "Settings of the management service."),
+        (Metrics, "Prometheus metrics."),
     ];
 
     /// <summary>Gets the names of all of them.</summary>
@@ -56,7 +56,7 @@ internal static class ApiArea
     public static void Require(string who, ImmutableArray<string> limits, ImmutableArray<string> needed)
     {
         if (limits.IsEmpty || needed.FirstOrDefault(area => !limits.Contains(area)) is not { } missing) return;
-        throw new HoldfastException(ErrorKind.Forbidden, CodePrefix + missing, $"This is in the area {missing}, and {who} is limited to {string.Join(", ", limits)}.", "Use a token that has this area, or one that is not limited.");
+        throw new HoldfastException(ErrorKind.Forbidden, CodePrefix + missing, $"This request requires the API area {missing}, but {who} is limited to {string.Join(", ", limits)}.", "Use a token that includes this area.");
     }
 
     private static ImmutableArray<string> Own(string path) => path.Split('/')[1] switch

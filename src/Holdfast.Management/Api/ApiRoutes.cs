@@ -33,7 +33,7 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
                 app.MapMethods(Base + alias, [operation.Method], http => HandleAsync(http, operation));
         }
 
-        app.Map(Base + "/{**rest}", http => NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.NotFound, "request.unknown", $"There is no {http.Request.Method} {http.Request.Path}.", "See /openapi/v1.json.")));
+        app.Map(Base + "/{**rest}", http => NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.NotFound, "request.unknown", $"Unknown API route: {http.Request.Method} {http.Request.Path}.", "See /openapi/v1.json.")));
     }
 
     /// <summary>Maps an operation that is not below <see cref="Base"/>, guarded like all.</summary>
@@ -51,11 +51,11 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
             if (person.Level == AccessLevel.None) NodeApi.AllowBody(http, LongestOfNobody);
             // Above all the sign-in, which has no session yet: another site could sign somebody in as who they are not.
             if (operation.Changes && http.Request.Headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site")
-                throw new HoldfastException(ErrorKind.Forbidden, "session.csrf", $"A page of another site asked for {operation.Method} {operation.Path}.", "Programs send a token instead, and not by way of a browser.");
+                throw new HoldfastException(ErrorKind.Forbidden, "session.csrf", $"Cross-site request rejected: {operation.Method} {operation.Path}.", "Call the API with a token, from outside a browser.");
             ApiArea.Require(person.Name, person.Areas, operation.Areas);
             if (person.Level < operation.Level) throw person.Level == AccessLevel.None ? Unknown() : Forbidden(person, operation.Level);
             if (operation.Changes && person.Session is { } session && !IsSame(http.Request.Headers[CsrfHeader].ToString(), session.Csrf))
-                throw new HoldfastException(ErrorKind.Forbidden, "session.csrf", $"The header {CsrfHeader} is missing or wrong.", "A change repeats in it what GET /api/v1/session says.");
+                throw new HoldfastException(ErrorKind.Forbidden, "session.csrf", $"The {CsrfHeader} header is missing or invalid.", "Set it to the csrf value returned by GET /api/v1/session.");
             await RequestFilter.ValidateAsync(http, operation);
             await idempotency.HandleAsync(http, operation, person);
         }
@@ -84,8 +84,8 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
 
     private static bool IsSame(string given, string wanted) => CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(given), Encoding.UTF8.GetBytes(wanted));
 
-    private static HoldfastException Unknown() => new(ErrorKind.Unauthenticated, "session.missing", "Nobody is signed in, or the session or token counts no more.", "Sign in, or send a token: Authorization: Bearer TOKEN.");
+    private static HoldfastException Unknown() => new(ErrorKind.Unauthenticated, "session.missing", "You are not signed in, or the session or token is no longer valid.", "Sign in, or send a token: Authorization: Bearer TOKEN.");
 
     private static HoldfastException Forbidden(Person person, AccessLevel needed) =>
-        new(ErrorKind.Forbidden, "access.denied", $"This needs {needed.ToString().ToLowerInvariant()}, and {person.Name} is {person.Level.ToString().ToLowerInvariant()}.", "An administrator can change that under people.");
+        new(ErrorKind.Forbidden, "access.denied", $"This request requires {needed.ToString().ToLowerInvariant()} access, but {person.Name} has {person.Level.ToString().ToLowerInvariant()} access.", "An administrator can change access levels under Users and API tokens.");
 }

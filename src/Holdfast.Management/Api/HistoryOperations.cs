@@ -20,28 +20,28 @@ internal sealed class HistoryOperations(RepositoryDatabase repository, Func<stri
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Get("/operations", AccessLevel.Viewer, "Runs of jobs.", HistoryJson.Default.PageOperationRow, (http, _) => repository.Operations.ListAsync(
+        Get("/operations", AccessLevel.Viewer, "Lists job runs.", HistoryJson.Default.PageOperationRow, (http, _) => repository.Operations.ListAsync(
             Paged(http, new OperationsQuery(Text(http, "job"), Text(http, "state"), Text(http, "node"), Text(http, "kind"), Text(http, "policy"), Text(http, "item") ?? Text(http, "thing"))), http.RequestAborted))
-            with { Query = Described(("job", "Of this job."), ("state", "In this state."), ("node", "Of this node."), ("kind", "Of this kind of job."), ("policy", "Of this policy."), ("item", "Filter by protected item."), ("thing", "Same as item.")) },
-        Get("/operations/{id}", AccessLevel.Viewer, "One run of a job.", HistoryJson.Default.OperationRow, async (http, _) =>
-            await repository.Operations.FindAsync(NodeApi.Part(http, "id"), http.RequestAborted) ?? throw new HoldfastException(ErrorKind.NotFound, "operation.not-found", $"There is no run {NodeApi.Part(http, "id")} in the history.", "GET /api/v1/operations lists them; older ones are forgotten.")),
-        Get("/events", AccessLevel.Viewer, "What happened on the nodes.", HistoryJson.Default.PageEventRow, (http, _) => repository.Events.ListAsync(
+            with { Query = Described(("job", "Filter by job."), ("state", "Filter by state."), ("node", "Filter by node."), ("kind", "Filter by job kind."), ("policy", "Filter by policy."), ("item", "Filter by protected item."), ("thing", "Same as item.")) },
+        Get("/operations/{id}", AccessLevel.Viewer, "Returns a job run.", HistoryJson.Default.OperationRow, async (http, _) =>
+            await repository.Operations.FindAsync(NodeApi.Part(http, "id"), http.RequestAborted) ?? throw new HoldfastException(ErrorKind.NotFound, "operation.not-found", $"Job run {NodeApi.Part(http, "id")} is not in the history.", "List runs with GET /api/v1/job-runs. Old runs expire with the history retention.")),
+        Get("/events", AccessLevel.Viewer, "Lists events from all nodes.", HistoryJson.Default.PageEventRow, (http, _) => repository.Events.ListAsync(
             Paged(http, new EventsQuery(Text(http, "kind"), Text(http, "role"), Text(http, "node"), Text(http, "text"))), http.RequestAborted))
-            with { Query = Described(("kind", "Of this kind; role.* for all that begin so."), ("role", "Of this role."), ("node", "Of this node."), ("text", "Whose message has this in it.")) },
-        Get("/history/audit", AccessLevel.Viewer, "Who changed what.", HistoryJson.Default.PageAuditRow, (http, _) => repository.Audit.ListAsync(
-            Paged(http, new AuditQuery(Text(http, "who"), Text(http, "text"))), http.RequestAborted)) with { Query = Described(("who", "By this person."), ("text", "What has this in it.")) },
-        Get("/history/placements", AccessLevel.Viewer, "Who owned which role when.", HistoryJson.Default.PagePlacementRow, (http, _) => repository.Placements.ListAsync(
-            Paged(http, new PlacementsQuery(Text(http, "role"), Text(http, "node"))), http.RequestAborted)) with { Query = Described(("role", "Of this role."), ("node", "By this node.")) },
-        Get("/snapshots", AccessLevel.Viewer, "The snapshots of all vaults that were seen.", HistoryJson.Default.PageSnapshotRow, (http, _) => repository.Snapshots.ListAsync(
-            Paged(http, new SnapshotsQuery(Text(http, "vault") is { } vault ? locationOf(vault) : null, Text(http, "item") ?? Text(http, "thing"), Text(http, "host"), Text(http, "node"))), http.RequestAborted)) with { Query = Described(("vault", "In this vault, by its name or by where it is."), ("item", "Filter by protected item."), ("thing", "Same as item."), ("host", "Of this host."), ("node", "Made on this machine.")) },
-        Get("/charts/{chart}", AccessLevel.Viewer, "What was measured over time: throughput, deduplication, outages or rpo; at most 500 points a line.", HistoryJson.Default.ChartAnswer, async (http, _) =>
+            with { Query = Described(("kind", "Filter by event kind; role.* matches a prefix."), ("role", "Filter by role."), ("node", "Filter by node."), ("text", "Filter by text in the message.")) },
+        Get("/history/audit", AccessLevel.Viewer, "Lists audit log entries.", HistoryJson.Default.PageAuditRow, (http, _) => repository.Audit.ListAsync(
+            Paged(http, new AuditQuery(Text(http, "who"), Text(http, "text"))), http.RequestAborted)) with { Query = Described(("who", "Filter by user."), ("text", "Filter by text in the action.")) },
+        Get("/history/placements", AccessLevel.Viewer, "Lists the ownership history of roles.", HistoryJson.Default.PagePlacementRow, (http, _) => repository.Placements.ListAsync(
+            Paged(http, new PlacementsQuery(Text(http, "role"), Text(http, "node"))), http.RequestAborted)) with { Query = Described(("role", "Filter by role."), ("node", "Filter by owner node.")) },
+        Get("/snapshots", AccessLevel.Viewer, "Lists the snapshots in the catalog of all vaults.", HistoryJson.Default.PageSnapshotRow, (http, _) => repository.Snapshots.ListAsync(
+            Paged(http, new SnapshotsQuery(Text(http, "vault") is { } vault ? locationOf(vault) : null, Text(http, "item") ?? Text(http, "thing"), Text(http, "host"), Text(http, "node"))), http.RequestAborted)) with { Query = Described(("vault", "Filter by vault name or location."), ("item", "Filter by protected item."), ("thing", "Same as item."), ("host", "Filter by host."), ("node", "Filter by the node that created the snapshot.")) },
+        Get("/charts/{chart}", AccessLevel.Viewer, "Returns the time series of a chart (throughput, deduplication, outages or rpo), at most 500 points each.", HistoryJson.Default.ChartAnswer, async (http, _) =>
         {
             var name = NodeApi.Part(http, "chart");
-            if (!Enum.TryParse<Chart>(name, ignoreCase: true, out var chart) || char.IsAsciiDigit(name[0])) throw new HoldfastException(ErrorKind.NotFound, "chart.not-found", $"There is no chart '{name}'.", "There are throughput, deduplication, outages and rpo.");
+            if (!Enum.TryParse<Chart>(name, ignoreCase: true, out var chart) || char.IsAsciiDigit(name[0])) throw new HoldfastException(ErrorKind.NotFound, "chart.not-found", $"Unknown chart '{name}'.", "Valid charts: throughput, deduplication, outages, rpo.");
             var to = Time(http, "to") ?? time.GetUtcNow();
             var series = await repository.Samples.ReadAsync(chart, Time(http, "from") ?? to - ChartLength, to, Text(http, "subject"), http.RequestAborted);
             return new ChartAnswer([.. series.Select(line => new ChartLine(line.Name, line.Unit, [.. line.Points.Select(point => new ChartPointInfo(point.At, point.Mean, point.Largest))]))]);
-        }) with { Query = new Dictionary<string, string> { ["from"] = "The beginning; a week before the end by default.", ["to"] = "The end; now by default.", ["subject"] = "One line only." } },
+        }) with { Query = new Dictionary<string, string> { ["from"] = "Start time. Default: one week before the end.", ["to"] = "End time. Default: now.", ["subject"] = "Return only this series." } },
     ];
 }
 

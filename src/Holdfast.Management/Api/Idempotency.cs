@@ -31,7 +31,7 @@ internal sealed class Idempotency(RepositoryDatabase repository)
             return;
         }
 
-        if (given.Length > LongestKey) throw new HoldfastException(ErrorKind.Invalid, "idempotency.invalid", $"{Header} has {given.Length} characters; it may have {LongestKey}.", "A random UUID is a good key.");
+        if (given.Length > LongestKey) throw new HoldfastException(ErrorKind.Invalid, "idempotency.invalid", $"{Header} has {given.Length} characters; the limit is {LongestKey}.", "Use a random UUID.");
         var seal = new AnswerSeal(person.Name, given);
         var (key, fingerprint) = (seal.Name, await FingerprintAsync(http, seal));
         var mine = new KeptAnswer(fingerprint, 0, null, null);
@@ -90,9 +90,9 @@ internal sealed class Idempotency(RepositoryDatabase repository)
 
     private static async Task RepeatAsync(HttpContext http, KeptAnswer known, string fingerprint, bool here)
     {
-        if (known.Fingerprint != fingerprint) throw new HoldfastException(ErrorKind.Conflict, "idempotency.reused", $"This {Header} was sent with another request.", "Make a new key for each new request.");
-        if (known.Status == 0 && here) throw new HoldfastException(ErrorKind.Conflict, "idempotency.in-progress", "The first request with this key is still being carried out.", "Ask again in a moment.");
-        if (known.Status == 0) throw new HoldfastException(ErrorKind.Conflict, "idempotency.unknown", "The service ended while it carried this request out: nobody knows whether it was done.", "Look, and send it with a new key if it was not.");
+        if (known.Fingerprint != fingerprint) throw new HoldfastException(ErrorKind.Conflict, "idempotency.reused", $"This {Header} was already used for a different request.", "Use a new key for each request.");
+        if (known.Status == 0 && here) throw new HoldfastException(ErrorKind.Conflict, "idempotency.in-progress", "A request with this key is still in progress.", "Retry shortly.");
+        if (known.Status == 0) throw new HoldfastException(ErrorKind.Conflict, "idempotency.unknown", "The service stopped while processing this request; the outcome is unknown.", "Check whether the change was applied. If not, retry with a new key.");
         http.Response.StatusCode = known.Status;
         http.Response.ContentType = known.ContentType;
         http.Response.Headers["Idempotent-Replayed"] = "true";

@@ -14,12 +14,12 @@ internal sealed class MachineOperations(MachineWatch machines, ClusterFollower f
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Get("/machines", AccessLevel.Viewer, "The machines, members and clients.", MachineJson.Default.IReadOnlyListMachineInfo, (_, _) =>
+        Get("/machines", AccessLevel.Viewer, "Lists cluster members and backup clients.", MachineJson.Default.IReadOnlyListMachineInfo, (_, _) =>
             Task.FromResult<IReadOnlyList<MachineInfo>>([.. Nodes.Select(node => new MachineInfo(node.Name, Word(node), node.State, node.Address, [.. AttachedTo(node.Name)]))])),
-        Get("/machines/{name}", AccessLevel.Viewer, "A machine with its volumes and shared volumes.", MachineJson.Default.MachineDetail, (http, _) =>
+        Get("/machines/{name}", AccessLevel.Viewer, "Returns a machine with its local and shared volumes.", MachineJson.Default.MachineDetail, (http, _) =>
         {
             var name = NodeApi.Part(http, "name");
-            var node = Nodes.FirstOrDefault(node => node.Name == name) ?? throw new HoldfastException(ErrorKind.NotFound, "machine.not-found", $"There is no machine {name}.", "GET /api/v1/machines lists them.");
+            var node = Nodes.FirstOrDefault(node => node.Name == name) ?? throw new HoldfastException(ErrorKind.NotFound, "machine.not-found", $"Machine {name} does not exist.", "List machines with GET /api/v1/machines.");
             var sight = machines.Find(name);
             return Task.FromResult(new MachineDetail(node.Name, Word(node), node.State, node.Address, sight?.Local, SharedDisks.SeenBy(follower.Status, name, sight?.Shared), sight?.Seen, sight?.Trouble));
         }),

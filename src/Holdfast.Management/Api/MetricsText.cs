@@ -18,22 +18,22 @@ internal sealed class MetricsText(ClusterFollower follower, AlertService alerts,
     public string Write()
     {
         var text = new StringBuilder();
-        Family(text, "holdfast_management_info", "Where the management service is.", [($"node=\"{Label(options.Node)}\",epoch=\"{options.Epoch}\"", 1)]);
-        Family(text, "holdfast_database_up", "Whether the repository database answers.", [("", repository.State.IsUp ? 1 : 0)]);
-        Family(text, "holdfast_journal_behind", "Entries of a node's journal that are not collected yet.", collector.Standings.Where(standing => standing.Value.Behind is not null).Select(standing => ($"node=\"{Label(standing.Key)}\"", (double)standing.Value.Behind!.Value)));
+        Family(text, "holdfast_management_info", "Node and epoch of the management service.", [($"node=\"{Label(options.Node)}\",epoch=\"{options.Epoch}\"", 1)]);
+        Family(text, "holdfast_database_up", "Whether the history database is available.", [("", repository.State.IsUp ? 1 : 0)]);
+        Family(text, "holdfast_journal_behind", "Journal entries of a node that have not been collected yet.", collector.Standings.Where(standing => standing.Value.Behind is not null).Select(standing => ($"node=\"{Label(standing.Key)}\"", (double)standing.Value.Behind!.Value)));
         if (follower.Status is { } cluster) OfCluster(text, cluster);
         Family(text, "holdfast_alerts", "Alerts that are not closed.", alerts.State.Alerts.Values.Where(alert => alert.Status != AlertStatus.Closed).GroupBy(alert => (Severity: alert.Severity.ToString().ToLowerInvariant(), State: alert.Status.ToString().ToLowerInvariant()))
             .Select(group => ($"severity=\"{group.Key.Severity}\",state=\"{group.Key.State}\"", (double)group.Count())));
         Family(text, "holdfast_alert_rules_undeliverable", "Enabled alert rules without a working channel.", [("", alerts.Report().UndeliverableRules.Length)]);
-        Family(text, "holdfast_thing_rpo_met", "Whether the recovery point objective of a protected thing is met: 1, 0, or absent when nobody knows.", compliance.Things.Where(thing => thing.State != ComplianceState.Unknown).Select(thing => (LabelsOf(thing), thing.State == ComplianceState.Met ? 1d : 0)));
-        Family(text, "holdfast_thing_age_seconds", "How old the newest usable copy of a protected thing is.", compliance.Things.Where(thing => thing.AgeSeconds is not null).Select(thing => (LabelsOf(thing), thing.AgeSeconds!.Value)));
+        Family(text, "holdfast_thing_rpo_met", "Whether the RPO of a protected item is met; absent if unknown.", compliance.Things.Where(thing => thing.State != ComplianceState.Unknown).Select(thing => (LabelsOf(thing), thing.State == ComplianceState.Met ? 1d : 0)));
+        Family(text, "holdfast_thing_age_seconds", "Age of the newest recovery point of a protected item.", compliance.Things.Where(thing => thing.AgeSeconds is not null).Select(thing => (LabelsOf(thing), thing.AgeSeconds!.Value)));
         return text.ToString();
     }
 
     private static void OfCluster(StringBuilder text, ClusterStatus cluster)
     {
-        Family(text, "holdfast_store_ok", "Whether the cluster has a majority.", [("", cluster.Store == "no-quorum" ? 0 : 1)]);
-        Family(text, "holdfast_node_up", "Whether a node's lease lives.", cluster.Nodes.Select(node => ($"node=\"{Label(node.Name)}\"", node.State == "up" ? 1d : 0)));
+        Family(text, "holdfast_store_ok", "Whether the cluster has quorum.", [("", cluster.Store == "no-quorum" ? 0 : 1)]);
+        Family(text, "holdfast_node_up", "Whether a node holds a valid lease.", cluster.Nodes.Select(node => ($"node=\"{Label(node.Name)}\"", node.State == "up" ? 1d : 0)));
         Family(text, "holdfast_role_online", "Whether a role is online.", cluster.Roles.Select(role => ($"role=\"{Label(role.Name)}\",node=\"{Label(role.Owner ?? "")}\"", role.State == "online" ? 1d : 0)));
     }
 

@@ -31,7 +31,7 @@ internal static partial class OpenApi
         var document = new JsonObject
         {
             ["openapi"] = "3.1.0",
-            ["info"] = new JsonObject { ["title"] = "Holdfast", ["version"] = "1", ["description"] = "Everything that the console and the command line can do. Errors are problem+json (RFC 9457) with a stable code." },
+            ["info"] = new JsonObject { ["title"] = "Holdfast", ["version"] = "1", ["description"] = "The management API. Errors are problem+json (RFC 9457) with a stable code. State-changing requests with unknown fields or query parameters are rejected. x-alias gives an alternative path." },
             ["security"] = new JsonArray(new JsonObject { ["token"] = new JsonArray() }, new JsonObject { ["session"] = new JsonArray() }),
             ["tags"] = new JsonArray([.. ApiArea.All.Select(area => new JsonObject { ["name"] = area.Name, ["description"] = area.Meaning })]),
             ["paths"] = paths,
@@ -40,7 +40,7 @@ internal static partial class OpenApi
                 ["securitySchemes"] = new JsonObject
                 {
                     ["token"] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer" },
-                    ["session"] = new JsonObject { ["type"] = "apiKey", ["in"] = "cookie", ["name"] = ApiRoutes.SessionCookie, ["description"] = $"What POST {ApiRoutes.Base}/session sets. A change repeats the csrf of its answer in the header {ApiRoutes.CsrfHeader}." },
+                    ["session"] = new JsonObject { ["type"] = "apiKey", ["in"] = "cookie", ["name"] = ApiRoutes.SessionCookie, ["description"] = $"Set by POST {ApiRoutes.Base}/session. State-changing requests must send its csrf value in the {ApiRoutes.CsrfHeader} header." },
                 },
                 ["schemas"] = new JsonObject(shapes.Select(shape => KeyValuePair.Create<string, JsonNode?>(shape.Key, SchemaOf(shape.Value)))),
             },
@@ -53,7 +53,7 @@ internal static partial class OpenApi
         var parameters = new JsonArray();
         foreach (Match part in Parameters().Matches(operation.Path)) parameters.Add(new JsonObject { ["name"] = part.Groups[1].Value, ["in"] = "path", ["required"] = true, ["schema"] = Text() });
         foreach (var (name, meaning) in operation.Query) parameters.Add(new JsonObject { ["name"] = name, ["in"] = "query", ["description"] = meaning, ["schema"] = Text() });
-        if (operation.Changes) parameters.Add(new JsonObject { ["name"] = "Idempotency-Key", ["in"] = "header", ["description"] = "The same key within a day gives the first answer again.", ["schema"] = Text() });
+        if (operation.Changes) parameters.Add(new JsonObject { ["name"] = "Idempotency-Key", ["in"] = "header", ["description"] = "Repeating a key within 24 hours returns the original response.", ["schema"] = Text() });
         var answer = operation.Answer is { } type ? Content(Json, Reference(type, shapes)) : operation.StreamAnswer is { } media ? Content(media, Text()) : null;
         var ok = new JsonObject { ["description"] = "Done." };
         if (answer is not null) ok["content"] = answer;
@@ -67,7 +67,7 @@ internal static partial class OpenApi
             ["responses"] = new JsonObject
             {
                 ["200"] = ok,
-                ["default"] = new JsonObject { ["description"] = "What is wrong, and what to do.", ["content"] = Content("application/problem+json", Reference(ApiJson.Default.ApiProblem, shapes)) },
+                ["default"] = new JsonObject { ["description"] = "An error, with its cause and the next step.", ["content"] = Content("application/problem+json", Reference(ApiJson.Default.ApiProblem, shapes)) },
             },
         };
         if (operation.Level == AccessLevel.None) described["security"] = new JsonArray(); // It is how somebody becomes somebody.
@@ -75,7 +75,7 @@ internal static partial class OpenApi
         if (operation.Acts.Count > 0)
         {
             described["x-second-person"] = new JsonArray([.. operation.Acts.Select(act => (JsonNode)act.Name)]);
-            described["responses"]!["202"] = new JsonObject { ["description"] = "Not carried out: it waits for a second person.", ["content"] = Content(Json, Reference(ApprovalJson.Default.ApprovalAsked, shapes)) };
+            described["responses"]!["202"] = new JsonObject { ["description"] = "Not executed yet: the request is waiting for approval.", ["content"] = Content(Json, Reference(ApprovalJson.Default.ApprovalAsked, shapes)) };
         }
 
         if (operation.Body is { } body) described["requestBody"] = new JsonObject { ["required"] = true, ["content"] = Content(Json, Reference(body, shapes)) };

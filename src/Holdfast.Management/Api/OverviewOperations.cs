@@ -20,8 +20,8 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Get("/overview", AccessLevel.Viewer, "What an administrator wants to know first.", ManagementJson.Default.Overview, (http, person) => LookAsync(person, http.RequestAborted)),
-        new("GET", "/stream", AccessLevel.Viewer, "What happens, as it happens: server-sent events service, cluster, event, operation, alert, approval; events have ids, and Last-Event-ID goes on after one.", stream.SendAsync) { StreamAnswer = "text/event-stream" },
+        Get("/overview", AccessLevel.Viewer, "Returns a health summary and the issues that need attention.", ManagementJson.Default.Overview, (http, person) => LookAsync(person, http.RequestAborted)),
+        new("GET", "/stream", AccessLevel.Viewer, "Streams server-sent events: service, cluster, event, operation, alert, approval. Resume with Last-Event-ID.", stream.SendAsync) { StreamAnswer = "text/event-stream" },
     ];
 
     private async Task<Overview> LookAsync(Person person, CancellationToken cancellationToken)
@@ -40,7 +40,7 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
             Enum.GetValues<ComplianceState>().ToDictionary(state => state.ToString().ToLowerInvariant(), state => compliance.Things.Count(thing => thing.State == state)),
             new Dictionary<string, int> { ["open"] = Open.Count(), ["critical"] = Open.Count(alert => alert.Severity == AlertSeverity.Critical) },
             new Dictionary<string, int> { ["running"] = jobs.Count(job => job.State is JobState.Running), ["failed24h"] = jobs.Count(job => job.Last is { State: JobState.Failed } last && last.Ended >= dayAgo) },
-            [.. Open.OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, "/alerts")), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} asks for a second person: {approval.What}.", "Look at it, then approve or refuse it.", "/approvals")), .. NeedsOf(cluster), .. DeliveryProblems()],
+            [.. Open.OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, "/alerts")), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} requests approval: {approval.What}.", "Review the request, then approve or reject it.", "/approvals")), .. NeedsOf(cluster), .. DeliveryProblems()],
             new Dictionary<string, int> { ["waiting"] = waiting.Count, ["forMe"] = forMe.Count });
     }
 

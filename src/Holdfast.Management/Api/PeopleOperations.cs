@@ -13,33 +13,33 @@ internal sealed class PeopleOperations(PeopleDesk desk)
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Send("POST", "/session", AccessLevel.None, "Signs in; the answer sets a cookie.", ManagementJson.Default.SignIn, ManagementJson.Default.SessionInfo, SignInAsync),
-        Get("/session", AccessLevel.Viewer, "Who is signed in.", ManagementJson.Default.SessionInfo, (_, person) => Task.FromResult(new SessionInfo(person.Name, person.Level, person.Session?.Csrf, person.Session?.Expires))),
+        Send("POST", "/session", AccessLevel.None, "Signs in and sets a session cookie.", ManagementJson.Default.SignIn, ManagementJson.Default.SessionInfo, SignInAsync),
+        Get("/session", AccessLevel.Viewer, "Returns the current session.", ManagementJson.Default.SessionInfo, (_, person) => Task.FromResult(new SessionInfo(person.Name, person.Level, person.Session?.Csrf, person.Session?.Expires))),
         Act("DELETE", "/session", AccessLevel.Viewer, "Signs out.", async (http, person) =>
         {
             await desk.SignOutAsync(person, http.RequestAborted);
             http.Response.Cookies.Delete(ApiRoutes.SessionCookie);
             return "Signed out.";
         }),
-        Get("/people", AccessLevel.Admin, "Who may sign in.", ManagementJson.Default.IReadOnlyListPersonInfo, (_, _) =>
+        Get("/people", AccessLevel.Admin, "Lists users.", ManagementJson.Default.IReadOnlyListPersonInfo, (_, _) =>
             Task.FromResult<IReadOnlyList<PersonInfo>>([.. desk.List().Select(person => new PersonInfo(person.Name, person.Level, person.OneTime, person.Disabled))])),
-        Send("PUT", "/people/{name}", AccessLevel.Admin, "Makes or changes a person.", ManagementJson.Default.PersonPut, ManagementJson.Default.PersonDone, async (http, by, put) =>
-            new PersonDone($"{NodeApi.Part(http, "name")} is set.", await desk.PutAsync(NodeApi.Part(http, "name"), put, by, http.RequestAborted))),
-        Act("DELETE", "/people/{name}", AccessLevel.Admin, "Removes a person.", async (http, by) =>
+        Send("PUT", "/people/{name}", AccessLevel.Admin, "Creates or updates a user.", ManagementJson.Default.PersonPut, ManagementJson.Default.PersonDone, async (http, by, put) =>
+            new PersonDone($"User {NodeApi.Part(http, "name")} saved.", await desk.PutAsync(NodeApi.Part(http, "name"), put, by, http.RequestAborted))),
+        Act("DELETE", "/people/{name}", AccessLevel.Admin, "Deletes a user.", async (http, by) =>
         {
             await desk.RemoveAsync(NodeApi.Part(http, "name"), by, http.RequestAborted);
-            return $"{NodeApi.Part(http, "name")} is removed and signed out.";
+            return $"User {NodeApi.Part(http, "name")} deleted and signed out.";
         }),
-        Get("/tokens", AccessLevel.Admin, "The tokens of programs.", ManagementJson.Default.IReadOnlyListTokenInfo, (_, _) => Task.FromResult<IReadOnlyList<TokenInfo>>([.. desk.Tokens().Select(Describe)])),
-        Send("POST", "/tokens", AccessLevel.Admin, "Makes a token; its text is in this answer only.", ManagementJson.Default.TokenAsked, ManagementJson.Default.TokenMade, async (http, by, asked) =>
+        Get("/tokens", AccessLevel.Admin, "Lists API tokens.", ManagementJson.Default.IReadOnlyListTokenInfo, (_, _) => Task.FromResult<IReadOnlyList<TokenInfo>>([.. desk.Tokens().Select(Describe)])),
+        Send("POST", "/tokens", AccessLevel.Admin, "Creates an API token. The secret is returned only once.", ManagementJson.Default.TokenAsked, ManagementJson.Default.TokenMade, async (http, by, asked) =>
         {
             var (token, text) = await desk.MakeTokenAsync(asked, by, http.RequestAborted);
             return new TokenMade(Describe(token), text);
         }),
-        Act("DELETE", "/tokens/{id}", AccessLevel.Admin, "Takes a token back.", async (http, by) =>
+        Act("DELETE", "/tokens/{id}", AccessLevel.Admin, "Revokes an API token.", async (http, by) =>
         {
             await desk.RemoveTokenAsync(NodeApi.Part(http, "id"), by, http.RequestAborted);
-            return "The token counts no more.";
+            return "Token revoked.";
         }),
     ];
 
@@ -47,7 +47,7 @@ internal sealed class PeopleOperations(PeopleDesk desk)
 
     private async Task<SessionInfo> SignInAsync(HttpContext http, Person nobody, SignIn asked)
     {
-        if (string.IsNullOrEmpty(asked.Name) || string.IsNullOrEmpty(asked.Password)) throw new HoldfastException(ErrorKind.Invalid, "session.incomplete", "Name or password is missing.", "Give both.");
+        if (string.IsNullOrEmpty(asked.Name) || string.IsNullOrEmpty(asked.Password)) throw new HoldfastException(ErrorKind.Invalid, "session.incomplete", "The user name or password is missing.", "Enter both.");
         var (session, secret, person) = await desk.SignInAsync(asked.Name, asked.Password, asked.NewPassword, nobody.Address, http.RequestAborted);
         // A new secret at each sign-in: one that was planted before is worth nothing after.
         http.Response.Cookies.Append(ApiRoutes.SessionCookie, secret, new CookieOptions { HttpOnly = true, Secure = ApiRoutes.IsSecure(http), SameSite = SameSiteMode.Strict, Path = "/", Expires = session.Expires });

@@ -19,7 +19,7 @@ internal sealed class RateLimits(Func<int> perSecond) : IDisposable
     {
         var limits = Present();
         using var lease = limits.Limiter.AttemptAcquire(person.Level == AccessLevel.None ? "address " + person.Address : person.Name);
-        if (!lease.IsAcquired) throw new HoldfastException(ErrorKind.TooMany, Code, $"{(person.Name.Length > 0 ? person.Name : person.Address)} asks too much: {operation.Method} {operation.Path} was not carried out.", $"At most {limits.PerSecond} requests a second, {limits.PerSecond * AtOnce} at once; wait a second.");
+        if (!lease.IsAcquired) throw new HoldfastException(ErrorKind.TooMany, Code, $"Rate limit exceeded for {(person.Name.Length > 0 ? person.Name : person.Address)}: {operation.Method} {operation.Path} was not executed.", $"The limit is {limits.PerSecond} requests per second, with bursts of {limits.PerSecond * AtOnce}. Retry in one second.");
     }
 
     /// <inheritdoc/>

@@ -12,10 +12,10 @@ internal sealed class SettingsOperations(SettingsDesk desk, RepositoryDatabase r
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Get("/settings", AccessLevel.Viewer, "What the service is set to.", SettingsJson.Default.ManagementSettings, (_, _) => Task.FromResult(desk.Numbered)),
-        Send("PUT", "/settings", AccessLevel.Admin, "Sets all of it; what is left out is as it came.", SettingsJson.Default.ManagementSettings, ApiJson.Default.Done, async (http, by, settings) =>
+        Get("/settings", AccessLevel.Viewer, "Returns the settings of the management service.", SettingsJson.Default.ManagementSettings, (_, _) => Task.FromResult(desk.Numbered)),
+        Send("PUT", "/settings", AccessLevel.Admin, "Replaces the settings. Omitted settings are reset to their defaults.", SettingsJson.Default.ManagementSettings, ApiJson.Default.Done, async (http, by, settings) =>
             new Done(await desk.PutAsync(settings, by, http.RequestAborted))),
-        Send("POST", "/database/test", AccessLevel.Admin, "Tries a repository database without changing anything in it.", SettingsJson.Default.DatabaseAsked, SettingsJson.Default.DatabaseReport, async (http, _, asked) =>
+        Send("POST", "/database/test", AccessLevel.Admin, "Tests the connection to a history database without modifying it.", SettingsJson.Default.DatabaseAsked, SettingsJson.Default.DatabaseReport, async (http, _, asked) =>
             await test.TryAsync(asked.Address ?? repository.Options.Address, http.RequestAborted)),
     ];
 }

@@ -17,57 +17,57 @@ internal sealed class VaultOperations(VaultDesk desk, SnapshotDesk snapshots, Re
     // Long enough to notice that it was the wrong one.
     private const string UsualDelay = "7d";
 
-    private static readonly Dictionary<string, string> InVault = new() { ["vault"] = "The vault, by its name or by where it is; not in the path, where a slash of it would not arrive." };
+    private static readonly Dictionary<string, string> InVault = new() { ["vault"] = "Vault name or location." };
 
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Get("/vaults", AccessLevel.Viewer, "The vaults.", MachineJson.Default.IReadOnlyListVaultInfo, (http, _) => desk.ListAsync(http.RequestAborted)),
-        Send("PUT", "/vaults/{name}", AccessLevel.Admin, "Makes a vault known, or changes where it is.", MachineJson.Default.VaultPut, ApiJson.Default.Done, async (http, by, put) =>
+        Get("/vaults", AccessLevel.Viewer, "Lists registered vaults.", MachineJson.Default.IReadOnlyListVaultInfo, (http, _) => desk.ListAsync(http.RequestAborted)),
+        Send("PUT", "/vaults/{name}", AccessLevel.Admin, "Registers a vault or updates its settings.", MachineJson.Default.VaultPut, ApiJson.Default.Done, async (http, by, put) =>
         {
             await desk.PutAsync(NodeApi.Part(http, "name"), put, by, http.RequestAborted);
-            return new Done($"Vault {NodeApi.Part(http, "name")} is set.");
+            return new Done($"Vault {NodeApi.Part(http, "name")} saved.");
         }),
-        Act("DELETE", "/vaults/{name}", AccessLevel.Admin, "Forgets a vault; what is in it stays.", async (http, by) =>
+        Act("DELETE", "/vaults/{name}", AccessLevel.Admin, "Unregisters a vault. Its data is kept.", async (http, by) =>
         {
             await desk.RemoveAsync(NodeApi.Part(http, "name"), by, http.RequestAborted);
-            return $"Vault {NodeApi.Part(http, "name")} is forgotten, with the login for its server; what is in it stays.";
+            return $"Vault {NodeApi.Part(http, "name")} unregistered and its server credentials deleted. Its data is kept.";
         }),
-        Act("POST", "/vaults/{name}/test", AccessLevel.Admin, "Opens a vault and lists its snapshots, to see whether it can be used.", async (http, _) =>
-            $"It opens, and has {await desk.CatalogueAsync(NodeApi.Part(http, "name"), http.RequestAborted)} snapshots."),
-        Act("POST", "/vaults/{name}/catalogue", AccessLevel.Admin, "Lists a vault's snapshots anew.", async (http, _) =>
-            $"The catalogue has {await desk.CatalogueAsync(NodeApi.Part(http, "name"), http.RequestAborted)} snapshots of it."),
-        Get("/snapshots/{id}/files", AccessLevel.Operator, "One folder of a snapshot.", MachineJson.Default.IReadOnlyListSnapshotFile, (http, _) =>
-            restores.FilesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "path") ?? "/", http.RequestAborted)) with { Query = new Dictionary<string, string>(InVault) { ["path"] = "The folder; / by default." } },
+        Act("POST", "/vaults/{name}/test", AccessLevel.Admin, "Tests a vault by opening it and listing its snapshots.", async (http, _) =>
+            $"The vault is accessible. Snapshots: {await desk.CatalogueAsync(NodeApi.Part(http, "name"), http.RequestAborted)}."),
+        Act("POST", "/vaults/{name}/catalogue", AccessLevel.Admin, "Refreshes the snapshot catalog of a vault.", async (http, _) =>
+            $"Catalog refreshed. Snapshots: {await desk.CatalogueAsync(NodeApi.Part(http, "name"), http.RequestAborted)}."),
+        Get("/snapshots/{id}/files", AccessLevel.Operator, "Lists a directory of a snapshot.", MachineJson.Default.IReadOnlyListSnapshotFile, (http, _) =>
+            restores.FilesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "path") ?? "/", http.RequestAborted)) with { Query = new Dictionary<string, string>(InVault) { ["path"] = "Directory to list. Default: /." } },
         // What was protected is more than its names: whoever reads it might as well restore it.
-        new("GET", "/snapshots/{id}/content", AccessLevel.Admin, "Downloads a file of a snapshot, or a folder as a tar archive.", ReadAsync)
+        new("GET", "/snapshots/{id}/content", AccessLevel.Admin, "Downloads a file from a snapshot, or a directory as a tar archive.", ReadAsync)
         {
-            StreamAnswer = "application/octet-stream", Query = new Dictionary<string, string>(InVault) { ["path"] = "The file or folder; a slash at the end of a folder's gives the download its name with .tar." },
+            StreamAnswer = "application/octet-stream", Query = new Dictionary<string, string>(InVault) { ["path"] = "File or directory. With a trailing slash, the download is named .tar." },
         },
-        Get("/snapshots/{id}/differences", AccessLevel.Operator, "What differs between another snapshot and this one.", MachineJson.Default.IReadOnlyListDifferentFile, (http, _) =>
-            restores.DifferencesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "from") ?? "", http.RequestAborted)) with { Query = new Dictionary<string, string>(InVault) { ["from"] = "The other snapshot." } },
+        Get("/snapshots/{id}/differences", AccessLevel.Operator, "Lists the differences between two snapshots.", MachineJson.Default.IReadOnlyListDifferentFile, (http, _) =>
+            restores.DifferencesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "from") ?? "", http.RequestAborted)) with { Query = new Dictionary<string, string>(InVault) { ["from"] = "Snapshot to compare with." } },
         Get("/vaults/{name}/files", AccessLevel.Operator, "Finds files in all snapshots of a vault.", MachineJson.Default.IReadOnlyListFoundFile, (http, _) =>
-            restores.FindAsync(NodeApi.Part(http, "name"), Text(http, "pattern") ?? "", http.RequestAborted)) with { Query = new Dictionary<string, string> { ["pattern"] = "Names with * and ?; with a slash, whole paths." } },
-        Get("/vaults/{name}/statistics", AccessLevel.Operator, "What the snapshots of a vault hold, and take in it.", MachineJson.Default.VaultFigures, (http, _) => restores.FiguresAsync(NodeApi.Part(http, "name"), http.RequestAborted)),
-        Get("/databases", AccessLevel.Operator, "The databases in a vault, with their base backups.", MachineJson.Default.IReadOnlyListDatabaseInVault, (http, _) =>
+            restores.FindAsync(NodeApi.Part(http, "name"), Text(http, "pattern") ?? "", http.RequestAborted)) with { Query = new Dictionary<string, string> { ["pattern"] = "File name pattern with * and ?. A pattern with a slash matches the full path." } },
+        Get("/vaults/{name}/statistics", AccessLevel.Operator, "Returns the restore size and stored size of a vault.", MachineJson.Default.VaultFigures, (http, _) => restores.FiguresAsync(NodeApi.Part(http, "name"), http.RequestAborted)),
+        Get("/databases", AccessLevel.Operator, "Lists the databases in a vault and their base backups.", MachineJson.Default.IReadOnlyListDatabaseInVault, (http, _) =>
             restores.DatabasesAsync(VaultOf(http), http.RequestAborted)) with { Query = InVault },
-        Send("POST", "/snapshots/{id}/tags", AccessLevel.Admin, "Changes the tags of a snapshot; it has another id then.", MachineJson.Default.TagsAsked, MachineJson.Default.SnapshotDone, (http, by, asked) =>
+        Send("POST", "/snapshots/{id}/tags", AccessLevel.Admin, "Changes the tags of a snapshot. This changes its ID.", MachineJson.Default.TagsAsked, MachineJson.Default.SnapshotDone, (http, by, asked) =>
             snapshots.ChangeTagsAsync(VaultOf(http), NodeApi.Part(http, "id"), asked, by, http.RequestAborted)) with { Query = InVault },
-        Answered("POST", "/snapshots/{id}/hold", "Puts a legal hold on a snapshot: it is not forgotten while it has one.", (http, by) => snapshots.HoldAsync(VaultOf(http), NodeApi.Part(http, "id"), by, http.RequestAborted)),
-        Answered("DELETE", "/snapshots/{id}/hold", "Takes a snapshot's legal hold off.", (http, by) => snapshots.ReleaseAsync(VaultOf(http), NodeApi.Part(http, "id"), by, http.RequestAborted)),
+        Answered("POST", "/snapshots/{id}/hold", "Places a legal hold on a snapshot so that it cannot be forgotten.", (http, by) => snapshots.HoldAsync(VaultOf(http), NodeApi.Part(http, "id"), by, http.RequestAborted)),
+        Answered("DELETE", "/snapshots/{id}/hold", "Releases the legal hold on a snapshot.", (http, by) => snapshots.ReleaseAsync(VaultOf(http), NodeApi.Part(http, "id"), by, http.RequestAborted)),
         Answered("DELETE", "/snapshots/{id}", "Forgets a snapshot.", (http, by) => snapshots.ForgetAsync(VaultOf(http), NodeApi.Part(http, "id"), Delay(http), by, http.RequestAborted)) with
         {
-            Query = new Dictionary<string, string>(InVault) { ["delay"] = $"How long it can be brought back, such as 12h or 30d; 0s for not at all, {UsualDelay} by default." },
+            Query = new Dictionary<string, string>(InVault) { ["delay"] = $"How long the snapshot can be undeleted, such as 12h or 30d; 0s deletes it immediately. Default: {UsualDelay}." },
         },
-        Answered("POST", "/snapshots/{id}/bring-back", "Brings back a forgotten snapshot, while that is possible.", (http, by) => snapshots.BringBackAsync(VaultOf(http), NodeApi.Part(http, "id"), by, http.RequestAborted)),
+        Answered("POST", "/snapshots/{id}/bring-back", "Undeletes a forgotten snapshot within its grace period.", (http, by) => snapshots.BringBackAsync(VaultOf(http), NodeApi.Part(http, "id"), by, http.RequestAborted)),
         // Root writes what is restored wherever it is told to: nobody but an administrator may say that.
-        Send("POST", "/restores", AccessLevel.Admin, "Restores a snapshot, some of it or a database to a folder of a node, or says what that would change.", MachineJson.Default.RestoreAsked, MachineJson.Default.RestoreAnswer, (http, by, asked) =>
+        Send("POST", "/restores", AccessLevel.Admin, "Restores files or a database to a node. Supports a dry run.", MachineJson.Default.RestoreAsked, MachineJson.Default.RestoreAnswer, (http, by, asked) =>
             restores.RestoreAsync(asked, by, http.RequestAborted)),
     ];
 
     private async Task ReadAsync(HttpContext http, Person by)
     {
-        var path = Text(http, "path") ?? throw new HoldfastException(ErrorKind.Invalid, "request.invalid", "path: is missing.", "GET /api/v1/snapshots/ID/files lists what is there.");
+        var path = Text(http, "path") ?? throw new HoldfastException(ErrorKind.Invalid, "request.invalid", "path: is missing.", "List paths with GET /api/v1/snapshots/ID/files.");
         using var content = await restores.ReadAsync(VaultOf(http), NodeApi.Part(http, "id"), path, by, http.RequestAborted);
         await NodeApi.FileAsync(http, async begin =>
         {

@@ -11,20 +11,20 @@ internal sealed class VaultWorkOperations(KeyDesk keys, WorkDesk work)
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Send("POST", "/vaults/{name}/create", AccessLevel.Admin, "Makes the vault where it is said to be; one that is there already stays as it is.", MachineJson.Default.CreateAsked, ApiJson.Default.Done, async (http, by, asked) =>
+        Send("POST", "/vaults/{name}/create", AccessLevel.Admin, "Initializes a registered vault. An existing vault is not modified.", MachineJson.Default.CreateAsked, ApiJson.Default.Done, async (http, by, asked) =>
             new Done(await keys.CreateAsync(NodeApi.Part(http, "name"), asked, by, http.RequestAborted))),
-        Get("/vaults/{name}/keys", AccessLevel.Operator, "The passwords that open a vault, without them.", MachineJson.Default.IReadOnlyListVaultKey, (http, _) => keys.ListAsync(NodeApi.Part(http, "name"), http.RequestAborted)),
-        Send("POST", "/vaults/{name}/keys", AccessLevel.Admin, "Adds a password that opens a vault too, or has the vault opened with a new one.", MachineJson.Default.KeyAsked, ApiJson.Default.Done, async (http, by, asked) =>
+        Get("/vaults/{name}/keys", AccessLevel.Operator, "Lists the keys of a vault.", MachineJson.Default.IReadOnlyListVaultKey, (http, _) => keys.ListAsync(NodeApi.Part(http, "name"), http.RequestAborted)),
+        Send("POST", "/vaults/{name}/keys", AccessLevel.Admin, "Adds a key to a vault and optionally switches the cluster to it.", MachineJson.Default.KeyAsked, ApiJson.Default.Done, async (http, by, asked) =>
             new Done(await keys.AddAsync(NodeApi.Part(http, "name"), asked, by, http.RequestAborted))),
-        Act("DELETE", "/vaults/{name}/keys/{key}", AccessLevel.Admin, "Removes a password of a vault; not the one that it is opened with.", (http, by) => keys.RemoveAsync(NodeApi.Part(http, "name"), NodeApi.Part(http, "key"), by, http.RequestAborted)),
-        Send("POST", "/vaults/{name}/unlock", AccessLevel.Admin, "Removes a vault's locks whose owners are gone, or all.", MachineJson.Default.UnlockAsked, ApiJson.Default.Done, async (http, by, asked) =>
+        Act("DELETE", "/vaults/{name}/keys/{key}", AccessLevel.Admin, "Removes a key from a vault. The key in use cannot be removed.", (http, by) => keys.RemoveAsync(NodeApi.Part(http, "name"), NodeApi.Part(http, "key"), by, http.RequestAborted)),
+        Send("POST", "/vaults/{name}/unlock", AccessLevel.Admin, "Removes stale locks, or all locks, from a vault.", MachineJson.Default.UnlockAsked, ApiJson.Default.Done, async (http, by, asked) =>
             new Done(await keys.UnlockAsync(NodeApi.Part(http, "name"), asked, by, http.RequestAborted))),
-        Work("check", "Checks a vault, and reads as much of its data as is asked for.", MachineJson.Default.CheckAsked, work.CheckAsync),
-        Work("prune", "Removes from a vault what no snapshot needs, or says how much that is.", MachineJson.Default.PruneAsked, work.PruneAsync),
-        Work("forget", "Forgets snapshots of a vault by rules and removes what none needs any more, or says which would go and which stay.", MachineJson.Default.ForgetAsked, work.ForgetAsync),
+        Work("check", "Checks the integrity of a vault and optionally reads its data.", MachineJson.Default.CheckAsked, work.CheckAsync),
+        Work("prune", "Prunes unreferenced data from a vault. Supports a dry run.", MachineJson.Default.PruneAsked, work.PruneAsync),
+        Work("forget", "Applies retention rules to a vault and prunes it. Supports a dry run.", MachineJson.Default.ForgetAsked, work.ForgetAsync),
         Work("copy", "Copies snapshots into a vault from another one.", MachineJson.Default.CopyAsked, work.CopyAsync),
-        Work("seed", "Copies into a vault what it needs to begin with, or says what that is and what is missing.", MachineJson.Default.SeedAsked, work.SeedAsync),
-        Work("repair", "Repairs a part of a vault, or says what is wrong with it.", MachineJson.Default.RepairAsked, work.RepairAsync),
+        Work("seed", "Seeds a vault with a complete backup set from another vault. Supports a dry run.", MachineJson.Default.SeedAsked, work.SeedAsync),
+        Work("repair", "Repairs the index, packs or snapshots of a vault. Supports a dry run.", MachineJson.Default.RepairAsked, work.RepairAsync),
     ];
 
     private static Operation Work<T>(string what, string summary, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> body, Func<string, T, People.Person, CancellationToken, Task<VaultWorkAnswer>> act) =>

@@ -28,12 +28,12 @@ internal sealed class ActJudge(PolicyDesk policies, PeopleDesk people, SettingsD
                 return (acts[0].Sentence, request.Read(ApiJson.Default.RestoreRequest).DryRun ? [] : acts);
             case "POST /restores":
                 var restore = request.Read(MachineJson.Default.RestoreAsked);
-                return ($"Restore {(restore.Database is { } database ? $"database {database.Name}" : restore.Snapshot)} of {restore.Vault} to {restore.Target} on {restore.Node}", restore.DryRun ? [] : acts);
+                return ($"Restore {(restore.Database is { } database ? $"database {database.Name}" : restore.Snapshot)} from {restore.Vault} to {restore.Target} on {restore.Node}", restore.DryRun ? [] : acts);
             case "POST /vaults/{name}/forget":
                 var forget = request.Read(MachineJson.Default.ForgetAsked);
                 // Without a rule it is refused, which nobody has to approve.
                 return forget is { DryRun: false, Keep: { Count: > 0 } keep }
-                    ? ($"Forget snapshots of {request.Name("name")} but for {string.Join(", ", keep.Select(rule => $"{rule.Key} {rule.Value}"))}", acts) : (acts[0].Sentence, []);
+                    ? ($"Forget snapshots in {request.Name("name")}, keeping {string.Join(", ", keep.Select(rule => $"{rule.Key} {rule.Value}"))}", acts) : (acts[0].Sentence, []);
             case "POST /vaults/{name}/prune":
                 return (Said(acts[0], [request.Name("name")]), request.Read(MachineJson.Default.PruneAsked).DryRun ? [] : acts);
             case "POST /vaults/{name}/repair":
@@ -42,11 +42,11 @@ internal sealed class ActJudge(PolicyDesk policies, PeopleDesk people, SettingsD
                 return (Said(acts[0], [request.Name("name")]), request.Read(MachineJson.Default.UnlockAsked).All ? acts : []);
             case "POST /access":
                 var grant = request.Read(ApiJson.Default.GrantRequest);
-                return ($"Grant {grant.Subject} everything", grant.Level == AccessLevel.Admin ? acts : []);
+                return ($"Grant admin access to {grant.Subject}", grant.Level == AccessLevel.Admin ? acts : []);
             case "PUT /policies/{name}":
                 var policy = request.Read(PolicyJson.Default.Policy);
                 new PolicyBatch([policy with { Name = request.Name("name") }], [], "").RequireUnchanged(policies.All); // Nobody is asked about what would be refused.
-                return ($"Let policy {request.Name("name")} keep less", Lowers(policy with { Name = request.Name("name") }) ? acts : []);
+                return ($"Reduce the retention of policy {request.Name("name")}", Lowers(policy with { Name = request.Name("name") }) ? acts : []);
             case "PUT /people/{name}":
                 return ($"Make {request.Name("name")} an administrator", AdminRules.Makes(request.Name("name"), people.Find(request.Name("name")), request.Read(ManagementJson.Default.PersonPut), by) ? acts : []);
             case "PUT /settings":

@@ -28,7 +28,7 @@ internal sealed class ActSubjects(AgentLink agent, PolicyDesk policies, VaultDes
         "PUT /policies/{name}" => Of(policies.All.FirstOrDefault(policy => policy.Name == request.Name("name")) is { } policy ? JsonSerializer.Serialize(policy, PolicyJson.Default.Policy) : ""),
         "DELETE /vaults/{name}" or "DELETE /vaults/{name}/keys/{key}" or "POST /vaults/{name}/forget" or "POST /vaults/{name}/prune" or "POST /vaults/{name}/repair" or "POST /vaults/{name}/unlock" => Of(Vault(request.Name("name"))),
         "POST /restores" => Of(Vault(request.Read(MachineJson.Default.RestoreAsked).Vault)),
-        "PUT /people/{name}" or "DELETE /people/{name}" => Of(people.Find(request.Name("name")) is { } person ? person.ToString() : throw new HoldfastException(ErrorKind.NotFound, "person.not-found", $"There is nobody named {request.Name("name")}.", "GET /api/v1/people lists everybody.")),
+        "PUT /people/{name}" or "DELETE /people/{name}" => Of(people.Find(request.Name("name")) is { } person ? person.ToString() : throw new HoldfastException(ErrorKind.NotFound, "person.not-found", $"User {request.Name("name")} does not exist.", "List users with GET /api/v1/users.")),
         "PUT /settings" => settings.Numbered.Revision,
         _ => null,
     };
@@ -36,14 +36,14 @@ internal sealed class ActSubjects(AgentLink agent, PolicyDesk policies, VaultDes
     // One that is being deleted is as good as gone: the owner before this one got as far as that.
     private async Task<RoleDetail> RoleAsync(string name, CancellationToken cancellationToken) =>
         await agent.GetAsync($"v1/roles/{Uri.EscapeDataString(name)}", ApiJson.Default.RoleDetail, cancellationToken) is { Deleting: false } role ? role
-        : throw new HoldfastException(ErrorKind.NotFound, "role.not-found", $"Role {name} is being deleted already.", "It is gone as soon as it is offline.");
+        : throw new HoldfastException(ErrorKind.NotFound, "role.not-found", $"Role {name} is already being deleted.", "It will be removed once it is offline.");
 
     private async Task<NodeStatus> NodeAsync(string name, CancellationToken cancellationToken) =>
         (await agent.GetAsync("v1/nodes", ApiJson.Default.IReadOnlyListNodeStatus, cancellationToken)).FirstOrDefault(node => node.Name == name)
-        ?? throw new HoldfastException(ErrorKind.NotFound, "node.not-found", $"There is no node {name}.", "GET /api/v1/nodes lists them.");
+        ?? throw new HoldfastException(ErrorKind.NotFound, "node.not-found", $"Node {name} does not exist.", "List nodes with GET /api/v1/nodes.");
 
     private string Vault(string name) => (vaults.All.FirstOrDefault(vault => vault.Name == name || vault.Location == name)
-        ?? throw new HoldfastException(ErrorKind.NotFound, "vault.not-found", $"There is no vault {name}.", "'holdfast vault list' shows them.")).ToString();
+        ?? throw new HoldfastException(ErrorKind.NotFound, "vault.not-found", $"Vault {name} is not registered.", "List vaults with 'holdfast vault list'.")).ToString();
 
     private static string Of(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..32];
 }

@@ -44,17 +44,17 @@ internal sealed partial class ApprovalDesk(
     /// <exception cref="HoldfastException">Codes <c>approval.too-long</c>, <c>approval.too-many</c>.</exception>
     public async Task<Approval> AskAsync(DestructiveAct act, string what, AskedRequest request, Person by, string? reason, TimeSpan expires, CancellationToken cancellationToken)
     {
-        if (request.Body.Length > AskedRequest.LongestBody) throw new HoldfastException(ErrorKind.Invalid, "approval.too-long", $"The request has {request.Body.Length} bytes; what waits for a second person may have {AskedRequest.LongestBody}.", "Root on a node can do it there, with the command line.");
+        if (request.Body.Length > AskedRequest.LongestBody) throw new HoldfastException(ErrorKind.Invalid, "approval.too-long", $"The request is {request.Body.Length} bytes; the limit for requests that need approval is {AskedRequest.LongestBody}.", "Run the command as root on a node instead.");
         var stamp = await look(request, cancellationToken);
         await _asking.WaitAsync(cancellationToken);
         try
         {
             var (now, digest, waiting) = (time.GetUtcNow(), request.Digest(), Waiting.ToList());
             if (waiting.FirstOrDefault(other => other.Principal == by.Principal && other.Digest == digest && other.Stamp == stamp) is { } same) return same;
-            if (waiting.Count >= MostWaiting) throw new HoldfastException(ErrorKind.Conflict, "approval.too-many", $"{MostWaiting} acts wait for a second person.", "Decide about them first.");
+            if (waiting.Count >= MostWaiting) throw new HoldfastException(ErrorKind.Conflict, "approval.too-many", $"{MostWaiting} requests are already waiting for approval.", "Approve or reject them first.");
             await ForgetAsync(now, cancellationToken);
             var approval = new Approval(Guid.NewGuid().ToString("N")[..12], act.Name, what, request, digest, stamp, by.Name, by.Principal, by.Level, by.Address, now, now + expires, reason);
-            await store.ChangeAsync(approval.Id, _ => approval, by.Did($"asked for what needs a second person ({approval.Id}): {what}"), cancellationToken);
+            await store.ChangeAsync(approval.Id, _ => approval, by.Did($"requested approval ({approval.Id}): {what}"), cancellationToken);
             Changed?.Invoke();
             return approval;
         }
@@ -71,10 +71,10 @@ internal sealed partial class ApprovalDesk(
     {
         Approval? approved = null;
         ApprovalRules.Approve(Require(id), by, digest, time.GetUtcNow()); // Who may not is told so before anything else.
-        if (!_begun.TryAdd(id, true)) throw new HoldfastException(ErrorKind.Conflict, "approval.decided", "Somebody approved it already.", $"GET /api/v1/approvals/{id} says what came of it.");
+        if (!_begun.TryAdd(id, true)) throw new HoldfastException(ErrorKind.Conflict, "approval.decided", "The request is already approved.", $"See GET /api/v1/approvals/{id} for the result.");
         try
         {
-            await store.ChangeAsync(id, present => approved = ApprovalRules.Approve(present ?? throw Missing(id), by, digest, time.GetUtcNow()), by.Did($"approved {Require(id).What} ({id}), asked for by {Require(id).AskedBy}"), cancellationToken);
+            await store.ChangeAsync(id, present => approved = ApprovalRules.Approve(present ?? throw Missing(id), by, digest, time.GetUtcNow()), by.Did($"approved {Require(id).What} ({id}), requested by {Require(id).AskedBy}"), cancellationToken);
         }
         catch
         {
@@ -90,7 +90,7 @@ internal sealed partial class ApprovalDesk(
     public async Task<Approval> RefuseAsync(string id, Person by, string? why, CancellationToken cancellationToken)
     {
         Approval? refused = null;
-        await store.ChangeAsync(id, present => refused = ApprovalRules.Refuse(present ?? throw Missing(id), by, why, time.GetUtcNow()), by.Did($"refused {Require(id).What} ({id}), asked for by {Require(id).AskedBy}"), cancellationToken);
+        await store.ChangeAsync(id, present => refused = ApprovalRules.Refuse(present ?? throw Missing(id), by, why, time.GetUtcNow()), by.Did($"rejected {Require(id).What} ({id}), requested by {Require(id).AskedBy}"), cancellationToken);
         Changed?.Invoke();
         return refused!;
     }
@@ -170,11 +170,11 @@ internal sealed partial class ApprovalDesk(
         foreach (var old in All.Where(approval => approval.IsOver(now)).Skip(MostOver - 1)) await store.ChangeAsync(old.Id, _ => null, null, cancellationToken);
     }
 
-    private static HoldfastException Missing(string id) => new(ErrorKind.NotFound, "approval.not-found", $"There is no approval {id}.", "GET /api/v1/approvals lists them; old ones are forgotten.");
+    private static HoldfastException Missing(string id) => new(ErrorKind.NotFound, "approval.not-found", $"Approval request {id} does not exist.", "List requests with GET /api/v1/approvals. Old requests are deleted automatically.");
 
     private static partial class Log // Event ids 6400-6419: approvals.
     {
-        [LoggerMessage(6400, LogLevel.Warning, "Approval {Id} is seen to again: {Reason}")]
+        [LoggerMessage(6400, LogLevel.Warning, "Processing of approval {Id} will be retried: {Reason}")]
         public static partial void Later(ILogger logger, string id, string reason);
     }
 }

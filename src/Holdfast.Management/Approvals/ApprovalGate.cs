@@ -41,13 +41,13 @@ internal sealed class ApprovalGate(ApprovalDesk desk, ActJudge judge, Func<Secon
 
         var approval = await desk.AskAsync(needed, what, request, by, ReasonOf(http), TimeSpan.FromHours(now.ExpiresHours), http.RequestAborted);
         http.Response.StatusCode = StatusCodes.Status202Accepted;
-        await NodeApi.AnswerAsync(http, ApprovalJson.Default.ApprovalAsked, () => Task.FromResult(new ApprovalAsked("Nothing was done yet: it waits for a second person.", ApprovalOperations.InfoOf(approval, by, approval.At))));
+        await NodeApi.AnswerAsync(http, ApprovalJson.Default.ApprovalAsked, () => Task.FromResult(new ApprovalAsked("Not executed yet: the request needs approval by a second administrator.", ApprovalOperations.InfoOf(approval, by, approval.At))));
     }
 
     private static string? ReasonOf(HttpContext http)
     {
         var reason = Uri.UnescapeDataString(http.Request.Headers[ReasonHeader].ToString()).Trim();
         return reason.Length <= LongestReason ? (reason.Length == 0 ? null : reason)
-            : throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"{ReasonHeader}: has {reason.Length} characters; it may have {LongestReason}.", "Nothing was changed.");
+            : throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"{ReasonHeader}: has {reason.Length} characters; the limit is {LongestReason}.", "Nothing was changed.");
     }
 }

@@ -13,10 +13,10 @@ internal static class ApprovalRules
     public static Approval Approve(Approval approval, Person by, string? digest, DateTimeOffset now)
     {
         RequireWaiting(approval, now);
-        if (by.Level < AccessLevel.Admin) throw new HoldfastException(ErrorKind.Forbidden, "access.denied", $"This needs admin, and {by.Name} is {by.Level.ToString().ToLowerInvariant()}.", "Another administrator can approve it.");
-        if (by.Principal == approval.Principal) throw new HoldfastException(ErrorKind.Forbidden, "approval.own", $"{by.Principal} asked for it, and is no second person.", "Another administrator has to approve it.");
-        if (!by.HasEyes) throw new HoldfastException(ErrorKind.Forbidden, "approval.no-person", $"{by.Name} is a program, and nobody has looked at this.", "An administrator who is signed in can approve it.");
-        if (digest != approval.Digest) throw new HoldfastException(ErrorKind.Conflict, "approval.other-request", "digest: is not that of what was asked for.", "Look at it again: GET /api/v1/approvals/ID says what was asked for, with its digest.");
+        if (by.Level < AccessLevel.Admin) throw new HoldfastException(ErrorKind.Forbidden, "access.denied", $"Approving requires admin access, but {by.Name} has {by.Level.ToString().ToLowerInvariant()} access.", "Another administrator can approve it.");
+        if (by.Principal == approval.Principal) throw new HoldfastException(ErrorKind.Forbidden, "approval.own", $"{by.Principal} cannot approve their own request.", "Another administrator has to approve it.");
+        if (!by.HasEyes) throw new HoldfastException(ErrorKind.Forbidden, "approval.no-person", $"{by.Name} is not a user and cannot approve requests.", "An administrator who is signed in can approve it.");
+        if (digest != approval.Digest) throw new HoldfastException(ErrorKind.Conflict, "approval.other-request", "digest: does not match the request.", "Review the request with GET /api/v1/approvals/ID and send its digest.");
         return approval with { State = ApprovalState.Running, DecidedBy = by.Name, DecidedAt = now };
     }
 
@@ -25,7 +25,7 @@ internal static class ApprovalRules
     public static Approval Refuse(Approval approval, Person by, string? why, DateTimeOffset now)
     {
         RequireWaiting(approval, now);
-        var sentence = by.Principal == approval.Principal ? $"{by.Name} took it back" : $"{by.Name} refused it";
+        var sentence = by.Principal == approval.Principal ? $"Withdrawn by {by.Name}" : $"Rejected by {by.Name}";
         return Over(approval with { DecidedBy = by.Name, DecidedAt = now }, ApprovalState.Refused, null, string.IsNullOrWhiteSpace(why) ? sentence + "." : $"{sentence}: {why.Trim()}");
     }
 
@@ -39,9 +39,9 @@ internal static class ApprovalRules
     /// <param name="gone">Whether what it is about is not there any more.</param>
     /// <returns>The end of it; null when it has to be carried out.</returns>
     public static Approval? Resume(Approval approval, DestructiveAct? act, string? stamp, bool gone) =>
-        gone && act is { Removes: true } ? Over(approval, ApprovalState.Done, null, "The service went on elsewhere while this was carried out; what it was about is gone, as was asked for.")
+        gone && act is { Removes: true } ? Over(approval, ApprovalState.Done, null, "The management service failed over during the request. The object was deleted as requested.")
         : !gone && act is { Repeatable: true } && approval.Stamp is not null && stamp == approval.Stamp ? null
-        : Over(approval, ApprovalState.Unknown, null, "The service ended while it carried this out: nobody knows whether it was done. Look, and ask again if it was not.");
+        : Over(approval, ApprovalState.Unknown, null, "The service stopped during the request; the outcome is unknown. Check the result and submit it again if needed.");
 
     private static void RequireWaiting(Approval approval, DateTimeOffset now)
     {
@@ -50,9 +50,9 @@ internal static class ApprovalRules
             case ApprovalState.Waiting:
                 return;
             case ApprovalState.Expired:
-                throw new HoldfastException(ErrorKind.Conflict, "approval.expired", $"Nobody decided until {approval.Expires.UtcDateTime:yyyy-MM-dd HH:mm} UTC.", "Who wants it asks again.");
+                throw new HoldfastException(ErrorKind.Conflict, "approval.expired", $"The request expired at {approval.Expires.UtcDateTime:yyyy-MM-dd HH:mm} UTC.", "Submit the request again.");
             default:
-                throw new HoldfastException(ErrorKind.Conflict, "approval.decided", $"{approval.DecidedBy} decided already.", $"GET /api/v1/approvals/{approval.Id} says what came of it.");
+                throw new HoldfastException(ErrorKind.Conflict, "approval.decided", $"{approval.DecidedBy} has already decided this request.", $"See GET /api/v1/approvals/{approval.Id} for the result.");
         }
     }
 }

@@ -21,10 +21,10 @@ internal sealed class ApprovalRun(Func<IEnumerable<Operation>> operations, Func<
         try
         {
             var (request, operation) = (approval.Request, operations().FirstOrDefault(known => known.Method == approval.Request.Method && known.Path == approval.Request.Route));
-            if (operation is null) throw Changed("This build knows no such request any more.");
-            if (request.Digest() != approval.Digest) throw Changed("What was kept is not what was asked for.");
-            if (!MayStill(approval, operation.Level)) throw new HoldfastException(ErrorKind.Forbidden, "approval.asker-gone", $"{approval.AskedBy}, who asked for it, may not do this any more.", "Somebody who may has to ask for it.");
-            if (await look(request, cancellationToken) != approval.Stamp) throw Changed("What it is about was changed since it was asked for.");
+            if (operation is null) throw Changed("This version no longer supports the request.");
+            if (request.Digest() != approval.Digest) throw Changed("The stored request does not match its digest.");
+            if (!MayStill(approval, operation.Level)) throw new HoldfastException(ErrorKind.Forbidden, "approval.asker-gone", $"The requester, {approval.AskedBy}, no longer has the required access.", "A user with the required access must submit it again.");
+            if (await look(request, cancellationToken) != approval.Stamp) throw Changed("The target has changed since the request was submitted.");
             return await HandleAsync(request, operation, new Person($"{approval.AskedBy}, approved by {approval.DecidedBy}", approval.Level, approval.Address, Behind: approval.Principal));
         }
         catch (HoldfastException problem)
@@ -33,7 +33,7 @@ internal sealed class ApprovalRun(Func<IEnumerable<Operation>> operations, Func<
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException)
         {
-            return (StatusCodes.Status503ServiceUnavailable, $"Whether it was done is unknown: {exception.Message}");
+            return (StatusCodes.Status503ServiceUnavailable, $"The outcome is unknown: {exception.Message}");
         }
     }
 
@@ -68,8 +68,8 @@ internal sealed class ApprovalRun(Func<IEnumerable<Operation>> operations, Func<
         {
         }
 
-        return "It was answered.";
+        return "The request was processed.";
     }
 
-    private static HoldfastException Changed(string why) => new(ErrorKind.Conflict, "approval.changed", why, "Nothing was done; who wants it asks again.");
+    private static HoldfastException Changed(string why) => new(ErrorKind.Conflict, "approval.changed", why, "Nothing was changed. Submit the request again.");
 }

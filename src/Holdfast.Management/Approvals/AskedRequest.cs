@@ -53,7 +53,7 @@ internal sealed record AskedRequest(string Method, string Route, string Path, st
         }
         catch (JsonException exception)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"The request cannot be read: {exception.Message}", "Nothing was changed.", exception);
+            throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"Invalid request: {exception.Message}", "Nothing was changed.", exception);
         }
     }
 }

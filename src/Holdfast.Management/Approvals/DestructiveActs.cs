@@ -7,67 +7,67 @@ namespace Holdfast.Management.Approvals;
 public static class DestructiveActs
 {
     /// <summary>Evicts a node.</summary>
-    public static readonly DestructiveAct NodeEvict = new("node.evict", "Take a node out of the cluster") { Removes = true };
+    public static readonly DestructiveAct NodeEvict = new("node.evict", "Evict a node") { Removes = true };
 
     /// <summary>Evicts a node that is not trusted any more.</summary>
-    public static readonly DestructiveAct NodeRevoke = new("node.revoke", "Take a node out of the cluster and rotate the cluster's key") { Removes = true };
+    public static readonly DestructiveAct NodeRevoke = new("node.revoke", "Evict a node and rotate the cluster key") { Removes = true };
 
     /// <summary>Says that a node is off.</summary>
-    public static readonly DestructiveAct NodeConfirmDown = new("node.confirm-down", "Say that a node is off, so that its roles may start elsewhere");
+    public static readonly DestructiveAct NodeConfirmDown = new("node.confirm-down", "Confirm manual fencing of a node");
 
     /// <summary>Deletes a role.</summary>
     public static readonly DestructiveAct RoleDelete = new("role.delete", "Delete a role or a job") { Removes = true };
 
     /// <summary>Changes what is declared.</summary>
-    public static readonly DestructiveAct DeclarationChange = new("declaration.change", "Apply a declaration that changes or deletes what is there");
+    public static readonly DestructiveAct DeclarationChange = new("declaration.change", "Apply a configuration that changes or deletes existing objects");
 
     /// <summary>Deletes a policy.</summary>
     public static readonly DestructiveAct PolicyDelete = new("policy.delete", "Delete a policy and its jobs") { Removes = true };
 
     /// <summary>Lets a policy keep less.</summary>
-    public static readonly DestructiveAct RetentionLower = new("retention.lower", "Let a policy keep fewer snapshots, or keep them for a shorter time");
+    public static readonly DestructiveAct RetentionLower = new("retention.lower", "Reduce the retention of a policy");
 
     /// <summary>Forgets a vault.</summary>
-    public static readonly DestructiveAct VaultDelete = new("vault.delete", "Forget a vault") { Removes = true };
+    public static readonly DestructiveAct VaultDelete = new("vault.delete", "Unregister a vault") { Removes = true };
 
     /// <summary>Restores files.</summary>
-    public static readonly DestructiveAct SnapshotRestore = new("snapshot.restore", "Restore from a snapshot over what is there") { Repeatable = false };
+    public static readonly DestructiveAct SnapshotRestore = new("snapshot.restore", "Restore from a snapshot, which can overwrite files") { Repeatable = false };
 
     /// <summary>Forgets a snapshot.</summary>
     public static readonly DestructiveAct SnapshotForget = new("snapshot.forget", "Forget a snapshot") { Removes = true };
 
     /// <summary>Ends a legal hold.</summary>
-    public static readonly DestructiveAct HoldRelease = new("hold.release", "Take a legal hold off a snapshot");
+    public static readonly DestructiveAct HoldRelease = new("hold.release", "Release a legal hold");
 
     /// <summary>Removes what no snapshot needs.</summary>
-    public static readonly DestructiveAct VaultPrune = new("vault.prune", "Remove from a vault what no snapshot needs");
+    public static readonly DestructiveAct VaultPrune = new("vault.prune", "Prune a vault");
 
     /// <summary>Repairs a vault.</summary>
-    public static readonly DestructiveAct VaultRepair = new("vault.repair", "Repair a vault: what cannot be read any more goes");
+    public static readonly DestructiveAct VaultRepair = new("vault.repair", "Repair a vault, discarding unreadable data");
 
     /// <summary>Takes locks away from who may be at work.</summary>
-    public static readonly DestructiveAct VaultUnlock = new("vault.unlock", "Remove a vault's locks, also of who may be writing");
+    public static readonly DestructiveAct VaultUnlock = new("vault.unlock", "Remove all locks from a vault, including active ones");
 
     /// <summary>Removes a password of a vault.</summary>
-    public static readonly DestructiveAct KeyRemove = new("key.remove", "Remove a password of a vault");
+    public static readonly DestructiveAct KeyRemove = new("key.remove", "Remove a vault key");
 
     /// <summary>Restores the cluster's configuration, with who was granted everything in it.</summary>
-    public static readonly DestructiveAct ClusterRestore = new("cluster.restore", "Make the cluster's configuration that of a backup") { GuardsItself = true };
+    public static readonly DestructiveAct ClusterRestore = new("cluster.restore", "Restore the cluster configuration") { GuardsItself = true };
 
     /// <summary>Removes a person.</summary>
-    public static readonly DestructiveAct PersonDelete = new("person.delete", "Remove a person") { Removes = true };
+    public static readonly DestructiveAct PersonDelete = new("person.delete", "Delete a user") { Removes = true };
 
     /// <summary>Keeps history for a shorter time.</summary>
-    public static readonly DestructiveAct HistoryShorten = new("history.shorten", "Keep history for a shorter time");
+    public static readonly DestructiveAct HistoryShorten = new("history.shorten", "Reduce history retention");
 
     /// <summary>Makes an administrator.</summary>
-    public static readonly DestructiveAct PersonAdmin = new("person.admin", "Make somebody an administrator, who may then approve") { GuardsItself = true };
+    public static readonly DestructiveAct PersonAdmin = new("person.admin", "Make a user an administrator") { GuardsItself = true };
 
     /// <summary>Makes an administrator on the nodes.</summary>
-    public static readonly DestructiveAct AccessAdmin = new("access.admin", "Grant an account or a certificate everything, so that it may approve") { GuardsItself = true };
+    public static readonly DestructiveAct AccessAdmin = new("access.admin", "Grant admin access to a local account or certificate") { GuardsItself = true };
 
     /// <summary>Needs a second person for less.</summary>
-    public static readonly DestructiveAct SecondPersonLoosen = new("second-person.loosen", "Need a second person for less than now") { GuardsItself = true };
+    public static readonly DestructiveAct SecondPersonLoosen = new("second-person.loosen", "Relax the approval requirements") { GuardsItself = true };
 
     private static readonly FrozenDictionary<string, ImmutableArray<DestructiveAct>> ByRequest = new Dictionary<string, ImmutableArray<DestructiveAct>>
     {

@@ -28,7 +28,7 @@ internal sealed class AgentJournals(AgentLink agent, TimeProvider time) : IJourn
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or System.Text.Json.JsonException || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "agent.not-running", $"The agent of this node does not answer: {exception.Message}", "The journals keep what happens until it does.", exception);
+            throw new HoldfastException(ErrorKind.Unavailable, "agent.not-running", $"The agent on this node is not responding: {exception.Message}", "Events are kept in the node journals until it responds.", exception);
         }
     }
 }

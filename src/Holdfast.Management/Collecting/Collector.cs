@@ -150,7 +150,7 @@ public sealed partial class Collector(RepositoryDatabase database, IJournalSourc
             : "UPDATE positions SET journal = @Journal, number = @Number, at = @at WHERE node = @Node AND journal = @beforeJournal AND number = @beforeNumber",
             values, transaction);
         if (moved == 0)
-            throw new HoldfastException(ErrorKind.Conflict, "repository.position-moved", $"The journal of node {collected.Node} was collected by somebody else at the same moment.", "It is asked again from where that one was.");
+            throw new HoldfastException(ErrorKind.Conflict, "repository.position-moved", $"The journal of node {collected.Node} was collected concurrently.", "Collection resumes from the new position.");
     }
 
     private async Task<IReadOnlyList<string>> ListAsync(IReadOnlyList<string> before, CancellationToken cancellationToken)
@@ -188,10 +188,10 @@ public sealed partial class Collector(RepositoryDatabase database, IJournalSourc
 
     private static partial class Log // Event ids 6100-6199: the collector.
     {
-        [LoggerMessage(6100, LogLevel.Warning, "The journal of node {Node} is not collected now: {Reason}")]
+        [LoggerMessage(6100, LogLevel.Warning, "Cannot collect the journal of node {Node}: {Reason}")]
         public static partial void NotCollected(ILogger logger, string node, string reason);
 
-        [LoggerMessage(6101, LogLevel.Error, "Somebody who follows what is collected failed: {Reason}")]
+        [LoggerMessage(6101, LogLevel.Error, "A subscriber to collected events failed: {Reason}")]
         public static partial void NotHeard(ILogger logger, string reason);
     }
 

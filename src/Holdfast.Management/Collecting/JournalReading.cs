@@ -34,11 +34,11 @@ public static class JournalReading
         var changes = ImmutableArray.CreateBuilder<AuditRow>();
         var at = known?.Journal == page.Last.Journal ? known.Number : 0;
         if (known is not null && known.Journal != page.Last.Journal)
-            events.Add(Say(node, now, Anew, $"The journal of node {node} began anew ({page.Last.Journal}): what it recorded after {known} and nobody had collected is lost."));
+            events.Add(Say(node, now, Anew, $"The journal of node {node} was reset ({page.Last.Journal}). Uncollected entries after {known} are lost."));
         if (page.Last.Number < at)
         {
             // Its disk was put back to an earlier time. From there on the same numbers were given again.
-            events.Add(Say(node, now, Shorter, $"The journal of node {node} ends at {page.Last}, and {known} was collected: its disk was put back to an earlier time. What it recorded between that and now may be missing here."));
+            events.Add(Say(node, now, Shorter, $"The journal of node {node} ends at {page.Last}, but {known} was already collected: its disk was rolled back. Entries since then may be missing."));
             return new Collected(node, known, page.Last, [], [], events.ToImmutable(), [], IsAll: true);
         }
 
@@ -73,8 +73,8 @@ public static class JournalReading
     }
 
     private static EventRow Lost(string node, DateTimeOffset at, long before, long next) =>
-        Say(node, at, Gap, next - before == 2 ? $"1 entry of node {node} was lost, number {next - 1}: its journal does not have it any more."
-            : string.Create(CultureInfo.InvariantCulture, $"{next - before - 1} entries of node {node} were lost, numbers {before + 1} to {next - 1}: its journal does not have them any more."));
+        Say(node, at, Gap, next - before == 2 ? $"1 entry of node {node} was lost, number {next - 1}: it is no longer in the journal."
+            : string.Create(CultureInfo.InvariantCulture, $"{next - before - 1} entries of node {node} were lost, numbers {before + 1} to {next - 1}: they are no longer in the journal."));
 
     private static EventRow Say(string node, DateTimeOffset at, string kind, string message) => new(0, at, node, kind, null, null, null, message, null);
 

@@ -100,7 +100,7 @@ public sealed class ManagementHost
             http.Response.ContentType = "application/json";
             return http.Response.WriteAsync(document.Value, http.RequestAborted);
         });
-        app.MapGet("/health/service", http => http.Response.WriteAsync("The management service answers.\n", http.RequestAborted));
+        app.MapGet("/health/service", http => http.Response.WriteAsync("The management service is running.\n", http.RequestAborted));
         app.MapGet("/health/database", http =>
         {
             http.Response.StatusCode = standing.Database.State == "ok" ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
@@ -132,7 +132,7 @@ public sealed class ManagementHost
         if (!HttpMethods.IsGet(http.Request.Method) || page is null || !File.Exists(page))
         {
             http.Response.StatusCode = StatusCodes.Status404NotFound;
-            return http.Response.WriteAsync("There is nothing here. The API is below /api/v1; /openapi/v1.json describes it.\n", http.RequestAborted);
+            return http.Response.WriteAsync("Not found. The API is at /api/v1 and is described by /openapi/v1.json.\n", http.RequestAborted);
         }
 
         http.Response.ContentType = "text/html; charset=utf-8";

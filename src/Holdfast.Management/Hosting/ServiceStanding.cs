@@ -16,7 +16,7 @@ internal sealed class ServiceStanding(AgentLink agent, ManagementOptions options
     private ServiceInfo? _told;
 
     /// <summary>Gets how the database is.</summary>
-    public DatabaseLight Database => repository.State is var state && state.IsUp ? new("ok", "The database answers.", state.Kind) : new("down", repository.State.Reason ?? "The database is being opened.", state.Kind);
+    public DatabaseLight Database => repository.State is var state && state.IsUp ? new("ok", "The database is available.", state.Kind) : new("down", repository.State.Reason ?? "Connecting to the database.", state.Kind);
 
     /// <summary>Where the service is, and where it was before.</summary>
     public async Task<ServiceInfo> LookAsync(CancellationToken cancellationToken)

@@ -20,7 +20,7 @@ internal sealed class JobDesk(AgentLink agent, ClusterFollower follower)
     /// <exception cref="HoldfastException">Code <c>node.not-found</c>, or what the node says of the declaration.</exception>
     public async Task<(string Operation, string Job)> BeginAsync(string what, string node, IEnumerable<string> body, Person by, CancellationToken cancellationToken)
     {
-        if (follower.Status?.Nodes.All(known => known.Name != node) != false) throw new HoldfastException(ErrorKind.NotFound, "node.not-found", $"There is no node '{node}'.", "GET /api/v1/nodes lists them.");
+        if (follower.Status?.Nodes.All(known => known.Name != node) != false) throw new HoldfastException(ErrorKind.NotFound, "node.not-found", $"Node '{node}' does not exist.", "List nodes with GET /api/v1/nodes.");
         var job = $"{what}-{Convert.ToHexStringLower(Guid.NewGuid().ToByteArray())[..10]}";
         string[] declaration = ["kind: Job", $"name: {job}", .. body, $"placement: {{ required: [{Quoted(node)}] }}", $"user: {Quoted(Environment.UserName)}", $"remove-after: {Durations.Format(Kept)}"];
         await agent.SendTextAsync("v1/apply", string.Join('\n', declaration) + "\n", ApiJson.Default.ApplyResponse, by.Caller, cancellationToken);

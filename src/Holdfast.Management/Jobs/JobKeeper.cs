@@ -52,7 +52,7 @@ internal sealed partial class JobKeeper(AgentLink agent, TimeProvider time, ILog
 
     private static partial class Log // Event ids 6420-6439: jobs that were wanted once.
     {
-        [LoggerMessage(6420, LogLevel.Warning, "Jobs that were wanted once could not be deleted now: {Reason}")]
+        [LoggerMessage(6420, LogLevel.Warning, "Cannot delete expired one-time jobs: {Reason}")]
         public static partial void NotDeleted(ILogger logger, string reason);
     }
 }

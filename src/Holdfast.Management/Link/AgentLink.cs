@@ -106,7 +106,7 @@ internal sealed class AgentLink : IDisposable
         }
         catch (HttpRequestException exception)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "agent.not-running", $"The agent of this node does not answer: {exception.Message}", "It is started again by itself; try again in a moment.", exception);
+            throw new HoldfastException(ErrorKind.Unavailable, "agent.not-running", $"The agent on this node is not responding: {exception.Message}", "It restarts automatically. Retry shortly.", exception);
         }
     }
 
@@ -134,6 +134,6 @@ internal sealed class AgentLink : IDisposable
         {
         }
 
-        return new ApiProblem("", "", (int)answer.StatusCode, $"The agent answered {(int)answer.StatusCode}.", "agent.answer", "See its log.");
+        return new ApiProblem("", "", (int)answer.StatusCode, $"The agent returned HTTP {(int)answer.StatusCode}.", "agent.answer", "Check the agent's log.");
     }
 }

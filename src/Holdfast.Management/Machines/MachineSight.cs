@@ -30,7 +30,7 @@ internal sealed record MachineSight(DateTimeOffset? Seen, string? Trouble, JsonE
         }
         catch (Exception exception) when (exception is KeyNotFoundException or InvalidOperationException)
         {
-            throw new FormatException($"What {node} told of its volumes cannot be read: {exception.Message}", exception);
+            throw new FormatException($"Cannot parse the volume inventory of {node}: {exception.Message}", exception);
         }
     }
 

@@ -83,10 +83,10 @@ internal sealed partial class SightKeeper(SightBook book, Func<ClusterStatus?> c
 
     private static partial class Log // Event ids 6360-6379: what machines have.
     {
-        [LoggerMessage(6360, LogLevel.Warning, "What machines have could not be kept now: {Reason}")]
+        [LoggerMessage(6360, LogLevel.Warning, "Cannot save the machine inventory: {Reason}")]
         public static partial void NotKept(ILogger logger, string reason);
 
-        [LoggerMessage(6361, LogLevel.Warning, "What was kept of machine {Node} is left aside: {Reason}")]
+        [LoggerMessage(6361, LogLevel.Warning, "Ignoring the saved inventory of machine {Node}: {Reason}")]
         public static partial void NotRead(ILogger logger, string node, string reason);
     }
 }

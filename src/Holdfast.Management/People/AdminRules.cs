@@ -19,9 +19,9 @@ internal static class AdminRules
         var will = (put.Level ?? known?.Level ?? AccessLevel.Viewer) == AccessLevel.Admin && !(put.Disabled ?? known?.Disabled ?? false);
         if (!will) return false;
         if (was && sets && by.Principal != name)
-            throw new HoldfastException(ErrorKind.Conflict, "person.password-of-another", $"While acts need a second person, nobody sets the password of {name}, who is an administrator.", $"Make {name} an operator with a one-time password; once {name} has chosen another, make them an administrator again, which a second person approves.");
+            throw new HoldfastException(ErrorKind.Conflict, "person.password-of-another", $"The password of administrator {name} cannot be reset while approvals are required.", $"Make {name} an operator with a one-time password. After {name} has set a new password, request admin access again.");
         if (!was && (sets || known is null or { OneTime: true } || (known.PasswordBy is { } chosenBy && chosenBy != name)))
-            throw new HoldfastException(ErrorKind.Conflict, "person.password-not-chosen", $"While acts need a second person, {name} becomes an administrator only with a password of their own choice.", $"Make {name} a viewer with a one-time password; once {name} has signed in with it, make them an administrator.");
+            throw new HoldfastException(ErrorKind.Conflict, "person.password-not-chosen", $"While approvals are required, {name} must set their own password before becoming an administrator.", $"Make {name} a viewer with a one-time password; once {name} has signed in with it, make them an administrator.");
         return !was;
     }
 }

@@ -47,15 +47,15 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
             return PasswordHash.Matches(person?.Password ?? PasswordHash.OfNobody, password) && person is { Disabled: false };
         }, cancellationToken);
         if (wait > TimeSpan.Zero)
-            throw new HoldfastException(ErrorKind.TooMany, "session.too-many-attempts", $"There were too many attempts that failed. The next one is looked at in {Math.Ceiling(wait.TotalSeconds)} s.", "Wait so long. Who forgot their password gets a new one from root on a node: holdfast console password NAME");
-        if (!right) throw new HoldfastException(ErrorKind.Unauthenticated, "session.refused", "Name or password is wrong.", "Try again, or have root on a node set a new password: holdfast console password NAME");
-        if (person!.OneTime && newPassword is null) throw new HoldfastException(ErrorKind.Conflict, "session.password-used", "This password serves once: to choose your own.", "Sign in with it and with newPassword.");
+            throw new HoldfastException(ErrorKind.TooMany, "session.too-many-attempts", $"Too many failed sign-in attempts. Try again in {Math.Ceiling(wait.TotalSeconds)} s.", "To reset a forgotten password, run as root on a node: holdfast console password NAME");
+        if (!right) throw new HoldfastException(ErrorKind.Unauthenticated, "session.refused", "Incorrect user name or password.", "Try again, or reset the password as root on a node: holdfast console password NAME");
+        if (person!.OneTime && newPassword is null) throw new HoldfastException(ErrorKind.Conflict, "session.password-used", "This is a one-time password; you must set a new one.", "Sign in again and include newPassword.");
         if (newPassword is not null)
         {
             Require(newPassword);
             person = person with { Password = PasswordHash.Make(newPassword), OneTime = false, PasswordBy = name };
             var self = new Person(name, person.Level, address);
-            await ChangeAsync(people => people.With(person), $"chose the password of {name}", self, cancellationToken);
+            await ChangeAsync(people => people.With(person), $"changed the password of {name}", self, cancellationToken);
             await EndSessionsAsync(other => other.Person == name, $"signed out {name} everywhere else", self, cancellationToken);
         }
 
@@ -92,10 +92,10 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
     public async Task<string?> PutAsync(string name, PersonPut put, Person by, CancellationToken cancellationToken)
     {
         EntityName.Require(name, "person");
-        if (put is { Password: not null, OneTimePassword: true }) throw Invalid("password", "is given together with oneTimePassword; choose one.");
+        if (put is { Password: not null, OneTimePassword: true }) throw Invalid("password", "cannot be combined with oneTimePassword.");
         if (put.Password is { } chosen) Require(chosen);
-        if (put.Level is AccessLevel.None) throw Invalid("level", "is none; disable the person instead.");
-        if (People.Find(name) is null && put is { Password: null, OneTimePassword: false }) throw Invalid("password", "is missing; give one, or ask for a one-time password.");
+        if (put.Level is AccessLevel.None) throw Invalid("level", "cannot be none; disable the user instead.");
+        if (People.Find(name) is null && put is { Password: null, OneTimePassword: false }) throw Invalid("password", "is required unless oneTimePassword is set.");
         var oneTime = put.OneTimePassword ? Secrets.MakePassword() : null;
         var hash = (oneTime ?? put.Password) is { } password ? PasswordHash.Make(password) : null;
         await ChangeAsync(
@@ -105,7 +105,7 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
                 var next = people.With(new PersonRecord(name, put.Level ?? known?.Level ?? AccessLevel.Viewer, hash ?? known!.Password, hash is null ? known!.OneTime : oneTime is not null, put.Disabled ?? known?.Disabled ?? false, hash is null ? known!.PasswordBy : by.Principal));
                 RequireAdmins(people, next);
                 return next;
-            }, $"set person {name}", by, cancellationToken);
+            }, $"set user {name}", by, cancellationToken);
         if (hash is not null) _throttle.Forget(KeyOf(name)); // Nobody guessed at the new one yet.
         await EndSessionsAsync(session => session.Person == name, $"signed out {name} everywhere", by, cancellationToken);
         return oneTime;
@@ -118,11 +118,11 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
         await ChangeAsync(
             people =>
             {
-                if (people.Find(name) is null) throw new HoldfastException(ErrorKind.NotFound, "person.not-found", $"There is nobody named {name}.", "GET /api/v1/people lists everybody.");
+                if (people.Find(name) is null) throw new HoldfastException(ErrorKind.NotFound, "person.not-found", $"User {name} does not exist.", "List users with GET /api/v1/users.");
                 var next = people with { People = people.People.RemoveAll(person => person.Name == name) };
                 RequireAdmins(people, next);
                 return next;
-            }, $"removed person {name}", by, cancellationToken);
+            }, $"removed user {name}", by, cancellationToken);
         await EndSessionsAsync(session => session.Person == name, $"signed out {name} everywhere", by, cancellationToken);
     }
 
@@ -132,17 +132,17 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
     public async Task<(TokenRecord Token, string Text)> MakeTokenAsync(TokenAsked asked, Person by, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        if (!EntityName.IsValid(asked.Name)) throw new HoldfastException(ErrorKind.Invalid, "token.invalid", $"name: '{asked.Name}' is not a name.", "Use lower-case letters, digits and hyphens.");
-        if (asked.Level is AccessLevel.None || asked.Level > by.Level) throw new HoldfastException(ErrorKind.Invalid, "token.invalid", "level: nobody can give more than they have, or nothing.", "Choose viewer, operator or admin, up to your own.");
+        if (!EntityName.IsValid(asked.Name)) throw new HoldfastException(ErrorKind.Invalid, "token.invalid", $"name: '{asked.Name}' is not a valid name.", "Use lower-case letters, digits and hyphens.");
+        if (asked.Level is AccessLevel.None || asked.Level > by.Level) throw new HoldfastException(ErrorKind.Invalid, "token.invalid", "level: cannot be none or higher than your own.", "Choose viewer, operator or admin, up to your own.");
         var days = settings().Sessions.LongestTokenDays;
-        if (asked.Expires <= now || asked.Expires > now.AddDays(days)) throw new HoldfastException(ErrorKind.Invalid, "token.invalid", $"expires: {asked.Expires:O} is not within the next {days} days.", "A token that never ends is one that nobody remembers.");
+        if (asked.Expires <= now || asked.Expires > now.AddDays(days)) throw new HoldfastException(ErrorKind.Invalid, "token.invalid", $"expires: {asked.Expires:O} is not within the next {days} days.", "Choose an expiry date within that range.");
         var areas = TokenAreas.Of(asked.Areas, by);
         var text = "hf_" + Secrets.Make();
         var token = new TokenRecord(Guid.NewGuid().ToString("N")[..12], asked.Name, asked.Level, TokenRecord.HashOf(Secrets.HashOf(text), areas), asked.Expires, by.Principal) { Areas = areas };
         await ChangeAsync(
-            people => people.Tokens.Length >= MostTokens ? throw new HoldfastException(ErrorKind.Conflict, "token.too-many", $"There are {MostTokens} tokens.", "Remove some.")
+            people => people.Tokens.Length >= MostTokens ? throw new HoldfastException(ErrorKind.Conflict, "token.too-many", $"The limit of {MostTokens} tokens is reached.", "Revoke unused tokens.")
                 : people with { Tokens = [.. people.Tokens.Where(other => other.Expires > now), token] },
-            $"made token {asked.Name} ({string.Join(", ", (string[])[asked.Level.ToString().ToLowerInvariant(), .. areas])})", by, cancellationToken);
+            $"created token {asked.Name} ({string.Join(", ", (string[])[asked.Level.ToString().ToLowerInvariant(), .. areas])})", by, cancellationToken);
         return (token, text);
     }
 
@@ -150,23 +150,23 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
     /// <exception cref="HoldfastException">Code <c>token.not-found</c>.</exception>
     public Task RemoveTokenAsync(string id, Person by, CancellationToken cancellationToken) => ChangeAsync(
         people => people.Tokens.Any(token => token.Id == id) ? people with { Tokens = people.Tokens.RemoveAll(token => token.Id == id) }
-            : throw new HoldfastException(ErrorKind.NotFound, "token.not-found", $"There is no token {id}.", "GET /api/v1/tokens lists them."),
-        $"took back token {id}", by, cancellationToken);
+            : throw new HoldfastException(ErrorKind.NotFound, "token.not-found", $"Token {id} does not exist.", "List tokens with GET /api/v1/tokens."),
+        $"revoked token {id}", by, cancellationToken);
 
     private static string KeyOf(string name) => "name " + name;
 
     private static void Require(string password)
     {
-        if (password.Length is < ShortestPassword or > LongestPassword) throw Invalid("password", $"has {password.Length} characters; it needs {ShortestPassword} to {LongestPassword}.");
+        if (password.Length is < ShortestPassword or > LongestPassword) throw Invalid("password", $"has {password.Length} characters; it must have {ShortestPassword} to {LongestPassword}.");
     }
 
     // Root on a node could always make one, but nobody should have to find a node for it.
     private void RequireAdmins(PeopleRecord before, PeopleRecord after)
     {
         var (had, has) = (before.People.Count(IsAdmin), after.People.Count(IsAdmin));
-        if (had > 0 && has == 0) throw new HoldfastException(ErrorKind.Conflict, "person.last-admin", "Nobody who may do everything would be left.", "Make somebody else an administrator first.");
+        if (had > 0 && has == 0) throw new HoldfastException(ErrorKind.Conflict, "person.last-admin", "This would remove the last administrator.", "Make another user an administrator first.");
         if (had > 1 && has == 1 && settings().SecondPerson.IsOn)
-            throw new HoldfastException(ErrorKind.Conflict, "person.last-approver", "Acts need a second person, and only one who may approve them would be left.", "Make somebody else an administrator first, or switch the second person off.");
+            throw new HoldfastException(ErrorKind.Conflict, "person.last-approver", "Approvals need two administrators, and only one would remain.", "Make another user an administrator first, or turn approvals off.");
     }
 
     private static bool IsAdmin(PersonRecord person) => person is { Level: AccessLevel.Admin, Disabled: false };

@@ -13,8 +13,8 @@ internal static class TokenAreas
     public static ImmutableArray<string> Of(IReadOnlyList<string>? asked, Person by)
     {
         var wanted = asked ?? [];
-        if (wanted.FirstOrDefault(area => !ApiArea.Names.Contains(area)) is { } stranger) throw Invalid($"there is no area '{stranger}'; there are {string.Join(", ", ApiArea.Names)}.");
-        if (!by.Areas.IsEmpty && (wanted.Count == 0 || wanted.Any(area => !by.Areas.Contains(area)))) throw Invalid($"{by.Name} is limited to {string.Join(", ", by.Areas)}, and nobody can give more than they have.");
+        if (wanted.FirstOrDefault(area => !ApiArea.Names.Contains(area)) is { } stranger) throw Invalid($"unknown area '{stranger}'; valid areas are {string.Join(", ", ApiArea.Names)}.");
+        if (!by.Areas.IsEmpty && (wanted.Count == 0 || wanted.Any(area => !by.Areas.Contains(area)))) throw Invalid($"{by.Name} is limited to {string.Join(", ", by.Areas)} and cannot grant other areas.");
         return [.. ApiArea.Names.Where(area => wanted.Contains(area))];
     }
 

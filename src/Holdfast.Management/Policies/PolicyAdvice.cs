@@ -17,15 +17,15 @@ internal static class PolicyAdvice
         var job = backup is not null ? JobReading.Find(backup.Role)?.Job : null;
         if (policy.Rpo is { } rpo && job is not null)
         {
-            if (job.Schedule is JobSchedule.OnDemand) yield return new("schedule.when", $"is on-demand: by itself nothing meets the RPO of {Durations.Format(rpo)}.");
+            if (job.Schedule is JobSchedule.OnDemand) yield return new("schedule.when", $"is on-demand, so no scheduled backup will meet the RPO of {Durations.Format(rpo)}.");
             else if (LongestPause(job) is { } pause && pause >= rpo)
-                yield return new("rpoSeconds", $"is {Durations.Format(rpo)}, but up to {Durations.Format(pause)} pass between two backups, and a backup takes time too: it cannot be met always. Back up more often.");
+                yield return new("rpoSeconds", $"is {Durations.Format(rpo)}, but backups are up to {Durations.Format(pause)} apart and take time to run, so the RPO will be missed. Back up more often.");
         }
 
-        if (policy.Rpo is null) yield return new("rpoSeconds", "is not given: nothing says when a backup is too old.");
-        if (policy is { Rto: not null, Verification.ProofWhen: null }) yield return new("verification.proofWhen", "is not given: the RTO is told from measured restores, and nothing measures one.");
-        if (policy.Retention.Keep.IsEmpty) yield return new("retention.keep", "is not given: every snapshot is kept, until the vault is full.");
-        if (policy.Vaults.Length == 1 && policy.Verification.CheckWhen is null) yield return new("verification.checkWhen", "is not given: there is one vault, and nothing would find that it is damaged.");
+        if (policy.Rpo is null) yield return new("rpoSeconds", "is not set, so no alert is raised when backups are too old.");
+        if (policy is { Rto: not null, Verification.ProofWhen: null }) yield return new("verification.proofWhen", "is not set, so the RTO cannot be estimated from test restores.");
+        if (policy.Retention.Keep.IsEmpty) yield return new("retention.keep", "is not set, so every snapshot is kept until the vault is full.");
+        if (policy.Vaults.Length == 1 && policy.Verification.CheckWhen is null) yield return new("verification.checkWhen", "is not set, so damage to the only vault would go undetected.");
     }
 
     /// <summary>The longest time between two due runs; null when it cannot be told.</summary>

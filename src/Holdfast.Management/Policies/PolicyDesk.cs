@@ -27,7 +27,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     /// <summary>A policy.</summary>
     /// <exception cref="HoldfastException">Code <c>policy.not-found</c>.</exception>
     public Policy Require(string name) => All.FirstOrDefault(policy => policy.Name == name)
-        ?? throw new HoldfastException(ErrorKind.NotFound, "policy.not-found", $"There is no policy {name}.", "GET /api/v1/policies lists them.");
+        ?? throw new HoldfastException(ErrorKind.NotFound, "policy.not-found", $"Policy {name} does not exist.", "List policies with 'holdfast policy list' or GET /api/v1/policies.");
 
     /// <summary>A policy with the things that it protects and its jobs, as things are now.</summary>
     public CompiledPolicy Compile(Policy policy) => Edition is var edition && edition.Compiled.TryGetValue(policy, out var compiled) ? compiled : PolicyCompiler.Compile(policy, edition.Vaults, edition.Inventory);
@@ -43,7 +43,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     /// <exception cref="HoldfastException">Codes <c>policy.invalid</c>, naming every mistake, <c>policy.changed</c>; or what applying its jobs says.</exception>
     public async Task<PolicyPreview> PutAsync(string name, Policy policy, Person by, CancellationToken cancellationToken)
     {
-        if (policy.Name != name) throw new HoldfastException(ErrorKind.Invalid, "policy.invalid", $"name: is '{policy.Name}', and the address names '{name}'.", "Nothing was changed.");
+        if (policy.Name != name) throw new HoldfastException(ErrorKind.Invalid, "policy.invalid", $"name: '{policy.Name}' does not match '{name}' in the URL.", "Nothing was changed.");
         var batch = new PolicyBatch([policy], [await PreviewAsync(policy, cancellationToken)], "");
         batch.ThrowIfInvalid(named: false);
         batch.RequireUnchanged(All);
@@ -86,7 +86,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     public async Task<IReadOnlyList<RoleSpec>> RolesAsync(CancellationToken cancellationToken)
     {
         // Compared with nothing, a policy would look as if it had no jobs, or meant no things.
-        var cluster = follower.Status ?? throw new HoldfastException(ErrorKind.Unavailable, "cluster.not-seen", "This service has not seen the cluster yet.", "Try again in a moment.");
+        var cluster = follower.Status ?? throw new HoldfastException(ErrorKind.Unavailable, "cluster.not-seen", "The management service has not loaded the cluster state yet.", "Try again in a moment.");
         List<RoleSpec> roles = [];
         foreach (var role in cluster.Roles)
         {

@@ -42,13 +42,13 @@ internal sealed partial class PolicyKeeper(PolicyDesk policies, TimeProvider tim
 
     private static partial class Log // Event ids 6320-6339: policies.
     {
-        [LoggerMessage(6320, LogLevel.Information, "Policy {Policy} protects more: {Jobs}")]
+        [LoggerMessage(6320, LogLevel.Information, "Policy {Policy} created jobs for new items: {Jobs}")]
         public static partial void Grown(ILogger logger, string policy, string jobs);
 
-        [LoggerMessage(6321, LogLevel.Warning, "Policy {Policy} could not be looked after now: {Reason}")]
+        [LoggerMessage(6321, LogLevel.Warning, "Cannot reconcile policy {Policy}: {Reason}")]
         public static partial void NotGrown(ILogger logger, string policy, string reason);
 
-        [LoggerMessage(6322, LogLevel.Warning, "Policies could not be looked after now: {Reason}")]
+        [LoggerMessage(6322, LogLevel.Warning, "Cannot reconcile policies: {Reason}")]
         public static partial void NotLooked(ILogger logger, string reason);
     }
 }

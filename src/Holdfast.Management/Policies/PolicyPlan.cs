@@ -30,7 +30,7 @@ public static class PolicyPlan
         {
             var present = byName.GetValueOrDefault(job.Name);
             if (present is not null && PolicyOf(present) != compiled.Policy)
-                problems.Add(new("name", $"makes a job {job.Name}, and there is a role of that name that this policy did not make; rename one of them."));
+                problems.Add(new("name", $"would create job {job.Name}, but an unrelated role has that name; rename one of them."));
             var changes = SpecDiff.Between(present, Over(present, job.Role));
             // Of a new job every line would be new, most of them what every job has; its declaration is in the preview.
             diff.AddRange(present is null ? [$"+ roles.{job.Name}"] : changes.Select(change => change.ToString()));
@@ -50,7 +50,7 @@ public static class PolicyPlan
             }
         }
 
-        if (jobs.Any(job => job.Action == "retire")) warnings.Add(new("", "Snapshots of the jobs that retire stay in their vaults, and no rule removes them any more."));
+        if (jobs.Any(job => job.Action == "retire")) warnings.Add(new("", "Snapshots of the removed jobs stay in their vaults, and retention no longer applies to them."));
         return new([.. problems], [.. warnings], string.Join('\n', diff), [.. jobs.OrderBy(job => job.Name, StringComparer.Ordinal)]);
     }
 

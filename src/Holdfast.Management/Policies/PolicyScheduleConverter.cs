@@ -79,6 +79,6 @@ internal sealed class PolicyScheduleConverter : JsonConverter<PolicySchedule>
     {
         JsonValueKind.String => value.GetString()!,
         JsonValueKind.Number => value.GetRawText(),
-        _ => throw new JsonException($"schedule.{name}: must be a text."),
+        _ => throw new JsonException($"schedule.{name}: must be a string."),
     };
 }

@@ -43,7 +43,7 @@ public static class PolicyText
         {
             if (!IsPolicy(root))
             {
-                reading.Report("kind", "is not Policy.", root);
+                reading.Report("kind", "must be Policy.", root);
                 continue;
             }
 
@@ -53,7 +53,7 @@ public static class PolicyText
             policies.Add(policy);
         }
 
-        foreach (var twin in policies.GroupBy(policy => policy.Name).Where(group => group.Count() > 1)) reading.Report($"policies.{twin.Key}", "is declared more than once.", null);
+        foreach (var twin in policies.GroupBy(policy => policy.Name).Where(group => group.Count() > 1)) reading.Report($"policies.{twin.Key}", "is defined more than once.", null);
         return (policies.ToImmutable(), [.. reading.Problems]);
     }
 
@@ -87,7 +87,7 @@ public static class PolicyText
         if (YamlFields.Of(root, "", reading) is not { } fields) return null;
         fields.Take("kind");
         var name = fields.TakeText("name");
-        if (name is null && !reading.IsReported("name")) reading.Report("name", "is missing: the name of the policy.", root);
+        if (name is null && !reading.IsReported("name")) reading.Report("name", "is required.", root);
         var policy = new Policy
         {
             Name = name ?? "", Description = fields.TakeText("description"), User = fields.TakeText("user"),
@@ -112,7 +112,7 @@ public static class PolicyText
             case { } text:
                 return new() { When = reading.Text(text, "schedule") ?? "" };
             default:
-                reading.Report("schedule", "is missing: when backups run.", root);
+                reading.Report("schedule", "is required, for example: every 6h.", root);
                 return new() { When = "" };
         }
     }
@@ -166,7 +166,7 @@ public static class PolicyText
         {
             var key = candidate == ThingKind.Tree ? fields.KeyOrAlias("tree", "directory") : ProtectedThing.KindWord(candidate);
             if (fields.TakeText(key) is not { } text) continue;
-            if (kind is not null) reading.Report(fields.Path, $"is a {ProtectedThing.KindWord(kind.Value)} and a {ProtectedThing.KindWord(candidate)}; each thing is one.", item);
+            if (kind is not null) reading.Report(fields.Path, $"has both {ProtectedThing.KindWord(kind.Value)} and {ProtectedThing.KindWord(candidate)}; an item has exactly one type.", item);
             (kind, name) = (candidate, text);
         }
 
@@ -178,7 +178,7 @@ public static class PolicyText
             Server = Within(fields, "server", reading) is { } server ? ReadServer(server) : null,
         };
         fields.RefuseRest("thing");
-        if (kind is null && !reading.IsReported(fields.Path)) reading.Report(fields.Path, "says not what it is: tree, volume, shared-volume, image, database or node.", item);
+        if (kind is null && !reading.IsReported(fields.Path)) reading.Report(fields.Path, "needs one of these keys: directory, volume, shared-volume, image, database or node.", item);
         return kind is null ? null : thing;
     }
 

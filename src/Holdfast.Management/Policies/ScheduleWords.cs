@@ -27,8 +27,8 @@ internal static class ScheduleWords
             };
         }
 
-        properties["preferred"] = new JsonObject { ["type"] = "array", ["items"] = Text(), ["description"] = "Nodes on which backups run when these are up, where nothing binds them." };
-        properties["required"] = new JsonObject { ["type"] = "array", ["items"] = Text(), ["description"] = "The only nodes on which backups run, where nothing binds them." };
+        properties["preferred"] = new JsonObject { ["type"] = "array", ["items"] = Text(), ["description"] = "Preferred nodes for backups of items that are not tied to a node." };
+        properties["required"] = new JsonObject { ["type"] = "array", ["items"] = Text(), ["description"] = "The only nodes allowed to back up items that are not tied to a node." };
         return new JsonObject { ["type"] = "object", ["properties"] = properties, ["required"] = new JsonArray("when"), ["additionalProperties"] = false };
     }
 

@@ -10,7 +10,7 @@ internal sealed class SecondsConverter : JsonConverter<TimeSpan>
 
     public override TimeSpan Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         reader.TokenType == JsonTokenType.Number && reader.TryGetDouble(out var seconds) && Math.Abs(seconds) <= Most ? TimeSpan.FromSeconds(seconds)
-        : throw new JsonException("It must be a number of seconds, at most ten years.");
+        : throw new JsonException("The value must be a number of seconds, at most ten years.");
 
     public override void Write(Utf8JsonWriter writer, TimeSpan value, JsonSerializerOptions options)
     {

@@ -32,12 +32,12 @@ internal static class ThingResolver
             var (some, unclear) = (Find(thing, inventory).ToList(), UntoldOf(thing, inventory).ToList());
             untold.AddRange(unclear);
             foreach (var one in unclear)
-                warnings.Add(new(field, $"means what {one.Node ?? one.Name} has, and that was not told since the service came here: jobs that there are stay as they are, new ones are made once it is. What changes jobs is to be applied again then."));
+                warnings.Add(new(field, $"the inventory of {one.Node ?? one.Name} is not available yet. Existing jobs are unchanged, and new jobs are created once it is. Apply the policy again then to update existing jobs."));
             if (some.Count == 0 && unclear.Count == 0) TellNothing(thing, field, inventory, problems, warnings);
             foreach (var one in some)
             {
                 if (one.Node is { } at && inventory.Nodes.FirstOrDefault(known => known.Name == at) is { RunsJobs: false })
-                    problems.Add(new(field, $"means {one.Key}, but no job can run on {at}; leave it out, or make {at} a member."));
+                    problems.Add(new(field, $"matches {one.Key}, but {at} cannot run jobs; remove the item, or make {at} a member."));
                 found[one.Key] = one;
             }
         }
@@ -95,11 +95,11 @@ internal static class ThingResolver
         var kind = ProtectedThing.KindWord(thing.Kind);
         if (Pattern.IsPattern(thing.Name) || (thing.Node is { } node && Pattern.IsPattern(node)))
         {
-            warnings.Add(new(field, $"finds no {kind} now; it protects nothing until there is one."));
+            warnings.Add(new(field, $"matches no {kind} yet, so it currently protects nothing."));
             return;
         }
 
         var known = thing.Kind == ThingKind.Node ? inventory.Nodes.Select(other => other.Name) : inventory.Things.Where(other => other.Kind == thing.Kind && (thing.Node is null || other.Node == thing.Node)).Select(other => other.Name);
-        problems.Add(new($"{field}.name", known.Contains(thing.Name) ? $"is {thing.Name}, of which no {(thing.Kind == ThingKind.Database ? "server" : "mounted volume")} is known that fits." : NearestName.Sentence(kind, thing.Name, known.Distinct())));
+        problems.Add(new($"{field}.name", known.Contains(thing.Name) ? $"no matching {(thing.Kind == ThingKind.Database ? "server" : "mounted volume")} was found for {thing.Name}." : NearestName.Sentence(kind, thing.Name, known.Distinct())));
     }
 }

@@ -33,7 +33,7 @@ internal sealed record KeyedList(string Table, string Time, string Columns)
     public KeyedSelect Build(ListQuery query, params ReadOnlySpan<Filter> filters)
     {
         if (query.Limit is < 1 or > ListQuery.MostRows)
-            throw new HoldfastException(ErrorKind.Invalid, "request.limit-invalid", $"limit: {query.Limit} is not between 1 and {ListQuery.MostRows}.", "Leave it out for 100.");
+            throw new HoldfastException(ErrorKind.Invalid, "request.limit-invalid", $"limit: {query.Limit} is not between 1 and {ListQuery.MostRows}.", "Omit it to use the default of 100.");
         DynamicParameters values = new();
         StringBuilder inner = new($" WHERE ({Time}, key) < (@listAt, @listKey)"), rest = new();
         var leads = false;

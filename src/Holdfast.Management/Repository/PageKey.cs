@@ -18,5 +18,5 @@ internal readonly record struct PageKey(long At, long Key)
         text.Split('.') is [var at, var key]
         && long.TryParse(at, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var time) && long.TryParse(key, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? new PageKey(time, number)
-            : throw new HoldfastException(ErrorKind.Invalid, "request.after-invalid", $"after: '{text}' is no place in this list.", "Give what the page before had in next, or nothing.");
+            : throw new HoldfastException(ErrorKind.Invalid, "request.after-invalid", $"after: '{text}' is not a valid cursor for this list.", "Use the next value of the previous page, or omit it.");
 }

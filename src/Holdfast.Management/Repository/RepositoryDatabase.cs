@@ -37,7 +37,7 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
     internal RepositoryDatabase(ISqlDialect dialect, RepositoryOptions options, Epoch epoch, TimeProvider time, ILogger logger)
     {
         (_dialect, Options, _epoch, _time, _logger) = (dialect, options, epoch, time, logger);
-        _state = new RepositoryState(false, "The database was not opened yet.", time.GetUtcNow(), dialect.Kind);
+        _state = new RepositoryState(false, "The database is not connected yet.", time.GetUtcNow(), dialect.Kind);
         (Operations, Events, Audit, Placements, Alerts) = (new(this), new(this), new(this), new(this), new(this));
         (Snapshots, Vaults, Machines, Samples, Idempotency) = (new(this), new(this), new(this), new(this, time), new(this, time));
     }
@@ -184,7 +184,7 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
             "UPDATE fence SET generation = @generation, number = @number WHERE one = 1 AND (generation < @generation OR (generation = @generation AND number <= @number))",
             new { generation = (long)_epoch.Generation, number = _epoch.Number }, transaction);
         if (taken == 0)
-            throw new HoldfastException(ErrorKind.Conflict, "repository.fenced", $"The history was written at a newer epoch than {_epoch}: the management service went on elsewhere.", "Ask the node that 'holdfast role show management' names.");
+            throw new HoldfastException(ErrorKind.Conflict, "repository.fenced", $"The history was written at an epoch newer than {_epoch}: the management service has failed over.", "Retry on the owner shown by 'holdfast role show management'.");
     }
 
     private async Task LookAsync(CancellationToken cancellationToken)
@@ -207,7 +207,7 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
         }
         catch (Exception exception) when (_dialect.IsOutage(exception) || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            Become($"The database {_dialect.Spoken} does not answer: {exception.Message.TrimEnd('.')}.");
+            Become($"The database {_dialect.Spoken} is unavailable: {exception.Message.TrimEnd('.')}.");
             throw Down(exception);
         }
     }
@@ -218,7 +218,7 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
     }
 
     private HoldfastException Down(Exception? exception) =>
-        new(ErrorKind.Unavailable, "repository.down", State.Reason ?? "The database answers again.", "Jobs and roles go on without it, and nothing is lost: what happened meanwhile is collected once it is back.", exception);
+        new(ErrorKind.Unavailable, "repository.down", State.Reason ?? "The database has just reconnected.", "Jobs and roles are not affected. Their history is collected when the database is available again.", exception);
 
     private void Become(string? reason)
     {
@@ -237,10 +237,10 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
 
     private static partial class Log // Event ids 6000-6099: the repository database.
     {
-        [LoggerMessage(6000, LogLevel.Information, "The repository database {Database} answers")]
+        [LoggerMessage(6000, LogLevel.Information, "Connected to the history database {Database}")]
         public static partial void Up(ILogger logger, string database);
 
-        [LoggerMessage(6001, LogLevel.Warning, "{Reason} It is tried again")]
+        [LoggerMessage(6001, LogLevel.Warning, "{Reason} Retrying")]
         public static partial void Down(ILogger logger, string reason);
     }
 }

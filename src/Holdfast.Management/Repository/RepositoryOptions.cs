@@ -18,7 +18,7 @@ public sealed record RepositoryOptions
     {
         const string Sqlite = "sqlite:";
         if (!Address.StartsWith(Sqlite, StringComparison.Ordinal)) return new PostgresDialect(PostgresAddress.Parse(Address), Schema);
-        return Path.IsPathRooted(Address[Sqlite.Length..]) ? new SqliteDialect(Address[Sqlite.Length..]) : throw Invalid(nameof(Address), $"'{Address}' names no file by its full path");
+        return Path.IsPathRooted(Address[Sqlite.Length..]) ? new SqliteDialect(Address[Sqlite.Length..]) : throw Invalid(nameof(Address), $"'{Address}' does not contain an absolute file path");
     }
 
     private static HoldfastException Invalid(string name, string why) => new(ErrorKind.Invalid, "repository.options-invalid", $"{name}: {why}.", "For example: sqlite:/var/lib/holdfast/management/history.db.");

@@ -86,10 +86,10 @@ public sealed partial class Retention(RepositoryDatabase database, Func<HistoryS
 
     private static partial class Log // Event ids 6200-6299: retention.
     {
-        [LoggerMessage(6200, LogLevel.Information, "{Rows} rows of history were old enough to be forgotten")]
+        [LoggerMessage(6200, LogLevel.Information, "Deleted {Rows} expired history rows")]
         public static partial void Forgotten(ILogger logger, long rows);
 
-        [LoggerMessage(6201, LogLevel.Warning, "Old history is not forgotten now: {Reason}")]
+        [LoggerMessage(6201, LogLevel.Warning, "Cannot delete expired history: {Reason}")]
         public static partial void NotNow(ILogger logger, string reason);
     }
 }

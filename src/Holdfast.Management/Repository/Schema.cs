@@ -30,7 +30,7 @@ internal static class Schema
         {
             known = await connection.ExecuteScalarAsync<long?>("SELECT max(version) FROM schema_version", transaction: transaction) ?? 0;
             if (known > Steps[^1].Version)
-                throw new HoldfastException(ErrorKind.Conflict, "repository.too-new", $"The history in {dialect.Spoken} has schema {known}; this build knows schemas up to {Steps[^1].Version}.", "Install the newer build on this node again, or move the role management to a node that has it.");
+                throw new HoldfastException(ErrorKind.Conflict, "repository.too-new", $"The history in {dialect.Spoken} has schema {known}; this version supports up to {Steps[^1].Version}.", "Reinstall the newer version on this node, or move the management role to a node that has it.");
             await fence();
         }
         else

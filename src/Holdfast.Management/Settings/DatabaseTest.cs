@@ -42,16 +42,16 @@ internal sealed class DatabaseTest(TimeProvider time)
         }
         catch (Exception exception) when (exception is NpgsqlException or TimeoutException or System.Net.Sockets.SocketException or IOException)
         {
-            return new DatabaseReport(false, $"{address.Spoken} does not answer: {exception.Message.TrimEnd('.')}.", "Check the address, the password and what pg_hba.conf lets in, on every node that may own the management service.", address.Spoken, null, null, null);
+            return new DatabaseReport(false, $"Cannot connect to {address.Spoken}: {exception.Message.TrimEnd('.')}.", "Check the address, the password and pg_hba.conf for every possible owner of the management role.", address.Spoken, null, null, null);
         }
     }
 
     /// <summary>What follows from what was found.</summary>
     internal static DatabaseReport Judge(bool standby, bool mayCreate, int schema) =>
-        standby ? No("It is a standby, which takes no writes.", "Name all hosts of the database; of several, the one that takes writes is used.")
-        : schema > Newest ? No($"Its history has schema {schema}; this build knows schemas up to {Newest}.", "Install the newer build on every node first.")
-        : !mayCreate ? No("Its user may not make tables in it.", "GRANT CREATE on the database, or on schema holdfast_history, to that user.")
-        : new(true, schema == 0 ? "It answers and has no history yet." : "It answers and has a history that this build can go on with.", null, "", null, null, null);
+        standby ? No("The server is a read-only standby.", "List all database hosts; the primary is selected automatically.")
+        : schema > Newest ? No($"The database has history schema {schema}; this version supports up to {Newest}.", "Install the newer version on every node first.")
+        : !mayCreate ? No("The database user is not allowed to create tables.", "GRANT CREATE on the database, or on schema holdfast_history, to that user.")
+        : new(true, schema == 0 ? "Connected. The database has no history yet." : "Connected. The database has a compatible history.", null, "", null, null, null);
 
     private static DatabaseReport No(string sentence, string hint) => new(false, sentence, hint, "", null, null, null);
 }

@@ -29,7 +29,7 @@ internal sealed class SettingsDesk(Documents documents, Func<Person, int> approv
             RequireRevision(asked, present ?? new()); // Again, on what is there at that moment.
             return asked with { Revision = null };
         }, by.Did($"set settings: {difference}"), cancellationToken);
-        return $"Set: {difference}.";
+        return $"Settings saved: {difference}.";
     }
 
     /// <summary>Refuses what could not be set.</summary>
@@ -42,7 +42,7 @@ internal sealed class SettingsDesk(Documents documents, Func<Person, int> approv
         RequireRevision(asked, current);
         // Who is alone could neither do what needs another one, nor switch that off again.
         if (asked.SecondPerson.IsOn && !current.SecondPerson.IsOn && approversBeside(by) == 0)
-            throw new HoldfastException(ErrorKind.Conflict, "settings.nobody-else", "secondPerson: nobody but you may do everything, so nobody could approve anything.", "Make somebody else an administrator first.");
+            throw new HoldfastException(ErrorKind.Conflict, "settings.nobody-else", "secondPerson: you are the only administrator, so no request could be approved.", "Make another user an administrator first.");
         return SettingsText.Difference(current, asked);
     }
 

@@ -36,7 +36,7 @@ internal sealed partial class CatalogueKeeper(VaultDesk vaults, RepositoryDataba
         }
         catch (HoldfastException notNow)
         {
-            Log.NotListed(logger, "any vault", notNow.Message);
+            Log.NotListed(logger, "the vaults", notNow.Message);
             return CatalogueTiming.RestUntil([DateTimeOffset.MinValue], time.GetUtcNow());
         }
     }
@@ -59,10 +59,10 @@ internal sealed partial class CatalogueKeeper(VaultDesk vaults, RepositoryDataba
 
     private static partial class Log // Event ids 6340-6359: the catalogue.
     {
-        [LoggerMessage(6340, LogLevel.Information, "The catalogue has {Snapshots} snapshots of vault {Vault}")]
+        [LoggerMessage(6340, LogLevel.Information, "Cataloged {Snapshots} snapshots of vault {Vault}")]
         public static partial void Listed(ILogger logger, string vault, int snapshots);
 
-        [LoggerMessage(6341, LogLevel.Warning, "{Vault} could not be listed now: {Reason}")]
+        [LoggerMessage(6341, LogLevel.Warning, "Cannot list {Vault}: {Reason}")]
         public static partial void NotListed(ILogger logger, string vault, string reason);
     }
 }

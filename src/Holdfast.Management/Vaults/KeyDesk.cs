@@ -19,25 +19,25 @@ internal sealed class KeyDesk(AgentLink agent, VaultDesk vaults)
     public async Task<string> AddAsync(string name, KeyAsked asked, Person by, CancellationToken cancellationToken)
     {
         var vault = vaults.Require(name);
-        if (asked.Password is null == asked.PasswordFile is null) throw Invalid("password: give it, or a file with it as passwordFile, and not both.", "Nothing was changed.");
-        if (asked.Use && asked.PasswordFile is null) throw Invalid("use: is for a password that every node has in a file.", "Name that file as passwordFile.");
-        if (asked.PasswordFile is { } file && !file.StartsWith('/')) throw Invalid("passwordFile: is no absolute path.", "Nothing was changed.");
+        if (asked.Password is null == asked.PasswordFile is null) throw Invalid("password: specify exactly one of password and passwordFile.", "Nothing was changed.");
+        if (asked.Use && asked.PasswordFile is null) throw Invalid("use: requires a password file on every node.", "Set passwordFile.");
+        if (asked.PasswordFile is { } file && !file.StartsWith('/')) throw Invalid("passwordFile: must be an absolute path.", "Nothing was changed.");
         var key = await ActAsync(vault, new(VaultAct.AddKey, "", "", asked.Password, asked.PasswordFile), MachineJson.Default.ChangedKey, by, cancellationToken);
-        if (!asked.Use) return $"Key {key.Id[..10]} was added: its password opens vault {name} too.";
+        if (!asked.Use) return $"Key {key.Id[..10]} was added to vault {name}.";
         // What was there before still opens it: jobs that were written by hand name its file, and nobody is locked out half-way.
         await vaults.PutAsync(vault.Name, new VaultPut(vault.Location, asked.PasswordFile!, vault.Node), by, cancellationToken);
-        return $"Key {key.Id[..10]} was added, and vault {name} is opened with {asked.PasswordFile} from now on. The old password opens it too until its key is removed.";
+        return $"Key {key.Id[..10]} was added, and vault {name} now uses {asked.PasswordFile}. The old password stays valid until its key is removed.";
     }
 
     /// <summary>Removes a password.</summary>
     /// <exception cref="HoldfastException">What the vault says: the one in use stays.</exception>
     public async Task<string> RemoveAsync(string name, string key, Person by, CancellationToken cancellationToken) =>
-        $"Key {(await ActAsync(vaults.Require(name), new(VaultAct.RemoveKey, "", "", Key: key), MachineJson.Default.ChangedKey, by, cancellationToken)).Id[..10]} was removed: its password opens vault {name} no more.";
+        $"Key {(await ActAsync(vaults.Require(name), new(VaultAct.RemoveKey, "", "", Key: key), MachineJson.Default.ChangedKey, by, cancellationToken)).Id[..10]} was removed from vault {name}.";
 
     /// <summary>Removes locks whose owners are gone, or all.</summary>
     public async Task<string> UnlockAsync(string name, UnlockAsked asked, Person by, CancellationToken cancellationToken) =>
         (await ActAsync(vaults.Require(name), new(VaultAct.Unlock, "", "", All: asked.All), MachineJson.Default.Unlocked, by, cancellationToken)).Removed is var removed
-            ? removed switch { 0 => $"Vault {name} had no {(asked.All ? "lock" : "lock whose owner is gone")}.", 1 => "1 lock was removed.", _ => $"{removed} locks were removed." } : "";
+            ? removed switch { 0 => $"Vault {name} had no {(asked.All ? "lock" : "stale lock")}.", 1 => "1 lock was removed.", _ => $"{removed} locks were removed." } : "";
 
     /// <summary>Makes a vault where it is said to be.</summary>
     /// <exception cref="HoldfastException">What the vault says: one that is there already stays as it is.</exception>
@@ -46,7 +46,7 @@ internal sealed class KeyDesk(AgentLink agent, VaultDesk vaults)
         var (vault, like) = (vaults.Require(name), asked.Like is { } other ? vaults.Require(other) : null);
         var made = await ActAsync(vault, new(VaultAct.Create, "", "", Like: like?.Location, LikePasswordFile: like?.PasswordFile), MachineJson.Default.MadeVault, by, cancellationToken);
         vaults.Outdate(vault.Name);
-        return $"Vault {name} was made ({made.Id[..10]}). Keep its password: without it nobody can read what is in it, ever.";
+        return $"Vault {name} was created ({made.Id[..10]}). Store its password safely: the data cannot be recovered without it.";
     }
 
     private async Task<T> ActAsync<T>(VaultRecord vault, VaultActRequest request, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type, Person by, CancellationToken cancellationToken) =>

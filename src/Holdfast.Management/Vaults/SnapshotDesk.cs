@@ -17,18 +17,18 @@ internal sealed partial class SnapshotDesk(AgentLink agent, VaultDesk vaults, IL
 
     /// <summary>Puts a legal hold on a snapshot: it is never forgotten while it has one.</summary>
     public Task<SnapshotDone> HoldAsync(string vault, string id, Person by, CancellationToken cancellationToken) =>
-        TagAsync(vault, id, [Hold], [], "is on legal hold", "is on legal hold already", by, cancellationToken);
+        TagAsync(vault, id, [Hold], [], "is on legal hold", "is already on legal hold", by, cancellationToken);
 
     /// <summary>Takes the legal hold off.</summary>
     public Task<SnapshotDone> ReleaseAsync(string vault, string id, Person by, CancellationToken cancellationToken) =>
-        TagAsync(vault, id, [], [Hold], "is on hold no more", "is not on hold", by, cancellationToken);
+        TagAsync(vault, id, [], [Hold], "was released from legal hold", "is not on hold", by, cancellationToken);
 
     /// <summary>Changes its tags.</summary>
     /// <exception cref="HoldfastException">Code <c>tags.invalid</c>, or what the vault says.</exception>
     public Task<SnapshotDone> ChangeTagsAsync(string vault, string id, TagsAsked asked, Person by, CancellationToken cancellationToken)
     {
         RequireTags(asked);
-        return TagAsync(vault, id, asked.Add ?? [], asked.Remove ?? [], "has its tags changed", "has these tags already", by, cancellationToken);
+        return TagAsync(vault, id, asked.Add ?? [], asked.Remove ?? [], "has new tags", "already has these tags", by, cancellationToken);
     }
 
     /// <summary>Forgets a snapshot.</summary>
@@ -37,29 +37,29 @@ internal sealed partial class SnapshotDesk(AgentLink agent, VaultDesk vaults, IL
     public async Task<SnapshotDone> ForgetAsync(string vault, string id, TimeSpan delay, Person by, CancellationToken cancellationToken)
     {
         var told = JsonSerializer.Deserialize(await ActAsync(vault, id, new(SnapshotAct.Forget, "", "", Delay: delay > TimeSpan.Zero ? delay : null), by, cancellationToken), MachineJson.Default.ForgottenSnapshots)!;
-        return new SnapshotDone(told.Forgotten.Length == 0 ? $"Snapshot {Short(id)} was forgotten already." : $"Snapshot {Short(id)} is forgotten{(told.DeleteAfter is { } until ? $", and can be brought back until {until.UtcDateTime:yyyy-MM-dd HH:mm}Z" : "")}.", null);
+        return new SnapshotDone(told.Forgotten.Length == 0 ? $"Snapshot {Short(id)} was already forgotten." : $"Snapshot {Short(id)} is forgotten{(told.DeleteAfter is { } until ? $" and can be undeleted until {until.UtcDateTime:yyyy-MM-dd HH:mm}Z" : "")}.", null);
     }
 
     /// <summary>Brings back one that was forgotten, while it still can be.</summary>
     public async Task<SnapshotDone> BringBackAsync(string vault, string id, Person by, CancellationToken cancellationToken) =>
-        Changed(id, await ActAsync(vault, id, new(SnapshotAct.BringBack, "", ""), by, cancellationToken), "is back", "was not forgotten");
+        Changed(id, await ActAsync(vault, id, new(SnapshotAct.BringBack, "", ""), by, cancellationToken), "was undeleted", "was not forgotten");
 
     /// <summary>Refuses tags that would steer keeping, and what is no tag.</summary>
     /// <exception cref="HoldfastException">Code <c>tags.invalid</c>.</exception>
     internal static void RequireTags(TagsAsked asked)
     {
         IReadOnlyList<string> all = [.. asked.Add ?? [], .. asked.Remove ?? []];
-        if (all.Count == 0) throw Invalid("add: neither it nor remove names a tag.");
-        if (all.FirstOrDefault(tag => tag.StartsWith(Reserved, StringComparison.Ordinal)) is { } own) throw Invalid($"tags: '{own}' is the product's own; holds and the trash have requests of their own.");
+        if (all.Count == 0) throw Invalid("add: specify at least one tag in add or remove.");
+        if (all.FirstOrDefault(tag => tag.StartsWith(Reserved, StringComparison.Ordinal)) is { } own) throw Invalid($"tags: '{own}' is reserved; use the hold, forget and undelete operations instead.");
         if (all.FirstOrDefault(tag => string.IsNullOrWhiteSpace(tag) || tag.Length > LongestTag || tag.Contains(',', StringComparison.Ordinal) || tag.Any(char.IsControl)) is { } bad)
-            throw Invalid($"tags: '{bad}' is no tag: 1 to {LongestTag} characters, none of them a comma.");
+            throw Invalid($"tags: '{bad}' is invalid; use 1 to {LongestTag} characters without commas.");
     }
 
     private async Task<SnapshotDone> TagAsync(string vault, string id, IReadOnlyList<string> add, IReadOnlyList<string> remove, string done, string already, Person by, CancellationToken cancellationToken) =>
         Changed(id, await ActAsync(vault, id, new(SnapshotAct.Tag, "", "", add, remove), by, cancellationToken), done, already);
 
     private static SnapshotDone Changed(string id, byte[] told, string done, string already) =>
-        JsonSerializer.Deserialize(told, MachineJson.Default.ChangedSnapshotArray) is [{ After: { } after }, ..] ? new($"Snapshot {Short(id)} {done}; its id is {Short(after)} now.", after) : new($"Snapshot {Short(id)} {already}.", null);
+        JsonSerializer.Deserialize(told, MachineJson.Default.ChangedSnapshotArray) is [{ After: { } after }, ..] ? new($"Snapshot {Short(id)} {done}; its new ID is {Short(after)}.", after) : new($"Snapshot {Short(id)} {already}.", null);
 
     private async Task<byte[]> ActAsync(string name, string id, SnapshotActRequest request, Person by, CancellationToken cancellationToken)
     {
@@ -84,7 +84,7 @@ internal sealed partial class SnapshotDesk(AgentLink agent, VaultDesk vaults, IL
 
     private static partial class Log // Event ids 6380-6399: changed snapshots.
     {
-        [LoggerMessage(6380, LogLevel.Warning, "Vault {Vault} could not be listed after a snapshot in it was changed: {Reason}")]
+        [LoggerMessage(6380, LogLevel.Warning, "Cannot refresh the catalog of vault {Vault} after a snapshot change: {Reason}")]
         public static partial void NotListed(ILogger logger, string vault, string reason);
     }
 }

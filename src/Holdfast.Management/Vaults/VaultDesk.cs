@@ -70,18 +70,18 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
     {
         EntityName.Require(name, "vault");
         if (string.IsNullOrWhiteSpace(put.Location) || !(put.Location.StartsWith('/') || put.Location.StartsWith("rest:http", StringComparison.Ordinal) || put.Location.StartsWith("s3:", StringComparison.Ordinal)))
-            throw Invalid("location", "is no folder by its full path, rest:URL or s3:URL.");
+            throw Invalid("location", "must be an absolute directory path, rest:URL or s3:URL.");
         // Else what is meant as a password there would be taken for a part of the address, and shown.
-        if (put.Location.StartsWith("rest:", StringComparison.Ordinal) && !(Uri.TryCreate(put.Location["rest:".Length..], UriKind.Absolute, out var address) && address.Host.Length > 0)) throw Invalid("location", "is no address after rest:.");
-        if (put.PasswordFile is not { } file || !file.StartsWith('/')) throw Invalid("passwordFile", "is no absolute path.");
-        if (put.Node is { } node && follower.Status?.Nodes.All(known => known.Name != node) == true) throw Invalid("node", $"names '{node}', and there is no such node.");
+        if (put.Location.StartsWith("rest:", StringComparison.Ordinal) && !(Uri.TryCreate(put.Location["rest:".Length..], UriKind.Absolute, out var address) && address.Host.Length > 0)) throw Invalid("location", "must have a valid URL after rest:.");
+        if (put.PasswordFile is not { } file || !file.StartsWith('/')) throw Invalid("passwordFile", "must be an absolute path.");
+        if (put.Node is { } node && follower.Status?.Nodes.All(known => known.Name != node) == true) throw Invalid("node", $"'{node}' does not exist.");
         // A login that is written into the address is a login all the same: the address is shown to everybody.
         var (location, written) = VaultPlace.Split(put.Location);
         var before = All;
         RequireUnchanged(name, put with { Location = location }, before);
         // One that was kept in the address before goes on where it does.
         var login = put.Login ?? written ?? before.Where(vault => vault.Name == name).Select(vault => VaultPlace.Split(vault.Location)).FirstOrDefault(old => old.Place == location).Login;
-        if (login is not null && !VaultPlace.IsOnServer(location)) throw Invalid("login", "is given, but a folder asks for none.");
+        if (login is not null && !VaultPlace.IsOnServer(location)) throw Invalid("login", "does not apply to a local directory.");
         if (login is { User.Length: > 0, Password: null or "" }) throw Invalid("login.password", "is missing.");
         if (login is not null) await KeepLoginAsync(location, string.IsNullOrEmpty(login.User) ? null : login, by, cancellationToken); // First: a vault that is known is used.
         var has = login is null ? before.Any(vault => vault.Location == location && vault.HasLogin) : !string.IsNullOrEmpty(login.User);
@@ -140,7 +140,7 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
     /// <summary>A vault by its name, or by where it is.</summary>
     /// <exception cref="HoldfastException">Code <c>vault.not-found</c>.</exception>
     public VaultRecord Require(string name) => All.FirstOrDefault(vault => vault.Name == name || vault.Location == name)
-        ?? throw new HoldfastException(ErrorKind.NotFound, "vault.not-found", $"There is no vault {name}.", "'holdfast vault list' shows them; 'holdfast vault set NAME location=… passwordFile=…' makes one known.");
+        ?? throw new HoldfastException(ErrorKind.NotFound, "vault.not-found", $"Vault {name} is not registered.", "List vaults with 'holdfast vault list', or register one with 'holdfast vault set NAME location=… passwordFile=…'.");
 
     /// <summary>Where the vault of a name is; the name itself when there is none of it, for it may be a place.</summary>
     public string LocationOf(string name) => All.FirstOrDefault(vault => vault.Name == name)?.Location ?? name;
@@ -150,7 +150,7 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
     public string NodeFor(VaultRecord vault) => vault.Node
         ?? follower.Status?.Nodes.FirstOrDefault(node => node.State == "up" && node.Kind == NodeKind.Member && node.Name == follower.Status.AnsweredBy)?.Name
         ?? follower.Status?.Nodes.FirstOrDefault(node => node.State == "up" && node.Kind == NodeKind.Member)?.Name
-        ?? throw new HoldfastException(ErrorKind.Unavailable, "vault.no-node", $"No node that could look at vault {vault.Name} is up.", "Try again when one is.");
+        ?? throw new HoldfastException(ErrorKind.Unavailable, "vault.no-node", $"No node with access to vault {vault.Name} is up.", "Start one and retry.");
 
     private static void RequireUnchanged(string name, VaultPut put, ImmutableArray<VaultRecord> vaults) =>
         Revisions.Require(put.Revision, vaults.FirstOrDefault(vault => vault.Name == name)?.AsSet, put with { Login = null, Revision = null }, MachineJson.Default.VaultPut, "vault.changed", $"vault {name}");

@@ -30,7 +30,7 @@ internal sealed class WorkDesk(VaultDesk vaults, JobDesk jobs)
     /// <exception cref="HoldfastException">Code <c>forget.invalid</c>, or what the node says.</exception>
     public Task<VaultWorkAnswer> ForgetAsync(string name, ForgetAsked asked, Person by, CancellationToken cancellationToken)
     {
-        if (asked.Keep is not { Count: > 0 } keep) throw new HoldfastException(ErrorKind.Invalid, "forget.invalid", "keep: has no rule, so that nothing would be left.", "Give rules such as daily: \"7\".");
+        if (asked.Keep is not { Count: > 0 } keep) throw new HoldfastException(ErrorKind.Invalid, "forget.invalid", "keep: needs at least one rule; otherwise every snapshot would be forgotten.", "Add a rule such as daily: \"7\".");
         return asked.DryRun
             ? PreviewAsync(vaults.Require(name), asked.Node, new VaultWork(VaultWorkKind.Forget, keep, asked.GroupBy, asked.Host), cancellationToken)
             : BeginAsync(vaults.Require(name), "forget", asked.Node, vault =>
@@ -64,7 +64,7 @@ internal sealed class WorkDesk(VaultDesk vaults, JobDesk jobs)
         {
             "index" => new VaultWork(VaultWorkKind.RepairIndex, All: asked.All),
             "packs" when Ids(asked.Packs) is { Count: > 0 } packs => new VaultWork(VaultWorkKind.RepairPacks, Packs: packs),
-            "packs" => throw Invalid("packs: is missing.", "A check names the damaged ones."),
+            "packs" => throw Invalid("packs: is missing.", "Run a vault check to list the damaged packs."),
             "snapshots" => new VaultWork(VaultWorkKind.RepairSnapshots, Snapshots: Ids(asked.Snapshots), All: asked.All),
             _ => throw Invalid($"part: is '{asked.Part}'; it must be index, packs or snapshots.", "Repair them in this order."),
         };
@@ -88,7 +88,7 @@ internal sealed class WorkDesk(VaultDesk vaults, JobDesk jobs)
         var place = node ?? vaults.NodeFor(vault);
         var (operation, job) = await jobs.BeginAsync(what, place, body(vault), by, cancellationToken);
         _changing[job] = vault.Name;
-        return new VaultWorkAnswer(operation, job, $"Job {job} works on vault {vault.Name}, on {place}.");
+        return new VaultWorkAnswer(operation, job, $"Job {job} started for vault {vault.Name} on {place}.");
     }
 
     private async Task<VaultWorkAnswer> PreviewAsync(VaultRecord vault, string? node, VaultWork work, CancellationToken cancellationToken)
@@ -109,7 +109,7 @@ internal sealed class WorkDesk(VaultDesk vaults, JobDesk jobs)
 
     // A name such as latest is another snapshot's as soon as there is a newer one.
     private static IReadOnlyList<string>? Ids(IReadOnlyList<string>? ids) => ids?.FirstOrDefault(id => id.Length == 0 || !id.All(char.IsAsciiHexDigit)) is { } bad
-        ? throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"'{bad}' is no id.", "Nothing was changed.") : ids;
+        ? throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"'{bad}' is not a valid ID.", "Nothing was changed.") : ids;
 
     private static HoldfastException Invalid(string message, string hint) => new(ErrorKind.Invalid, "repair.invalid", message, hint);
 }

@@ -24,9 +24,9 @@ internal static class WorkPreviews
         new(null, null, Nothing, Figures: new Dictionary<string, long> { ["bytesFreed"] = plan.Freed, ["bytesUnused"] = plan.UnusedAfter });
 
     public static VaultWorkAnswer Of(SeedPlanned plan) =>
-        new(null, null, plan.Complete ? $"{plan.Snapshots.Length} snapshots would be copied. {Nothing}" : $"The seed is incomplete: it would be refused. {Nothing}", Found: plan.Missing, Figures: new Dictionary<string, long> { ["snapshots"] = plan.Snapshots.Length });
+        new(null, null, plan.Complete ? $"{plan.Snapshots.Length} snapshots would be copied. {Nothing}" : $"The seed is incomplete and would be rejected. {Nothing}", Found: plan.Missing, Figures: new Dictionary<string, long> { ["snapshots"] = plan.Snapshots.Length });
 
     public static VaultWorkAnswer Of(RepairPlanned plan) =>
-        new(null, null, plan.Found.Length + plan.Snapshots.Length == 0 ? "There is nothing to repair." : Nothing, Found: [.. plan.Found, .. plan.Snapshots.Select(snapshot => $"snapshot {snapshot.Before[..8]} would be written anew")],
+        new(null, null, plan.Found.Length + plan.Snapshots.Length == 0 ? "There is nothing to repair." : Nothing, Found: [.. plan.Found, .. plan.Snapshots.Select(snapshot => $"snapshot {snapshot.Before[..8]} would be rewritten")],
             Figures: new Dictionary<string, long> { ["found"] = plan.Found.Length, ["snapshots"] = plan.Snapshots.Length });
 }

@@ -51,5 +51,5 @@ export function Pages() {
     const names = match(pattern, path);
     if (names) return <Page key={path} {...names} />;
   }
-  return <PageFrame title="No such page"><p>There is nothing at <span className="mono">{path}</span>. <Link to="/">Go to the overview.</Link></p></PageFrame>;
+  return <PageFrame title="Page not found"><p>No page exists at <span className="mono">{path}</span>. <Link to="/">Go to the overview.</Link></p></PageFrame>;
 }

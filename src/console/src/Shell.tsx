@@ -44,7 +44,7 @@ export function Shell({ person }: { person: Session }) {
 
   return (
     <AppShell header={{ height: 48 }} navbar={{ width: 224, breakpoint: 'sm', collapsed: { mobile: !opened } }} padding={{ base: 'sm', sm: 'md' }}>
-      <a className="skip" href="#page">Skip to the page</a>
+      <a className="skip" href="#page">Skip to content</a>
       <AppShell.Header>
         <Group h="100%" px="md" justify="space-between" wrap="nowrap" gap="sm">
           <Group gap="sm" wrap="nowrap" style={{ minWidth: 0 }}>
@@ -56,7 +56,7 @@ export function Shell({ person }: { person: Session }) {
           </Group>
           <Group gap="xs" wrap="nowrap">
             <Lights overview={overview} connected={state === 'live'} />
-            <ActionIcon visibleFrom="sm" aria-label={scheme === 'dark' ? 'Use light colours' : 'Use dark colours'} onClick={() => setColorScheme(scheme === 'dark' ? 'light' : 'dark')}>
+            <ActionIcon visibleFrom="sm" aria-label={scheme === 'dark' ? 'Use light theme' : 'Use dark theme'} onClick={() => setColorScheme(scheme === 'dark' ? 'light' : 'dark')}>
               {scheme === 'dark' ? <SunIcon size={18} /> : <MoonIcon size={18} />}
             </ActionIcon>
             <Menu position="bottom-end">
@@ -65,7 +65,7 @@ export function Shell({ person }: { person: Session }) {
               </Menu.Target>
               <Menu.Dropdown>
                 <Menu.Label>{person.name}, {person.level}</Menu.Label>
-                <Menu.Item hiddenFrom="sm" onClick={() => setColorScheme(scheme === 'dark' ? 'light' : 'dark')}>{scheme === 'dark' ? 'Use light colours' : 'Use dark colours'}</Menu.Item>
+                <Menu.Item hiddenFrom="sm" onClick={() => setColorScheme(scheme === 'dark' ? 'light' : 'dark')}>{scheme === 'dark' ? 'Use light theme' : 'Use dark theme'}</Menu.Item>
                 <Menu.Item onClick={() => setChanging(true)}>Change password…</Menu.Item>
                 <Menu.Item onClick={() => void signOut()}>Sign out</Menu.Item>
               </Menu.Dropdown>
@@ -89,7 +89,7 @@ export function Shell({ person }: { person: Session }) {
             </div>
           );
         })}
-        <Text size="xs" c="dimmed" className="zone">Times: {zoneName()}</Text>
+        <Text size="xs" c="dimmed" className="zone">Time zone: {zoneName()}</Text>
       </AppShell.Navbar>
       <AppShell.Main id="page" style={{ background: 'var(--hf-canvas)' }}>
         {changing && <PasswordDialog name={person.name} onClose={() => setChanging(false)} />}

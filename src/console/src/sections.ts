@@ -20,7 +20,7 @@ export const sections: { title: string; pages: PageEntry[] }[] = [
   {
     title: 'Cluster',
     pages: [
-      { to: '/cluster', text: 'Picture', icon: icons.ClusterIcon, needs: 'GET /cluster' },
+      { to: '/cluster', text: 'Topology', icon: icons.ClusterIcon, needs: 'GET /cluster' },
       { to: '/roles', text: 'Roles', icon: icons.RolesIcon, needs: 'GET /cluster' },
       { to: '/nodes', text: 'Nodes', icon: icons.NodesIcon, needs: 'GET /cluster' },
       { to: '/machines', text: 'Machines', icon: icons.MachinesIcon, needs: 'GET /machines' },
@@ -29,7 +29,7 @@ export const sections: { title: string; pages: PageEntry[] }[] = [
   {
     title: 'Protection',
     pages: [
-      { to: '/things', text: 'Protected things', icon: icons.ThingsIcon, needs: 'GET /things' },
+      { to: '/things', text: 'Protected items', icon: icons.ThingsIcon, needs: 'GET /things' },
       { to: '/policies', text: 'Policies', icon: icons.PoliciesIcon, needs: 'GET /policies' },
       { to: '/jobs', text: 'Jobs', icon: icons.JobsIcon, needs: 'GET /jobs' },
       { to: '/schedules', text: 'Schedules', icon: icons.SchedulesIcon, needs: 'GET /schedulers' },
@@ -42,14 +42,14 @@ export const sections: { title: string; pages: PageEntry[] }[] = [
     pages: [
       { to: '/charts', text: 'Charts', icon: icons.ChartsIcon, needs: 'GET /charts/{kind}' },
       { to: '/events', text: 'Events', icon: icons.EventsIcon, needs: 'GET /events' },
-      { to: '/audit', text: 'Audit', icon: icons.AuditIcon, needs: 'GET /audit' },
+      { to: '/audit', text: 'Audit log', icon: icons.AuditIcon, needs: 'GET /audit' },
     ],
   },
   {
     title: 'Administration',
     pages: [
       { to: '/approvals', text: 'Approvals', icon: icons.ApprovalsIcon, needs: 'GET /approvals' },
-      { to: '/people', text: 'People and tokens', icon: icons.PeopleIcon, needs: 'GET /people' },
+      { to: '/people', text: 'Users and API tokens', icon: icons.PeopleIcon, needs: 'GET /people' },
       { to: '/settings', text: 'Settings', icon: icons.SettingsIcon, needs: 'GET /settings' },
     ],
   },

@@ -81,7 +81,7 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
         Assert.Equal(changes.Applied + 1, (await ChangesAsync(Apply)).Count);
 
         // The run that was asked for while nobody answered was asked for once.
-        await Assertions.Expect(beside.Page.GetByLabel("Ledger, table").GetByText("Completed")).ToBeVisibleAsync();
+        await Assertions.Expect(beside.Page.GetByLabel("Recent runs, table").GetByText("Completed")).ToBeVisibleAsync();
         Assert.Equal(changes.Asked + 1, (await ChangesAsync(Run)).Count);
         Assert.Single(lab.Lines("counted"));
         Assert.Empty(window.Faults.Concat(beside.Faults));
@@ -108,7 +108,7 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
     private static async Task PagesAreUsableAsync(Window window, string node)
     {
         List<string> faults = [];
-        foreach (var (path, title) in ((string, string)[])[("/", "Overview"), ("/cluster", "Cluster"), ("/nodes", "Nodes"), ($"/nodes/{node}", node), ("/roles/web", "web"), ("/machines", "Machines"), ($"/machines/{node}", node), ("/schedules", "Schedules")])
+        foreach (var (path, title) in ((string, string)[])[("/", "Overview"), ("/cluster", "Topology"), ("/nodes", "Nodes"), ($"/nodes/{node}", node), ("/roles/web", "web"), ("/machines", "Machines"), ($"/machines/{node}", node), ("/schedules", "Schedules")])
         {
             await window.GoAsync(path, title);
             await Assertions.Expect(window.Page.Locator("[aria-busy=true]")).ToHaveCountAsync(0);
@@ -129,9 +129,9 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
         await page.GetByRole(AriaRole.Link, new() { Name = "laptop", Exact = true }).ClickAsync();
         await window.HeadingAsync("laptop");
         await Assertions.Expect(page.Locator("h1 + .badge")).ToHaveTextAsync("Up");
-        await window.SeesAsync($"client · {lab.Spare.Address} · inventory of");
+        await window.SeesAsync($"client · {lab.Spare.Address} · inventory updated");
         await Assertions.Expect(page.GetByLabel("Volumes, table").GetByText("/var/lib/holdfast").First).ToBeVisibleAsync();
-        await window.SeesAsync("It sees no shared volumes.");
+        await window.SeesAsync("No shared volumes.");
         Assert.Empty(await window.AxeFaultsAsync());
         await window.KeepAsync("lab-client-machine");
     }
@@ -152,7 +152,7 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Name", Exact = true }).FillAsync("attic");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Location" }).FillAsync("/opt/beats/vault");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Password file" }).FillAsync("/opt/beats/key");
-        await window.PressAsync("Keep");
+        await window.PressAsync("Save");
         await Assertions.Expect(page.GetByRole(AriaRole.Dialog)).ToBeHiddenAsync();
         await window.GoAsync("/new-policy", "New policy");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Name", Exact = true }).FillAsync("letters");
@@ -160,10 +160,10 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
         await page.Locator(".mantine-MultiSelect-input").First.ClickAsync(); // The field inside has no size until something is typed.
         await page.GetByRole(AriaRole.Option, new() { Name = "attic" }).ClickAsync();
         await page.Keyboard.PressAsync("Escape");
-        await page.GetByRole(AriaRole.Textbox, new() { Name = "When" }).FillAsync("on-demand");
-        await page.GetByRole(AriaRole.Textbox, new() { Name = "At most per second" }).FillAsync("2MiB");
-        await page.GetByRole(AriaRole.Textbox, new() { Name = "Account" }).FillAsync("root");
-        await Assertions.Expect(page.GetByLabel("Jobs of the policy, table")).ToBeVisibleAsync();
+        await page.GetByRole(AriaRole.Textbox, new() { Name = "Schedule", Exact = true }).FillAsync("on-demand");
+        await page.GetByRole(AriaRole.Textbox, new() { Name = "Bandwidth limit" }).FillAsync("2MiB");
+        await page.GetByRole(AriaRole.Textbox, new() { Name = "Run as user" }).FillAsync("root");
+        await Assertions.Expect(page.GetByLabel("Policy jobs, table")).ToBeVisibleAsync();
         await window.KeepAsync("lab-policy-preview");
         await window.PressAsync("Apply");
         await window.HeadingAsync("Policies");
@@ -176,7 +176,7 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
         await window.PressAsync("Run now");
         await Assertions.Expect(window.Page.GetByRole(AriaRole.Progressbar).First).ToBeVisibleAsync();
         await window.KeepAsync("lab-job");
-        await Assertions.Expect(window.Page.GetByLabel("Ledger, table").GetByText("Completed")).ToBeVisibleAsync();
+        await Assertions.Expect(window.Page.GetByLabel("Recent runs, table").GetByText("Completed")).ToBeVisibleAsync();
     }
 
     private static async Task MoveRoleAsync(Window window)
@@ -203,7 +203,7 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
         await window.PressAsync("Add resource…");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Name", Exact = true }).FillAsync("nap");
         await page.GetByLabel("Command").FillAsync("/usr/bin/sleep infinity");
-        await page.GetByLabel("Account").FillAsync("nobody");
+        await page.GetByLabel("Run as user").FillAsync("nobody");
         await window.PressAsync("Add");
         await window.PressAsync("Next");
         await window.PressAsync("Apply");

@@ -41,8 +41,8 @@ public sealed class CertificateSignalsTests
     {
         var signal = Assert.Single(CertificateSignals.Of("b", [new("node", Now.AddDays(5), "The store cannot be reached.")], withAuthority: true, Now));
 
-        Assert.Equal("The certificate of node b runs out in 5 d, at 2026-03-06 12:00 UTC.", signal.Sentence);
-        Assert.Equal("It could not be renewed by itself: The store cannot be reached.", signal.Because);
+        Assert.Equal("The certificate of node b expires in 5 d, at 2026-03-06 12:00 UTC.", signal.Sentence);
+        Assert.Equal("Automatic renewal failed: The store cannot be reached.", signal.Because);
         Assert.Contains("holdfast node renew-certificate b", signal.Hint, StringComparison.Ordinal);
         Assert.Equal(("certificate:b/node", "node:b"), (signal.Subject, Assert.Single(signal.Related)));
     }

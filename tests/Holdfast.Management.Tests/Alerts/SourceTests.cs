@@ -71,7 +71,7 @@ public sealed class SourceTests
     {
         var signal = Assert.Single(ClusterSignals.Of(Cluster(Node("a", "up"), Node("b", "up") with { PowerTrouble = "does not answer" }), null, _ => false));
 
-        Assert.Equal((AlertTrigger.RedundancyLost, "power:b", "The power switch of node b does not answer."), (signal.Trigger, signal.Subject, signal.Sentence));
+        Assert.Equal((AlertTrigger.RedundancyLost, "power:b", "The fence device of node b does not answer."), (signal.Trigger, signal.Subject, signal.Sentence));
     }
 
     [Fact]

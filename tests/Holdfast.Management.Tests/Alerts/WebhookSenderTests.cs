@@ -90,7 +90,7 @@ public sealed class WebhookSenderTests : IAsyncLifetime
 
         var failure = await Fails(Channel());
 
-        Assert.Equal((permanent, true), (failure.Permanent, failure.Reason.Contains($"answered {status}", StringComparison.Ordinal)));
+        Assert.Equal((permanent, true), (failure.Permanent, failure.Reason.Contains($"returned HTTP {status}", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -100,7 +100,7 @@ public sealed class WebhookSenderTests : IAsyncLifetime
 
         var failure = await Fails(Channel() with { TimeoutSeconds = 1 });
 
-        Assert.Contains("did not answer within 1 s", failure.Reason, StringComparison.Ordinal);
+        Assert.Contains("did not respond within 1 s", failure.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class ApprovalDeskTests : IDisposable
 
         Assert.Equal((ApprovalState.Done, "Role orders is deleted."), (done.State, done.Outcome));
         Assert.Equal("berta", Assert.Single(_world.Done).DecidedBy);
-        Assert.Equal([$"anna asked for what needs a second person ({asked.Id}): Delete a role: orders", $"berta approved Delete a role: orders ({asked.Id}), asked for by anna"], _world.Store.Audit);
+        Assert.Equal([$"anna requested approval ({asked.Id}): Delete a role: orders", $"berta approved Delete a role: orders ({asked.Id}), requested by anna"], _world.Store.Audit);
         Assert.Equal("approval.decided", (await Assert.ThrowsAsync<HoldfastException>(() => desk.ApproveAsync(asked.Id, Berta, asked.Digest, default))).Code);
         Assert.Equal("approval.decided", (await Assert.ThrowsAsync<HoldfastException>(() => _world.Desk().ApproveAsync(asked.Id, Berta, asked.Digest, default))).Code);
         Assert.Single(_world.Done);
@@ -84,8 +84,8 @@ public sealed class ApprovalDeskTests : IDisposable
         var desk = _world.Desk();
         var (refused, back) = (await AskAsync(desk, Anna), await AskAsync(desk, Anna, Request(role: "shop")));
 
-        Assert.Equal("berta refused it: not today", (await desk.RefuseAsync(refused.Id, Berta, "not today", default)).Outcome);
-        Assert.Equal("anna took it back.", (await desk.RefuseAsync(back.Id, Anna, null, default)).Outcome);
+        Assert.Equal("Rejected by berta: not today", (await desk.RefuseAsync(refused.Id, Berta, "not today", default)).Outcome);
+        Assert.Equal("Withdrawn by anna.", (await desk.RefuseAsync(back.Id, Anna, null, default)).Outcome);
         Assert.Equal("approval.decided", (await Assert.ThrowsAsync<HoldfastException>(() => desk.ApproveAsync(refused.Id, Berta, refused.Digest, default))).Code);
         Assert.Empty(_world.Done);
     }

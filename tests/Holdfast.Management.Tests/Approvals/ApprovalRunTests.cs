@@ -27,7 +27,7 @@ public sealed class ApprovalRunTests
         var approved = Approved();
         var swapped = approved with { Request = approved.Request with { Body = Encoding.UTF8.GetBytes("""{"a":2}""") } };
 
-        Assert.Equal((409, "What was kept is not what was asked for."), await RunAsync(swapped));
+        Assert.Equal((409, "The stored request does not match its digest."), await RunAsync(swapped));
         Assert.Empty(_done);
     }
 
@@ -36,7 +36,7 @@ public sealed class ApprovalRunTests
     {
         _stamp = "s2";
 
-        Assert.Equal((409, "What it is about was changed since it was asked for."), await RunAsync(Approved()));
+        Assert.Equal((409, "The target has changed since the request was submitted."), await RunAsync(Approved()));
         Assert.Empty(_done);
     }
 

@@ -35,7 +35,7 @@ public sealed class DatabaseOutageTests : CollectorWorld
 
         Assert.Equal("repository.down", (await Assert.ThrowsAsync<HoldfastException>(CollectAsync)).Code);
         Assert.Equal(("down", "postgres"), (Database.State.Word, Database.State.Kind));
-        Assert.Contains("does not answer", Database.State.Reason, StringComparison.Ordinal);
+        Assert.Contains("is unavailable", Database.State.Reason, StringComparison.Ordinal);
         Assert.Equal("repository.down", (await Assert.ThrowsAsync<HoldfastException>(() => Database.Operations.ListAsync(new OperationsQuery(), default))).Code);
         for (var hour = 0; hour < 5; hour++)
         {

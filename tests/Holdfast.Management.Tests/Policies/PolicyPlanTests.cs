@@ -97,7 +97,7 @@ public sealed class PolicyPlanTests
         Assert.Empty(unseen.Problems);
         Assert.DoesNotContain(unseen.Jobs, job => job.Action == "retire");
         Assert.Contains(unseen.Jobs, job => (job.Action, job.Thing) == ("unchanged", thing));
-        Assert.Contains(unseen.Warnings, warning => warning.Field == "things[0]" && warning.Message.Contains("means what b has", StringComparison.Ordinal));
+        Assert.Contains(unseen.Warnings, warning => warning.Field == "things[0]" && warning.Message.Contains("the inventory of b is not available", StringComparison.Ordinal));
         // That it has nothing any more is for the machine to say.
         if (node is null) Assert.Contains(seen.Jobs, job => (job.Action, job.Thing) == ("retire", thing));
 

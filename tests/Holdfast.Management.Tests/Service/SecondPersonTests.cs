@@ -77,7 +77,7 @@ public sealed class SecondPersonTests(DevService dev) : IAsyncLifetime
 
         var done = await ApproveAsync(_second, asked);
 
-        Assert.Equal(("failed", "What it is about was changed since it was asked for."), (done.GetProperty("state").GetString(), done.GetProperty("outcome").GetString()));
+        Assert.Equal(("failed", "The target has changed since the request was submitted."), (done.GetProperty("state").GetString(), done.GetProperty("outcome").GetString()));
         Assert.Contains((await dev.Admin.GetAsync("vaults")).EnumerateArray(), vault => vault.GetProperty("name").GetString() == "attic");
     }
 

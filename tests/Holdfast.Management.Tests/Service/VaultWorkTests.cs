@@ -65,7 +65,7 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
         await dev.Admin.PostAsync(path, new { passwordFile = await PasswordAsync("new", "a newer password"), use = true });
         using (var removed = await dev.Admin.SendAsync(HttpMethod.Delete, $"{path}/{first}")) Assert.Equal(HttpStatusCode.OK, removed.StatusCode);
 
-        Assert.StartsWith("It opens", (await dev.Admin.PostAsync("vaults/keyring/test")).GetProperty("message").GetString(), StringComparison.Ordinal);
+        Assert.StartsWith("The vault is accessible", (await dev.Admin.PostAsync("vaults/keyring/test")).GetProperty("message").GetString(), StringComparison.Ordinal);
         Assert.Equal(2, (await dev.Admin.GetAsync(path)).GetArrayLength());
         Assert.Equal((HttpStatusCode.BadRequest, "key.invalid"), await dev.Admin.RefusedAsync(HttpMethod.Post, path, new { password = "one", passwordFile = "/two" }));
         var said = (await dev.Admin.GetAsync("audit?limit=200")).GetRawText();

@@ -19,17 +19,17 @@ public static class CertificateSignals
     {
         var (what, because, hint) = certificate.Kind switch
         {
-            "authority" => ("The certificate of the cluster's authority", "Every node's certificate is worth nothing without it, and nothing renews it by itself.", "Replace it while everything runs: holdfast cluster authority replace"),
-            "door" => ($"The certificate that {node} shows to browsers", "An administrator put it there, as door.pem, and nothing renews it by itself.", $"Put a new one in its place on {node}: it is taken without a restart."),
-            _ => ($"The certificate of node {node}", certificate.Trouble is { } trouble ? $"It could not be renewed by itself: {trouble.TrimEnd('.')}." : "A node renews its certificate by itself when a third of its life is left, while it holds its lease; this one has not.",
-                $"Bring {node} up, then: 'holdfast node renew-certificate {node}'; 'holdfast doctor' on it says what is in the way."),
+            "authority" => ("The cluster's CA certificate", "All node certificates depend on it, and it is not renewed automatically.", "Replace it without downtime: holdfast cluster authority replace"),
+            "door" => ($"The console certificate of node {node}", "It was installed manually as door.pem and is not renewed automatically.", $"Replace door.pem on {node}. No restart is needed."),
+            _ => ($"The certificate of node {node}", certificate.Trouble is { } trouble ? $"Automatic renewal failed: {trouble.TrimEnd('.')}." : "It was not renewed. A node that holds its lease renews its certificate when a third of the lifetime remains.",
+                $"Start {node} and run 'holdfast node renew-certificate {node}'. If that fails, run 'holdfast doctor' on the node."),
         };
         var left = certificate.Expires - now;
         return new AlertSignal
         {
             Trigger = AlertTrigger.CertificateExpiring, Subject = certificate.Kind == "authority" ? "certificate:authority" : $"certificate:{node}/{certificate.Kind}",
             Related = certificate.Kind == "authority" ? ["cluster"] : [$"node:{node}"], Value = left.TotalSeconds,
-            Sentence = left > TimeSpan.Zero ? $"{what} runs out in {Words.Span(left)}, at {Words.Time(certificate.Expires)}." : $"{what} ran out at {Words.Time(certificate.Expires)}.", Because = because, Hint = hint,
+            Sentence = left > TimeSpan.Zero ? $"{what} expires in {Words.Span(left)}, at {Words.Time(certificate.Expires)}." : $"{what} expired at {Words.Time(certificate.Expires)}.", Because = because, Hint = hint,
         };
     }
 }

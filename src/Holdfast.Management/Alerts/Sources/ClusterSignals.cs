@@ -27,7 +27,7 @@ public static class ClusterSignals
                 yield return new()
                 {
                     Trigger = AlertTrigger.NodeDown, Subject = $"node:{node.Name}", Sentence = $"Node {node.Name} is down.",
-                    Because = "Its lease ended and was not renewed: it has no power, no network, or its agent does not run.", Hint = $"Bring it back; on it: 'systemctl status holdfast', 'holdfast doctor'. If it is gone for good: 'holdfast node evict {node.Name}'.",
+                    Because = "Its lease expired. The node is powered off or unreachable, or its agent is not running.", Hint = $"Run 'systemctl status holdfast' and 'holdfast doctor' on the node. If it is permanently lost, run 'holdfast node evict {node.Name}'.",
                 };
             }
 
@@ -35,8 +35,8 @@ public static class ClusterSignals
             {
                 yield return new()
                 {
-                    Trigger = AlertTrigger.RedundancyLost, Subject = $"power:{node.Name}", Related = [$"node:{node.Name}"], Sentence = $"The power switch of node {node.Name} {trouble}.",
-                    Because = $"If {node.Name} were lost, it could not be switched off, and roles with 'fence: power' would wait for an operator's word.", Hint = $"Mend it, or what it is set to ('holdfast node show {node.Name}'); 'holdfast doctor' tries it at once.",
+                    Trigger = AlertTrigger.RedundancyLost, Subject = $"power:{node.Name}", Related = [$"node:{node.Name}"], Sentence = $"The fence device of node {node.Name} {trouble}.",
+                    Because = $"If {node.Name} fails, it cannot be powered off, and roles with 'fence: power' will wait for manual fencing confirmation.", Hint = $"Fix the device or its settings ('holdfast node show {node.Name}'), then test it with 'holdfast doctor'.",
                 };
             }
 
@@ -44,7 +44,7 @@ public static class ClusterSignals
             {
                 yield return new()
                 {
-                    Trigger = AlertTrigger.NodeUnhealthy, Subject = $"node:{node.Name}", Sentence = $"Node {node.Name} {problem.TrimEnd('.')}.", Because = "The node's own checks say so.", Hint = "Roles prefer other nodes until it is well again; on it: 'holdfast doctor'.",
+                    Trigger = AlertTrigger.NodeUnhealthy, Subject = $"node:{node.Name}", Sentence = $"Node {node.Name} {problem.TrimEnd('.')}.", Because = "A health check on the node failed.", Hint = "Run 'holdfast doctor' on the node. Roles prefer other nodes until it is healthy.",
                 };
             }
         }
@@ -57,8 +57,8 @@ public static class ClusterSignals
             yield return new()
             {
                 Trigger = AlertTrigger.RoleFailed, Subject = $"role:{role.Name}", Related = role.Owner is { } owner ? [$"node:{owner}"] : [],
-                Sentence = role.State == "failed" ? $"Role {role.Name} failed and is not running." : $"Role {role.Name} is not running, and waits for what the cluster cannot do by itself.", Because = role.Reason,
-                Hint = $"See 'holdfast role explain {role.Name}'; when its cause is mended: 'holdfast role start {role.Name}'.",
+                Sentence = role.State == "failed" ? $"Role {role.Name} failed and is not running." : $"Role {role.Name} is not running and needs manual intervention.", Because = role.Reason,
+                Hint = $"Run 'holdfast role explain {role.Name}', fix the cause, then run 'holdfast role start {role.Name}'.",
             };
         }
     }
@@ -68,8 +68,8 @@ public static class ClusterSignals
         if (cluster.Store != "no-quorum") yield break;
         yield return new()
         {
-            Trigger = AlertTrigger.StoreUnreachable, Subject = "cluster", Sentence = "The cluster's store cannot be reached.", Because = cluster.Warnings.FirstOrDefault() ?? "Too few of its voters answer.",
-            Hint = "Bring back a node or the witness; until then nothing moves, and roles end with their leases.",
+            Trigger = AlertTrigger.StoreUnreachable, Subject = "cluster", Sentence = "The cluster store is unreachable.", Because = cluster.Warnings.FirstOrDefault() ?? "Too few voters are reachable for quorum.",
+            Hint = "Bring a voter back online to restore quorum. Roles cannot fail over until then.",
         };
     }
 
@@ -83,8 +83,8 @@ public static class ClusterSignals
             yield return new()
             {
                 Trigger = AlertTrigger.RedundancyLost, Subject = "cluster", Sentence = $"The loss of {Or(fatal)} would stop the cluster.", Because = cluster.Nodes.Where(node => node is { Voter: true, State: not "up" }).Select(node => node.Name).ToList() is { Count: > 0 } down
-                    ? $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down: one voter less, and there is no majority." : "There are too few voters for a majority without it.",
-                Hint = "Bring back the nodes that are down, or add a node or a witness ('holdfast node join --witness').",
+                    ? $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down; one more voter failure would lose quorum." : "The remaining voters would not have quorum.",
+                Hint = "Start the nodes that are down, or add a node or a witness ('holdfast node join --witness').",
             };
         }
 
@@ -95,8 +95,8 @@ public static class ClusterSignals
             var nodes = role.Select(loss => loss.Node).ToList();
             yield return new()
             {
-                Trigger = AlertTrigger.RedundancyLost, Subject = $"role:{role.Key}", Related = [.. nodes.Select(node => $"node:{node}")], Sentence = $"If {Or(nodes)} were lost, nobody could take over role {role.Key}.",
-                Because = "No other node that may own it can do so now.", Hint = $"See 'holdfast role standby {role.Key}': it says what keeps each node from it.",
+                Trigger = AlertTrigger.RedundancyLost, Subject = $"role:{role.Key}", Related = [.. nodes.Select(node => $"node:{node}")], Sentence = $"Role {role.Key} has no failover target if {Or(nodes)} fails.",
+                Because = "No other possible owner is available.", Hint = $"Run 'holdfast role standby {role.Key}' to see why each node is not eligible.",
             };
         }
     }

@@ -21,8 +21,8 @@ public static class ComplianceSignals
         var signals = ImmutableArray.CreateBuilder<AlertSignal>();
         foreach (var thing in things)
         {
-            Say(AlertTrigger.RpoBroken, thing.State, () => Signal(thing, AlertTrigger.RpoBroken, $"The RPO of {thing.Name} is broken.", thing.Sentence, thing.Hint ?? "Back it up now.", thing.AgeSeconds));
-            Say(AlertTrigger.RtoBroken, thing.RtoState, () => Signal(thing, AlertTrigger.RtoBroken, $"The RTO of {thing.Name} would not be met.", thing.Sentence, "Restore from a faster vault, protect it in smaller parts, or ask for less.", thing.RtoSeconds));
+            Say(AlertTrigger.RpoBroken, thing.State, () => Signal(thing, AlertTrigger.RpoBroken, $"The RPO of {thing.Name} is not met.", thing.Sentence, thing.Hint ?? "Run a backup now.", thing.AgeSeconds));
+            Say(AlertTrigger.RtoBroken, thing.RtoState, () => Signal(thing, AlertTrigger.RtoBroken, $"The RTO of {thing.Name} would not be met.", thing.Sentence, "Use a faster vault, split the item into smaller ones, or raise the RTO.", thing.RtoSeconds));
             Say(AlertTrigger.VerificationOld, thing.ProofState, () => Proof(thing, isOverdue: true));
             // Rules with a threshold of their own judge by the number, whatever the policy allows.
             if (thing.ProofState != ComplianceState.Broken && thing.LastProof is not null) signals.Add(Proof(thing, isOverdue: false));
@@ -39,8 +39,8 @@ public static class ComplianceSignals
         return signals.ToImmutable();
 
         AlertSignal Proof(ThingCompliance thing, bool isOverdue) => Signal(thing, AlertTrigger.VerificationOld,
-            thing.LastProof is { } last ? $"The last proof that {thing.Name} can be restored is {Words.Span(now - last)} old." : $"Nothing ever proved that {thing.Name} can be restored.", thing.Sentence,
-            "Look at its proof job ('holdfast job list'), then run it.", thing.LastProof is { } at ? (now - at).TotalSeconds : null) with { IsOverdue = isOverdue };
+            thing.LastProof is { } last ? $"The last restore verification of {thing.Name} is {Words.Span(now - last)} old." : $"No restore of {thing.Name} has been verified.", thing.Sentence,
+            "Find its verification job with 'holdfast job list' and run it.", thing.LastProof is { } at ? (now - at).TotalSeconds : null) with { IsOverdue = isOverdue };
 
         AlertSignal Signal(ThingCompliance thing, AlertTrigger trigger, string sentence, string because, string hint, double? value) => new()
         {

@@ -16,7 +16,7 @@ public static class MachineSignals
         {
             Trigger = AlertTrigger.DiskLow, Subject = $"disk:{node}:{disk.Path}", Related = [$"node:{node}"], Value = 100.0 * disk.FreeBytes / disk.TotalBytes,
             Sentence = string.Create(CultureInfo.InvariantCulture, $"{disk.Path} on {node} has {100.0 * disk.FreeBytes / disk.TotalBytes:0.#} % free."), Because = string.Create(CultureInfo.InvariantCulture, $"{disk.FreeBytes / 1e9:0.0} of {disk.TotalBytes / 1e9:0.0} GB are free."),
-            Hint = "Make room, or make it larger; of a vault: keep less, or prune.",
+            Hint = "Free up space or enlarge the volume. For a vault, reduce retention or prune.",
         }),
     ];
 }

@@ -14,7 +14,7 @@ public static class RoleEvents
         item is { Kind: "role.assigned", Role: { } role, Because: { } because } && Unplanned.Contains(because)
             ? new(new AlertSignal
             {
-                Trigger = AlertTrigger.RoleFlapping, Subject = $"role:{role}", Sentence = $"Role {role} changes its node again and again.", Because = item.Message, Hint = $"See 'holdfast role explain {role}' and the log of what fails; 'holdfast role maintenance {role}' keeps it where it is meanwhile.",
+                Trigger = AlertTrigger.RoleFlapping, Subject = $"role:{role}", Sentence = $"Role {role} is failing over repeatedly.", Because = item.Message, Hint = $"Check 'holdfast role explain {role}' and the log of the failing resource. To suspend failovers, run 'holdfast role maintenance {role}'.",
             }, item.At)
             : null;
 }

@@ -14,8 +14,8 @@ public static class ServiceSignals
     [
         new()
         {
-            Trigger = AlertTrigger.DatabaseDown, Subject = "service", Sentence = "The repository database does not answer.", Because = reason,
-            Hint = "Protection goes on, and nothing is lost: the nodes keep what happened. Bring the database back; the service connects by itself.",
+            Trigger = AlertTrigger.DatabaseDown, Subject = "service", Sentence = "The history database is unavailable.", Because = reason,
+            Hint = "Start the database; the service reconnects automatically. Backups continue, and the nodes keep the history in their journals.",
         },
     ];
 }

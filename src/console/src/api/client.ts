@@ -62,7 +62,7 @@ export class Client {
       if (response.ok) return { value: await valueOf<T>(response) };
     } catch (error) {
       if (options.signal?.aborted) throw error;
-      return { error: new Unreachable('The management service did not answer.'), after: null };
+      return { error: new Unreachable('The management service did not respond.'), after: null };
     }
     const problem = await problemOf(response);
     if (response.status === 401 && !path.startsWith('/session')) this.world.signedOut();

@@ -16,7 +16,7 @@ export class Problem extends Error {
 /** Nobody answered, or only to say that it cannot now. The request may be sent again. */
 export class Unreachable extends Problem {
   constructor(detail: string, status = 0, code = 'console.unreachable') {
-    super(status, code, 'No answer', detail, 'The console goes on trying.');
+    super(status, code, 'No response', detail, 'Check the connection and try again.');
     this.name = 'Unreachable';
   }
 }

@@ -16,7 +16,7 @@ export function AcknowledgeDialog({ alert, onClose }: { alert: AlertRow; onClose
   };
   return (
     <ConfirmDialog title="Acknowledge" verb="Acknowledge" onConfirm={acknowledge} onClose={onClose}>
-      <Text size="sm">{alert.sentence} You take care of it; nobody further is told.</Text>
+      <Text size="sm">{alert.sentence} Acknowledging the alert stops its escalation.</Text>
       <TextInput label="Comment" value={comment} onChange={event => setComment(event.currentTarget.value)} data-autofocus />
     </ConfirmDialog>
   );

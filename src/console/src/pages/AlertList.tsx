@@ -25,19 +25,19 @@ export function AlertList() {
     <Stack gap="sm">
       <Filters of={filters} />
       <div className="panel">
-        <DataTable<AlertRow> label="Alerts" rows={alerts.items} error={alerts.error} pending={alerts.pending} more={alerts.more} loadingMore={alerts.loadingMore} rowKey={row => row.id} empty={query.state ? `No alert is ${query.state}.` : 'There were no alerts.'} columns={[
+        <DataTable<AlertRow> label="Alerts" rows={alerts.items} error={alerts.error} pending={alerts.pending} more={alerts.more} loadingMore={alerts.loadingMore} rowKey={row => row.id} empty={query.state ? `No ${query.state} alerts.` : 'No active alerts.'} columns={[
           { title: 'Severity', cell: row => <State of={row.severity} />, look: 'tight' },
           { title: 'Subject', cell: row => row.subject },
-          { title: 'What happened', look: 'wide', cell: row => <>{row.sentence}{row.hint && <Text size="xs" c="dimmed">{row.hint}</Text>}</> },
+          { title: 'Message', look: 'wide', cell: row => <>{row.sentence}{row.hint && <Text size="xs" c="dimmed">{row.hint}</Text>}</> },
           { title: 'State', cell: row => <Group gap={4}><State of={row.state} tone={row.state === 'open' ? 'warn' : 'calm'} />{row.flapping && <State of="flapping" tone="warn" plain />}</Group>, look: 'tight' },
           { title: 'Since', cell: row => <When at={row.opened} />, look: 'tight' },
-          { title: 'Times', cell: row => row.count, look: 'right' },
+          { title: 'Count', cell: row => row.count, look: 'right' },
           { title: '', cell: row => (
             <Group gap={6} wrap="nowrap">
               {row.state === 'open' && can('POST /alerts/{id}/acknowledge') && <Button size="compact-xs" variant="default" aria-label={`Acknowledge ${row.subject}`} onClick={() => setAcknowledging(row)}>Acknowledge</Button>}
               {row.state !== 'closed' && can('POST /mutes') && <Button size="compact-xs" variant="default" aria-label={`Mute ${row.subject}`} onClick={() => setMuting(row.subject)}>Mute</Button>}
               <Details label={`Alert about ${row.subject}`} facts={[
-                ['What happened', row.sentence], ['Because', row.because], ['What to do', row.hint], ['Rule', row.rule], ['Opened', moment(row.opened, true)], ['Last', moment(row.last, true)], ['Times', row.count],
+                ['Message', row.sentence], ['Reason', row.because], ['Recommended action', row.hint], ['Rule', row.rule], ['Opened', moment(row.opened, true)], ['Last seen', moment(row.last, true)], ['Count', row.count],
                 ['Acknowledged by', row.acknowledgedBy], ['Closed', moment(row.closed, true)],
               ]} />
             </Group>

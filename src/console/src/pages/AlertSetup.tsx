@@ -51,18 +51,18 @@ export function Rules() {
   const [edited, setEdited] = useState<Rule | 'new' | null>(null);
   return (
     <Panel title="Rules" flush actions={can('PUT /alert-rules/{name}') && <Button variant="default" onClick={() => setEdited('new')}>Add rule…</Button>}>
-      <DataTable<Rule> label="Rules" rows={rules.items} error={rules.error} pending={rules.pending} rowKey={row => row.name} empty="There are no rules: nothing raises an alert." columns={[
+      <DataTable<Rule> label="Rules" rows={rules.items} error={rules.error} pending={rules.pending} rowKey={row => row.name} empty="No alert rules are defined." columns={[
         { title: 'Rule', cell: row => row.name },
-        { title: 'When', cell: row => row.trigger ?? '–' },
+        { title: 'Trigger', cell: row => row.trigger ?? '–' },
         { title: 'Severity', cell: row => <State of={row.severity} />, look: 'tight' },
         { title: 'Subjects', cell: row => row.subjects?.join(', ') || 'all' },
-        { title: 'Tells', cell: row => row.deliversTo?.join(', ') || 'none' },
+        { title: 'Channels', cell: row => row.deliversTo?.join(', ') || 'none' },
         { title: 'State', cell: row => (row.disabled ? <State of="paused" text="Disabled" /> : <DeliveryState problem={row.problem} label="No working channel" />) },
         { title: '', cell: row => (
           <Group gap={6} wrap="nowrap">
             {can('PUT /alert-rules/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
             <Act size="compact-xs" needs="DELETE /alert-rules/{name}" label={`Delete ${row.name}`} change={{ method: 'DELETE', path: path`/alert-rules/${row.name}` }} touches={touches}
-              confirm={{ title: `Delete ${row.name}`, verb: 'Delete', typed: row.name, children: <Text size="sm">Nobody is alerted by it any more. One that comes with the product is again as it came.</Text> }}>Delete</Act>
+              confirm={{ title: `Delete ${row.name}`, verb: 'Delete', typed: row.name, children: <Text size="sm">A custom rule is deleted. A built-in rule is reset to its defaults.</Text> }}>Delete</Act>
           </Group>
         ) },
       ]} />
@@ -71,7 +71,7 @@ export function Rules() {
   );
 }
 
-const kindOf = (row: Channel) => (row.mail ? `mail to ${row.mail.to?.join(', ')} by ${row.mail.host}` : row.webhook ? `webhook ${row.webhook.url}` : row.command ? `command ${row.command.command?.[0] ?? ''}` : '–');
+const kindOf = (row: Channel) => (row.mail ? `email to ${row.mail.to?.join(', ')} via ${row.mail.host}` : row.webhook ? `webhook ${row.webhook.url}` : row.command ? `command ${row.command.command?.[0] ?? ''}` : '–');
 
 /** Who is told, and how. */
 export function Channels() {
@@ -80,16 +80,16 @@ export function Channels() {
   const [edited, setEdited] = useState<Channel | 'new' | null>(null);
   return (
     <Panel title="Channels" flush actions={can('PUT /channels/{name}') && <Button variant="default" onClick={() => setEdited('new')}>Add channel…</Button>}>
-      <DataTable<Channel> label="Channels" rows={channels.items} error={channels.error} pending={channels.pending} rowKey={row => row.name} empty="There are no channels: alerts are shown here and nobody is told." columns={[
+      <DataTable<Channel> label="Channels" rows={channels.items} error={channels.error} pending={channels.pending} rowKey={row => row.name} empty="No notifications are sent. The first channel you add receives the default alerts." columns={[
         { title: 'Channel', cell: row => <>{row.name} {row.isDefault && <State of="default" plain />}</>, look: 'tight' },
-        { title: 'How', cell: kindOf },
+        { title: 'Destination', cell: kindOf },
         { title: 'State', cell: row => <DeliveryState problem={row.problem} label="Failing" /> },
         { title: '', cell: row => (
           <Group gap={6} wrap="nowrap">
             <Act size="compact-xs" needs="POST /channels/{name}/test" label={`Test ${row.name}`} change={{ method: 'POST', path: path`/channels/${row.name}/test` }} touches={touches}>Test</Act>
             {can('PUT /channels/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
             <Act size="compact-xs" needs="DELETE /channels/{name}" label={`Delete ${row.name}`} change={{ method: 'DELETE', path: path`/channels/${row.name}` }} touches={touches}
-              confirm={{ title: `Delete ${row.name}`, verb: 'Delete', typed: row.name, children: <Text size="sm">Nobody is told through it any more.</Text> }}>Delete</Act>
+              confirm={{ title: `Delete ${row.name}`, verb: 'Delete', typed: row.name, children: <Text size="sm">This channel stops receiving alerts. Its queued notifications are discarded.</Text> }}>Delete</Act>
           </Group>
         ) },
       ]} />

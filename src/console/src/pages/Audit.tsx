@@ -13,13 +13,13 @@ export function Audit() {
   // The cluster's own record has the last two hundred; the service's history has all.
   const rows = usePaged<AuditRow>(can('GET /history/audit') ? '/history/audit' : '/audit', keyOf);
   return (
-    <PageFrame title="Audit" lead="Every change that was asked for, by whom and from where; also those that were refused.">
+    <PageFrame title="Audit log" lead="Requested changes, with the user, source and outcome.">
       <div className="panel">
-        <DataTable<AuditRow> label="Audit" rows={rows.items} error={rows.error} pending={rows.pending} more={rows.more} loadingMore={rows.loadingMore} rowKey={keyOf} empty="Nothing was asked for yet." columns={[
-          { title: 'At', cell: row => <When at={row.at} absolute="seconds" />, look: 'tight' },
-          { title: 'Who', cell: row => row.who, look: 'tight' },
-          { title: 'From', cell: row => <span className="mono">{row.from}</span> },
-          { title: 'What', cell: row => <span className="mono">{row.what}</span> },
+        <DataTable<AuditRow> label="Audit log" rows={rows.items} error={rows.error} pending={rows.pending} more={rows.more} loadingMore={rows.loadingMore} rowKey={keyOf} empty="No audit entries." columns={[
+          { title: 'Time', cell: row => <When at={row.at} absolute="seconds" />, look: 'tight' },
+          { title: 'User', cell: row => row.who, look: 'tight' },
+          { title: 'Source', cell: row => <span className="mono">{row.from}</span> },
+          { title: 'Action', cell: row => <span className="mono">{row.what}</span> },
           { title: 'Outcome', cell: row => row.outcome ?? '–' },
         ]} />
       </div>

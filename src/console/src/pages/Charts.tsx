@@ -25,7 +25,7 @@ export function Charts() {
   const to = Math.ceil(Date.now() / 60_000) * 60_000;
   const from = useMemo(() => new Date(to - (spans[span] ?? 7) * 86_400_000).toISOString(), [span, to]);
   return (
-    <PageFrame title="Charts" actions={<SegmentedControl size="xs" aria-label="Time span" data={Object.keys(spans)} value={span} onChange={value => setQuery({ span: value })} />}>
+    <PageFrame title="Charts" actions={<SegmentedControl size="xs" aria-label="Time range" data={Object.keys(spans)} value={span} onChange={value => setQuery({ span: value })} />}>
       <SimpleGrid cols={{ base: 1, lg: 2 }} spacing="md">
         {kinds.filter(({ kind }) => can(`GET /charts/${kind}`)).map(({ kind, title, worst }) => <One key={kind} kind={kind} title={title} worst={worst} from={from} to={new Date(to).toISOString()} />)}
       </SimpleGrid>
@@ -39,7 +39,7 @@ function One({ kind, title, worst, from, to }: { kind: string; title: string; wo
   return (
     <Panel title={title}>
       <ProblemNote error={data ? null : error} />
-      {empty && <div className="empty">Nothing was measured in this time.</div>}
+      {empty && <div className="empty">No data for this period.</div>}
       {data && !empty && <Chart series={data.series} label={title} worst={worst} />}
     </Panel>
   );

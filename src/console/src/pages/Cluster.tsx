@@ -19,19 +19,19 @@ export function Cluster() {
   const { data, error } = useCluster();
   const can = useCan();
   const [most, setMost] = useState(cards);
-  if (!data) return <PageFrame title="Cluster"><ProblemNote error={error} /></PageFrame>;
+  if (!data) return <PageFrame title="Topology"><ProblemNote error={error} /></PageFrame>;
   const nodes = data.nodes.length <= cards ? data.nodes : [...data.nodes].sort((a, b) => trouble(b) - trouble(a));
   const jobs = data.roles.filter(isJob).length;
   const nowhere = data.roles.filter(role => !role.owner && !role.instances?.length);
   return (
-    <PageFrame title="Cluster" badge={<State of={data.store} text={data.store === 'ok' ? 'Store ok' : `Store: ${data.store}`} />} lead={`${count(data.nodes.length, 'node')}, ${count(data.roles.length - jobs, 'role')}${jobs > 0 ? `, ${count(jobs, 'job')}` : ''}; timing ${data.profile}; answered by ${data.answeredBy}.`}>
+    <PageFrame title="Topology" badge={<State of={data.store} text={data.store === 'ok' ? 'Store healthy' : `Store: ${data.store}`} />} lead={`${count(data.nodes.length, 'node')}, ${count(data.roles.length - jobs, 'role')}${jobs > 0 ? `, ${count(jobs, 'job')}` : ''}; timing profile ${data.profile}; reported by ${data.answeredBy}.`}>
       {data.warnings.length > 0 && (
         <div className="note tone-warn" role="note" aria-label="Warnings"><List size="sm">{data.warnings.slice(0, room).map(warning => <List.Item key={warning}>{warning}</List.Item>)}</List>{data.warnings.length > room && <Text size="sm" mt={4}><Link to="/roles?state=failed">{data.warnings.length - room} more</Link></Text>}</div>
       )}
       <div className="map">{nodes.slice(0, most).map(node => <NodeCard key={node.name} node={node} roles={rolesOn(data, node.name)} />)}</div>
-      {nodes.length > most && <Group justify="center"><Button variant="default" onClick={() => setMost(most + 3 * cards)}>Show more nodes ({nodes.length - most})</Button><Link to="/nodes">All as a list</Link></Group>}
+      {nodes.length > most && <Group justify="center"><Button variant="default" onClick={() => setMost(most + 3 * cards)}>Show more nodes ({nodes.length - most})</Button><Link to="/nodes">View as list</Link></Group>}
       {nowhere.length > 0 && (
-        <Panel title="Nowhere"><div className="map">{nowhere.slice(0, 5 * room).map(role => <RoleTile key={role.name} role={role} />)}</div>{nowhere.length > 5 * room && <Text size="sm" mt="xs"><Link to="/roles">All roles</Link></Text>}</Panel>
+        <Panel title="Unassigned roles"><div className="map">{nowhere.slice(0, 5 * room).map(role => <RoleTile key={role.name} role={role} />)}</div>{nowhere.length > 5 * room && <Text size="sm" mt="xs"><Link to="/roles">All roles</Link></Text>}</Panel>
       )}
       {can('GET /what-if') && <WhatIf nodes={data.nodes.map(node => node.name)} />}
       {can('GET /doctor') && <Doctor />}
@@ -59,7 +59,7 @@ function NodeCard({ node, roles: all }: { node: NodeStatus; roles: RoleSummary[]
   const jobs = all.length - roles.length;
   // What is not well is never among those that are left out.
   const shown = roles.length <= room + 1 ? roles : [...roles].sort((a, b) => Number(a.state === 'online') - Number(b.state === 'online')).slice(0, room);
-  const marks = [node.kind === 'member' ? null : node.kind, node.voter ? null : 'no vote', node.storeLeader ? 'store leader' : null, node.intent === 'active' ? null : node.intent, node.quarantine ? 'quarantine' : null].filter(Boolean);
+  const marks = [node.kind === 'member' ? null : node.kind, node.voter ? null : 'non-voter', node.storeLeader ? 'store leader' : null, node.intent === 'active' ? null : node.intent, node.quarantine ? 'quarantine' : null].filter(Boolean);
   return (
     <section className={`node tone-${node.state === 'up' && node.intent !== 'active' ? 'warn' : toneOf(node.state)}`} aria-label={`Node ${node.name}`}>
       <header>
@@ -71,7 +71,7 @@ function NodeCard({ node, roles: all }: { node: NodeStatus; roles: RoleSummary[]
       </header>
       {node.problems && node.problems.length > 0 && <Text size="xs" c="var(--bad)" px={12} pb={6}>{node.problems.join('; ')}</Text>}
       <ul>{shown.map(role => <li key={role.name}><RoleTile role={role} /></li>)}</ul>
-      {roles.length > shown.length && <Text size="xs" px={12} pb={10}><Link to={`/roles?q=${encodeURIComponent(node.name)}`}>{count(roles.length - shown.length, 'role')} more</Link></Text>}
+      {roles.length > shown.length && <Text size="xs" px={12} pb={10}><Link to={`/roles?q=${encodeURIComponent(node.name)}`}>{count(roles.length - shown.length, 'more role')}</Link></Text>}
       {jobs > 0 && <Text size="xs" px={12} pb={10}><Link to={`/jobs?q=${encodeURIComponent(node.name)}`}>{count(jobs, 'job')}</Link></Text>}
       {all.length === 0 && <Text size="xs" c="dimmed" px={12} pb={10}>no roles</Text>}
     </section>

@@ -27,14 +27,14 @@ export function Find() {
       <form onSubmit={event => { event.preventDefault(); if (ready) setQuery({ vault, pattern: pattern.trim() }); }}>
         <Group gap="xs" align="flex-end" mb="sm">
           <Select size="xs" label="Vault" w={180} data={vaults} value={vault || null} onChange={value => setVault(value ?? '')} />
-          <TextInput size="xs" label="Name" description="With * and ?; with a slash, the whole path." w={300} value={pattern} onChange={event => setPattern(event.currentTarget.value)} spellCheck={false} />
+          <TextInput size="xs" label="Name" description="Supports * and ?. Include a slash to match the full path." w={300} value={pattern} onChange={event => setPattern(event.currentTarget.value)} spellCheck={false} />
           <Button size="xs" type="submit" disabled={!ready} loading={found.pending}>Find</Button>
         </Group>
       </form>
       {asked && of && (
         <div className="panel">
-          {found.items.length > most && <div className="inside"><Text size="sm">{found.items.length} were found; these are the first {most}. A narrower pattern finds fewer.</Text></div>}
-          <DataTable<FoundFile> label={`Files like ${asked}`} rows={found.items.slice(0, most)} error={found.error} pending={found.pending} rowKey={row => `${row.snapshot}${row.path}`} empty="No snapshot has such a file." columns={[
+          {found.items.length > most && <div className="inside"><Text size="sm">Showing the first {most} of {found.items.length} matches. Narrow the pattern to see the rest.</Text></div>}
+          <DataTable<FoundFile> label={`Files matching ${asked}`} rows={found.items.slice(0, most)} error={found.error} pending={found.pending} rowKey={row => `${row.snapshot}${row.path}`} empty="No matching files in any snapshot." columns={[
             { title: 'Path', cell: row => <span className="mono">{row.path}</span> },
             { title: 'Size', cell: row => bytes(row.size), look: 'right' },
             { title: 'Modified', cell: row => moment(row.modified), look: 'tight' },

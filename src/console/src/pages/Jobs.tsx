@@ -13,6 +13,7 @@ import { PageFrame } from '../parts/PageFrame';
 import { JobProgress } from '../parts/JobProgress';
 import { setQuery, usePlace } from '../parts/router';
 import { When } from '../parts/When';
+import { termFor } from '../parts/terms';
 
 const filters = [
   { name: 'job', label: 'Job' },
@@ -47,20 +48,20 @@ function JobTable() {
   const { data, error, isPending } = useGet<JobInfo[]>('/jobs', {}, 10_000);
   const touches = ['/jobs', '/operations', '/overview'];
   return (
-    <DataTable<JobInfo> label="Jobs" rows={Array.isArray(data) ? data : []} find={row => `${row.name} ${row.kind} ${row.state} ${row.owner ?? ''}`} error={error} pending={isPending} rowKey={row => row.name} empty="There are no jobs. A policy makes them, or a declaration with kind: Job."
+    <DataTable<JobInfo> label="Jobs" rows={Array.isArray(data) ? data : []} find={row => `${row.name} ${row.kind} ${row.state} ${row.owner ?? ''}`} error={error} pending={isPending} rowKey={row => row.name} empty="No jobs. Create a policy, or apply a configuration file with kind: Job."
       choices={[{ name: 'now', label: 'State', of: row => row.state }, { name: 'work', label: 'Kind', of: row => row.kind }, { name: 'ended', label: 'Last run', of: row => row.last?.state ?? 'none yet' }]} columns={[
-      { title: 'Job', sort: row => row.name, cell: row => <><JobLink name={row.name} /><Text size="xs" c="dimmed">{row.kind}</Text></> },
+      { title: 'Job', sort: row => row.name, cell: row => <><JobLink name={row.name} /><Text size="xs" c="dimmed">{termFor(row.kind)}</Text></> },
       { title: 'State', sort: row => row.state, cell: row => <State of={row.state} />, look: 'tight' },
-      { title: 'Now', look: 'wide', cell: row => <>{row.reason}{row.state === 'running' && <JobProgress job={row.name} />}</> },
+      { title: 'Details', look: 'wide', cell: row => <>{row.reason}{row.state === 'running' && <JobProgress job={row.name} />}</> },
       { title: 'Schedule', cell: row => <span className="mono">{row.schedule}</span>, look: 'tight' },
-      { title: 'Next', sort: row => row.next, cell: row => <When at={row.next} />, look: 'tight' },
-      { title: 'Last', sort: row => row.last?.ended ?? row.last?.due, cell: row => (row.last ? <span title={row.last.reason}><State of={row.last.state} /> <When at={row.last.ended ?? row.last.due} /></span> : '–') },
+      { title: 'Next run', sort: row => row.next, cell: row => <When at={row.next} />, look: 'tight' },
+      { title: 'Last run', sort: row => row.last?.ended ?? row.last?.due, cell: row => (row.last ? <span title={row.last.reason}><State of={row.last.state} /> <When at={row.last.ended ?? row.last.due} /></span> : '–') },
       { title: 'Node', sort: row => row.owner, cell: row => <NodeLink name={row.owner} />, look: 'tight' },
       { title: '', cell: row => (
         <Group gap={6} wrap="nowrap">
           {row.state !== 'running' && row.state !== 'resuming' && <Act size="compact-xs" needs="POST /jobs/{job}/run" label={`Run now: ${row.name}`} change={{ method: 'POST', path: path`/jobs/${row.name}/run` }} touches={touches}>Run now</Act>}
           {row.state === 'running' && <Act size="compact-xs" needs="POST /jobs/{job}/cancel" label={`Cancel the run of ${row.name}`} change={{ method: 'POST', path: path`/jobs/${row.name}/cancel` }} touches={touches}
-            confirm={{ title: `Cancel the run of ${row.name}?`, verb: 'Cancel the run', danger: true }}>Cancel</Act>}
+            confirm={{ title: `Cancel the run of ${row.name}?`, verb: 'Cancel run', danger: true }}>Cancel</Act>}
         </Group>
       ) },
     ]} />

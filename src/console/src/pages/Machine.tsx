@@ -20,7 +20,7 @@ export function Machine({ machine: name }: { machine: string }) {
   const { data, error } = useGet<MachineDetail>(path`/machines/${name}`);
   const trail = [{ to: '/machines', text: 'Machines' }];
   if (!data) return <PageFrame title={name} trail={trail}><ProblemNote error={error} /></PageFrame>;
-  const lead = [data.kind, data.address, data.version, data.inventoryAt ? `inventory of ${moment(data.inventoryAt)}` : null].filter(Boolean).join(' · ');
+  const lead = [data.kind, data.address, data.version, data.inventoryAt ? `inventory updated ${moment(data.inventoryAt)}` : null].filter(Boolean).join(' · ');
   return (
     <PageFrame title={name} trail={trail} badge={<State of={data.state} />} lead={lead}>
       {data.problem && <Text size="sm" c="var(--bad)">{data.problem}</Text>}
@@ -36,15 +36,15 @@ const disk = (of: VolumeDisk) => `${of.name}${of.id ? ` (${of.id})` : ''}, offse
 
 function Volumes({ of }: { of: VolumeRow[] }) {
   return (
-    <DataTable label="Volumes" rows={of} rowKey={row => row.device} empty="No volumes are known." columns={[
-      { title: 'Mounted on', cell: row => row.mounts.map(mount => `${mount.path}${mount.readOnly ? ' (read only)' : ''}`).join(', ') || 'not mounted' },
+    <DataTable label="Volumes" rows={of} rowKey={row => row.device} empty="No volumes reported." columns={[
+      { title: 'Mount point', cell: row => row.mounts.map(mount => `${mount.path}${mount.readOnly ? ' (read only)' : ''}`).join(', ') || 'not mounted' },
       { title: 'Label', cell: row => row.label ?? '–' },
       { title: 'File system', cell: row => row.fileSystem, look: 'tight' },
       { title: 'Used', cell: row => <Usage used={row.usedBytes} total={row.totalBytes} />, look: 'tight' },
       { title: 'Free', cell: row => bytes(row.freeBytes), look: 'right' },
       { title: 'Read only', cell: row => yes(row.protected), look: 'tight' },
       { title: '', cell: row => (
-        <Details label={`All of ${row.device}`} facts={[
+        <Details label={`Volume ${row.device}`} facts={[
           ['Device', row.device], ['GUID', row.guid], ['Partition GUID', row.partitionGuid], ['Bootable', yes(row.bootable)], ['Encrypted', yes(row.encrypted)], ['Read only', yes(row.protected)],
           ['Compressed', yes(row.compressed)], ['Total', bytes(row.totalBytes)], ['Used', bytes(row.usedBytes)], ['Free', bytes(row.freeBytes)], ['Disks', row.disks.map(disk).join('; ')],
           ['Shared volume', row.sharedVolumeId ?? 'no'], ['Mounts', row.mounts.map(mount => `${mount.path} (from ${mount.root})`).join('; ')],
@@ -57,18 +57,18 @@ function Volumes({ of }: { of: VolumeRow[] }) {
 function SharedVolumes({ of }: { of: SharedVolumeRow[] }) {
   return (
     <Stack gap={0}>
-      <DataTable label="Shared volumes" rows={of} rowKey={row => row.facts.id} empty="It sees no shared volumes." columns={[
+      <DataTable label="Shared volumes" rows={of} rowKey={row => row.facts.id} empty="No shared volumes." columns={[
         { title: 'Volume', cell: row => row.facts.name },
         { title: 'Status', cell: row => <State of={row.facts.status} />, look: 'tight' },
         { title: 'Attached to', cell: row => <NodeLink name={row.facts.owner} />, look: 'tight' },
         { title: 'Backup', cell: row => (row.facts.backupState ? <State of={row.facts.backupState} /> : '–'), look: 'tight' },
-        { title: 'Last backup here', cell: row => <When at={row.facts.lastBackupHere} />, look: 'tight' },
-        { title: 'Last backup by anybody', cell: row => <When at={row.facts.lastBackup} />, look: 'tight' },
+        { title: 'Last backup on this node', cell: row => <When at={row.facts.lastBackupHere} />, look: 'tight' },
+        { title: 'Last backup on any node', cell: row => <When at={row.facts.lastBackup} />, look: 'tight' },
         { title: 'Fault', cell: row => row.facts.fault ?? 'none' },
         { title: '', cell: row => (
-          <Details label={`All of ${row.facts.name}`} facts={[
-            ['Cluster', row.facts.cluster], ['Volume id', row.facts.id], ['File system GUID', row.facts.fileSystemGuid], ['Device', row.device], ['Disk name', row.disk?.name], ['Disk id', row.disk?.id],
-            ['Offset in disk', row.disk ? bytes(row.disk.offsetBytes) : null], ['Partition', row.disk?.partition], ['Backed up here', row.backedUpHere === undefined ? null : yes(row.backedUpHere)],
+          <Details label={`Volume ${row.facts.name}`} facts={[
+            ['Cluster', row.facts.cluster], ['Volume ID', row.facts.id], ['File system GUID', row.facts.fileSystemGuid], ['Device', row.device], ['Disk name', row.disk?.name], ['Disk ID', row.disk?.id],
+            ['Offset in disk', row.disk ? bytes(row.disk.offsetBytes) : null], ['Partition', row.disk?.partition], ['Backed up on this node', row.backedUpHere === undefined ? null : yes(row.backedUpHere)],
             ['Last online', moment(row.facts.lastOnline)], ['Last attached', moment(row.facts.lastAttached)], ['Fault', row.facts.fault ?? 'none'], ['Backup state', row.facts.backupState],
           ]} />
         ) },

@@ -11,7 +11,7 @@ export function Machines() {
   const machines = useList<MachineRow>('/machines');
   const have = (key: keyof MachineRow) => machines.items.some(row => row[key] !== null && row[key] !== undefined);
   return (
-    <PageFrame title="Machines" lead="Members of the cluster, and the client machines that are protected with it.">
+    <PageFrame title="Machines" lead="Cluster members and backup clients.">
       <div className="panel">
         <DataTable<MachineRow> label="Machines" rows={machines.items} error={machines.error} pending={machines.pending} find={row => `${row.name} ${row.kind} ${row.state} ${row.address ?? ''}`} rowKey={row => row.name}
           choices={[{ name: 'state', label: 'State', of: row => row.state }, { name: 'kind', label: 'Kind', of: row => row.kind }]} columns={[

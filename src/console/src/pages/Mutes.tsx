@@ -18,12 +18,12 @@ export function Mutes() {
   const [adding, setAdding] = useState(false);
   return (
     <Panel title="Mutes" flush actions={can('POST /mutes') && <Button variant="default" onClick={() => setAdding(true)}>Mute…</Button>}>
-      <DataTable<Mute> label="Mutes" rows={mutes.items} error={mutes.error} pending={mutes.pending} rowKey={row => row.id} empty="Nothing is muted." columns={[
+      <DataTable<Mute> label="Mutes" rows={mutes.items} error={mutes.error} pending={mutes.pending} rowKey={row => row.id} empty="No active mutes." columns={[
         { title: 'Subject', cell: row => row.subject },
         { title: 'Until', cell: row => <When at={row.until} absolute />, look: 'tight' },
         { title: 'Reason', cell: row => row.reason ?? '–' },
-        { title: 'By', cell: row => row.by ?? '–', when: mutes.items.some(row => row.by) },
-        { title: '', cell: row => <Act size="compact-xs" needs="DELETE /mutes/{id}" label={`End the mute of ${row.subject}`} change={{ method: 'DELETE', path: path`/mutes/${row.id}` }} touches={['/mutes', '/alerts']}>End</Act> },
+        { title: 'Created by', cell: row => row.by ?? '–', when: mutes.items.some(row => row.by) },
+        { title: '', cell: row => <Act size="compact-xs" needs="DELETE /mutes/{id}" label={`Unmute ${row.subject}`} change={{ method: 'DELETE', path: path`/mutes/${row.id}` }} touches={['/mutes', '/alerts']}>Unmute</Act> },
       ]} />
       {adding && <MuteDialog subject="" onClose={() => setAdding(false)} />}
     </Panel>
@@ -42,10 +42,10 @@ export function MuteDialog({ subject, onClose }: { subject: string; onClose: () 
   };
   return (
     <ConfirmDialog title="Mute alerts" verb="Mute" onConfirm={mute} onClose={onClose}>
-      <Text size="sm">Alerts about it are kept and shown, and nobody is told.</Text>
+      <Text size="sm">Matching alerts are still recorded and shown, but no notifications are sent.</Text>
       <Group grow align="flex-end">
         <TextInput label="Subject" placeholder="node:a, role:shop, job:nightly, cluster" required value={about} onChange={event => setAbout(event.currentTarget.value)} spellCheck={false} />
-        <NumberInput label="For how many hours" required min={0.25} max={720} step={1} decimalScale={2} value={hours} onChange={setHours} />
+        <NumberInput label="Duration (hours)" required min={0.25} max={720} step={1} decimalScale={2} value={hours} onChange={setHours} />
       </Group>
       <TextInput label="Reason" value={reason} onChange={event => setReason(event.currentTarget.value)} />
     </ConfirmDialog>

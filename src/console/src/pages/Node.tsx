@@ -25,7 +25,7 @@ export function Node({ node: name }: { node: string }) {
   const upgrade = useGet<UpgradeStatus>(can('GET /upgrade') ? '/upgrade' : null);
   const node = data?.nodes.find(item => item.name === name);
   const trail = [{ to: '/nodes', text: 'Nodes' }];
-  if (!node) return <PageFrame title={name} trail={trail}><ProblemNote error={error} />{data && <Text>There is no node {name}.</Text>}</PageFrame>;
+  if (!node) return <PageFrame title={name} trail={trail}><ProblemNote error={error} />{data && <Text>Node {name} does not exist.</Text>}</PageFrame>;
   const build = upgrade.data?.nodes.find(item => item.node === name);
   return (
     <PageFrame title={name} trail={trail} badge={<State of={node.state} />} actions={<NodeActions node={node} />}>
@@ -35,9 +35,9 @@ export function Node({ node: name }: { node: string }) {
             ['Description', node.description],
             ['Address', <span key="a" className="mono">{node.address}</span>],
             ['Kind', node.kind],
-            ['Vote', node.voter ? 'votes' : 'has no vote'],
-            ['Store', node.storeLeader ? 'leads the store' : null],
-            ['Intent', node.intent],
+            ['Voter', node.voter ? 'Yes' : 'No'],
+            ['Store leader', node.storeLeader ? 'Yes' : 'No'],
+            ['Desired state', node.intent],
             ['Incarnation', node.incarnation],
             ['Lease age', milliseconds(node.leaseAgeMs)],
             ['Quarantine', node.quarantine ? `until ${moment(node.quarantine.until)}: it ${node.quarantine.reason}` : null],
@@ -48,9 +48,9 @@ export function Node({ node: name }: { node: string }) {
         </Panel>
         <Panel title="Agent" actions={<Act needs="POST /nodes/{node}/renew-certificate" change={{ method: 'POST', path: path`/nodes/${name}/renew-certificate` }} touches={['/upgrade']}>Renew certificate</Act>}>
           <Facts of={[
-            ['Agent runs', build?.agent],
-            ['Leash runs', build?.leash],
-            ['Installed', build?.installed],
+            ['Agent version', build?.agent],
+            ['Leash version', build?.leash],
+            ['Installed version', build?.installed],
             ['Record format', build?.format],
           ]} />
           {can('POST /nodes/{node}/test') && <NodeConnection node={name} />}

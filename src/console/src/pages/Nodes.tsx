@@ -19,7 +19,7 @@ export function Nodes() {
           { title: 'Node', sort: node => node.name, cell: node => <NodeLink name={node.name} />, look: 'tight' },
           { title: 'State', sort: node => node.state, cell: node => <Group gap={4}><State of={node.state} />{node.intent !== 'active' && <State of={node.intent} plain />}{node.quarantine && <State of="quarantine" plain />}</Group> },
           { title: 'Description', cell: node => node.description },
-          { title: 'Kind', cell: node => [node.kind, node.voter ? 'votes' : null, node.storeLeader ? 'store leader' : null].filter(Boolean).join(', ') },
+          { title: 'Kind', cell: node => [node.kind, node.voter ? 'voter' : null, node.storeLeader ? 'store leader' : null].filter(Boolean).join(', ') },
           { title: 'Address', sort: node => node.address, cell: node => <span className="mono">{node.address}</span> },
           { title: 'Roles', sort: node => node.roles.length, cell: node => some(node.roles) },
           { title: 'Lease age', sort: node => node.leaseAgeMs, cell: node => milliseconds(node.leaseAgeMs), look: 'right' },

@@ -11,6 +11,7 @@ import { ProblemNote } from '../parts/ProblemNote';
 import { JobProgress } from '../parts/JobProgress';
 import { tookSeconds } from '../parts/OperationTable';
 import { runFacts } from './Job';
+import { termFor } from '../parts/terms';
 
 /** One run. */
 export function OperationPage({ id }: { id: string }) {
@@ -22,7 +23,7 @@ export function OperationPage({ id }: { id: string }) {
       <Panel title="Run">
         {data.state === 'running' && <div style={{ marginBottom: 12 }}><JobProgress job={data.job} /></div>}
         <Facts of={[
-          ['Job', <JobLink key="j" name={data.job} />], ['Kind', data.kind], ['Vault', data.vault], ['Policy', data.policy], ['Thing', data.thing], ['Node', <NodeLink key="n" name={data.node} />], ['Took', duration(tookSeconds(data))],
+          ['Job', <JobLink key="j" name={data.job} />], ['Kind', termFor(data.kind ?? '')], ['Vault', data.vault], ['Policy', data.policy], ['Item', data.thing], ['Node', <NodeLink key="n" name={data.node} />], ['Duration', duration(tookSeconds(data))],
           ['Attempts', `${data.attempts}, resumed ${data.resumed}, retried ${data.retried}`], ...runFacts(data),
         ]} />
       </Panel>

@@ -15,6 +15,7 @@ import { Link } from '../parts/router';
 import { Facts } from '../parts/Facts';
 import { When } from '../parts/When';
 import { toneOf } from '../parts/tone';
+import { termFor } from '../parts/terms';
 
 /** Is all well, and what needs me. */
 export function Overview() {
@@ -27,12 +28,12 @@ export function Overview() {
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
         <Running />
         {data && (
-          <Panel title="Management">
+          <Panel title="Management service">
             <Facts of={[
-              ['Serves on', <span key="n">{data.service.node}, epoch <span className="mono">{data.service.epoch}</span></span>],
+              ['Owner', <span key="n">{data.service.node}, epoch <span className="mono">{data.service.epoch}</span></span>],
               ['Since', <When key="s" at={data.service.since} />],
-              ['Moved from', data.service.movedFrom ? `${data.service.movedFrom}${data.service.outageSeconds ? `, away for ${duration(data.service.outageSeconds)}` : ''}` : null],
-              ['Database', <span key="d"><State of={data.database.state} /> {data.database.kind}{data.database.reason ? `: ${data.database.reason}` : ''}</span>],
+              ['Moved from', data.service.movedFrom ? `${data.service.movedFrom}${data.service.outageSeconds ? `, downtime ${duration(data.service.outageSeconds)}` : ''}` : null],
+              ['History database', <span key="d"><State of={data.database.state} /> {data.database.kind}{data.database.reason ? `: ${data.database.reason}` : ''}</span>],
             ]} />
           </Panel>
         )}
@@ -48,9 +49,9 @@ function Figures({ of }: { of: OverviewData }) {
   const { running, failed24h = 0 } = of.jobs;
   return (
     <SimpleGrid cols={{ base: 1, xs: 2, lg: 4 }} spacing="sm">
-      <Figure title="Redundancy" tone={redundancy.ok ? 'ok' : 'bad'} value={redundancy.ok ? 'Whole' : 'Lost'} text={redundancy.sentence} to="/cluster" />
-      {of.things.met !== undefined && <Figure title="Recovery points" tone={broken > 0 ? 'bad' : unknown > 0 || met === 0 ? 'warn' : 'ok'} value={`${met} of ${met + broken + unknown}`} text={broken > 0 ? `met; ${count(broken, 'is', 'are')} too old` : unknown > 0 ? `met; ${unknown} unknown` : met === 0 ? 'Nothing is protected by a policy yet.' : 'met'} to="/things" />}
-      {open !== undefined && <Figure title="Alerts" tone={critical > 0 ? 'bad' : open > 0 ? 'warn' : 'ok'} value={String(open)} text={open === 0 ? 'none is open' : `open; ${critical} critical`} to="/alerts" />}
+      <Figure title="Redundancy" tone={redundancy.ok ? 'ok' : 'bad'} value={redundancy.ok ? 'Healthy' : 'At risk'} text={redundancy.sentence} to="/cluster" />
+      {of.things.met !== undefined && <Figure title="RPO compliance" tone={broken > 0 ? 'bad' : unknown > 0 || met === 0 ? 'warn' : 'ok'} value={`${met} of ${met + broken + unknown}`} text={broken > 0 ? `${count(broken, 'item')} overdue` : unknown > 0 ? `${count(unknown, 'item')} unknown` : met === 0 ? 'No protected items yet.' : 'All items meet their RPO.'} to="/things" />}
+      {open !== undefined && <Figure title="Alerts" tone={critical > 0 ? 'bad' : open > 0 ? 'warn' : 'ok'} value={String(open)} text={open === 0 ? 'No open alerts.' : `open; ${critical} critical`} to="/alerts" />}
       {running !== undefined && <Figure title="Jobs" tone={failed24h > 0 ? 'warn' : 'ok'} value={String(running)} text={`running; ${failed24h} failed in 24 h`} to="/jobs" />}
     </SimpleGrid>
   );
@@ -72,8 +73,8 @@ const atOnce = 10;
 function Needs({ needs }: { needs: Need[] }) {
   const [all, setAll] = useState(false);
   return (
-    <Panel title="What needs you" flush>
-      {needs.length === 0 && <div className="empty">Nothing: everything is as it should be.</div>}
+    <Panel title="Needs attention" flush>
+      {needs.length === 0 && <div className="empty">No issues.</div>}
       <Stack gap={0} component="ul" className="needs">
         {(all ? needs : needs.slice(0, atOnce)).map(need => (
           <li key={need.sentence} className={`tone-${toneOf(need.severity)}`}>
@@ -96,12 +97,12 @@ function Running() {
   const jobs = useGet<JobInfo[]>(can('GET /jobs') ? '/jobs' : null, {}, 10_000).data ?? [];
   const running = jobs.filter(job => job.state === 'running' || job.state === 'resuming');
   return (
-    <Panel title="At work">
-      {running.length === 0 && <Text size="sm" c="dimmed">No job runs now.</Text>}
+    <Panel title="Running jobs">
+      {running.length === 0 && <Text size="sm" c="dimmed">No jobs are running.</Text>}
       <Stack gap="sm">
         {running.slice(0, atOnce).map(job => (
           <div key={job.name}>
-            <Text size="sm" mb={4} component="div"><JobLink name={job.name} /> <Text span c="dimmed" size="sm">{job.kind} on {job.owner}, <When at={job.present?.started ?? job.present?.due} /></Text></Text>
+            <Text size="sm" mb={4} component="div"><JobLink name={job.name} /> <Text span c="dimmed" size="sm">{termFor(job.kind)} on {job.owner}, <When at={job.present?.started ?? job.present?.due} /></Text></Text>
             <JobProgress job={job.name} />
           </div>
         ))}

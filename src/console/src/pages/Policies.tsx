@@ -16,14 +16,14 @@ export function Policies() {
   return (
     <PageFrame title="Policies" actions={can('PUT /policies/{name}') && <Button leftSection={<PlusIcon size={14} />} onClick={() => go('/new-policy')}>New policy</Button>}>
       <div className="panel">
-        <DataTable<Policy> label="Policies" rows={policies.items} find={row => `${row.name} ${row.description ?? ''}`} error={policies.error} pending={policies.pending} rowKey={row => row.name} empty="There are no policies yet." columns={[
+        <DataTable<Policy> label="Policies" rows={policies.items} find={row => `${row.name} ${row.description ?? ''}`} error={policies.error} pending={policies.pending} rowKey={row => row.name} empty="No policies yet." columns={[
           { title: 'Policy', sort: row => row.name, cell: row => <><Link to={`/policies/${encodeURIComponent(row.name)}`}>{row.name}</Link>{row.description && <Text size="xs" c="dimmed">{row.description}</Text>}</> },
           { title: 'State', cell: row => <State of={row.suspended ? 'paused' : 'active'} text={row.suspended ? 'Suspended' : 'Active'} />, look: 'tight' },
-          { title: 'Protects', cell: row => some((row.things ?? []).map(thing => thing.name)) },
-          { title: 'To', cell: row => (row.vaults ?? []).join(', ') },
-          { title: 'When', cell: row => <span className="mono">{row.schedule?.when}</span> },
-          { title: 'At most lost', sort: row => row.rpoSeconds, cell: row => duration(row.rpoSeconds), look: 'right' },
-          { title: 'Back within', cell: row => duration(row.rtoSeconds), look: 'right' },
+          { title: 'Items', cell: row => some((row.things ?? []).map(thing => thing.name)) },
+          { title: 'Vaults', cell: row => (row.vaults ?? []).join(', ') },
+          { title: 'Schedule', cell: row => <span className="mono">{row.schedule?.when}</span> },
+          { title: 'RPO', sort: row => row.rpoSeconds, cell: row => duration(row.rpoSeconds), look: 'right' },
+          { title: 'RTO', cell: row => duration(row.rtoSeconds), look: 'right' },
         ]} />
       </div>
     </PageFrame>

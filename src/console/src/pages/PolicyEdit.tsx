@@ -20,6 +20,7 @@ import { told } from '../parts/told';
 import { YamlEditor } from '../parts/YamlEditor';
 import { emptyPolicy } from './policyDraft';
 import { PolicyForm } from './PolicyForm';
+import { termFor } from '../parts/terms';
 
 const touches = ['/policies', '/jobs', '/things', '/schedulers', '/overview'];
 
@@ -41,18 +42,18 @@ function Editor({ name, start }: { name: string | null; start: Policy }) {
   const may = can('PUT /policies/{name}');
   const wrong = (preview.answer?.problems.length ?? 0) > 0;
   const leave = () => { clear(); go('/policies'); };
-  const submit = () => apply.mutateAsync({ method: 'PUT', path: path`/policies/${policy.name}`, body: { revision: name ? undefined : 'none', ...policy } }).then(answer => { told(answer, `Policy ${policy.name} is in effect.`); leave(); }, () => undefined);
+  const submit = () => apply.mutateAsync({ method: 'PUT', path: path`/policies/${policy.name}`, body: { revision: name ? undefined : 'none', ...policy } }).then(answer => { told(answer, `Policy ${policy.name} applied.`); leave(); }, () => undefined);
   return (
-    <PageFrame title={name ?? 'New policy'} trail={[{ to: '/policies', text: 'Policies' }]} lead={drafted ? 'This is your draft; nothing of it is applied yet.' : undefined}
+    <PageFrame title={name ?? 'New policy'} trail={[{ to: '/policies', text: 'Policies' }]} lead={drafted ? 'This draft has not been applied.' : undefined}
       actions={name && (
         <>
           <Act needs="DELETE /policies/{name}" color="red.8" change={{ method: 'DELETE', path: path`/policies/${name}` }} touches={touches} then={leave}
-            confirm={{ title: `Delete ${name}`, verb: 'Delete', typed: name, children: <Text size="sm">Its jobs are removed: nothing it protects is backed up any more. Snapshots stay.</Text> }}>Delete</Act>
+            confirm={{ title: `Delete ${name}`, verb: 'Delete', typed: name, children: <Text size="sm">The jobs of this policy are deleted and its backups stop. Existing snapshots are kept.</Text> }}>Delete</Act>
         </>
       )}>
       <div className="panel">
         <Tabs defaultValue="form" keepMounted={false}>
-          <Tabs.List><Tabs.Tab value="form">Form</Tabs.Tab><Tabs.Tab value="text">Text</Tabs.Tab></Tabs.List>
+          <Tabs.List><Tabs.Tab value="form">Form</Tabs.Tab><Tabs.Tab value="text">YAML</Tabs.Tab></Tabs.List>
           <Tabs.Panel value="form" p="md"><PolicyForm policy={policy} onChange={setPolicy} fixedName={name !== null} problems={preview.answer?.problems ?? []} readOnly={!may} /></Tabs.Panel>
           <Tabs.Panel value="text" p="md"><PolicyText policy={policy} onChange={setPolicy} /></Tabs.Panel>
         </Tabs>
@@ -78,7 +79,7 @@ function PolicyText({ policy, onChange }: { policy: Policy; onChange: (policy: P
     setText(next);
     try {
       const read: unknown = parse(next);
-      if (typeof read !== 'object' || read === null || Array.isArray(read)) throw new Error('A policy is a map of names and values.');
+      if (typeof read !== 'object' || read === null || Array.isArray(read)) throw new Error('A policy must be a YAML mapping.');
       setWrong(null);
       onChange({ ...(read as Policy), name: String((read as Policy).name ?? ''), revision: policy.revision });
     } catch (error) {
@@ -87,8 +88,8 @@ function PolicyText({ policy, onChange }: { policy: Policy; onChange: (policy: P
   };
   return (
     <Stack gap="xs">
-      <YamlEditor label="Policy as text" value={text} onChange={take} />
-      {wrong && <Text size="sm" c="var(--bad)" role="alert">{wrong} Until that is right, the form keeps what it had.</Text>}
+      <YamlEditor label="Policy as YAML" value={text} onChange={take} />
+      {wrong && <Text size="sm" c="var(--bad)" role="alert">{wrong} The form keeps the last valid version until you fix this.</Text>}
     </Stack>
   );
 }
@@ -121,23 +122,23 @@ function Preview({ of }: { of: PreviewState }) {
   const { answer, error, busy } = of;
   if (!answer && !error && !busy) return null;
   return (
-    <Panel title="What it would do" actions={busy && <Loader size={14} role="status" aria-label="Asking" />}>
+    <Panel title="Preview" actions={busy && <Loader size={14} role="status" aria-label="Loading preview" />}>
       <Stack gap="sm" aria-live="polite">
         <ProblemNote error={error} />
         {answer && answer.problems.length > 0 && <List size="sm">{answer.problems.map(problem => <List.Item key={problem.field + problem.message}><State of="problem" /> <span className="mono">{problem.field}</span> {problem.message}</List.Item>)}</List>}
         {answer?.warnings && answer.warnings.length > 0 && <List size="sm">{answer.warnings.map(problem => <List.Item key={problem.field + problem.message}><State of="warning" /> <span className="mono">{problem.field}</span> {problem.message}</List.Item>)}</List>}
         {answer && answer.jobs.length > 0 && (
           <div className="panel">
-            <DataTable label="Jobs of the policy" rows={answer.jobs} rowKey={row => row.name} columns={[
+            <DataTable label="Policy jobs" rows={answer.jobs} rowKey={row => row.name} columns={[
               { title: 'Job', cell: row => row.name },
               { title: 'Change', cell: row => <State of={row.action ?? 'same'} tone={row.action === 'remove' ? 'bad' : row.action === 'add' || row.action === 'create' ? 'ok' : 'busy'} plain />, look: 'tight' },
-              { title: 'For', cell: row => [row.purpose, row.thing].filter(Boolean).join(' of ') },
+              { title: 'Purpose', cell: row => [termFor(row.purpose ?? ''), row.thing].filter(Boolean).join(' of ') },
               { title: 'Vault', cell: row => row.vault ?? '–' },
             ]} />
           </div>
         )}
         {answer?.diff && <TextDiff text={answer.diff} label="Differences" />}
-        {answer && answer.problems.length === 0 && answer.jobs.length === 0 && !answer.diff && <Text size="sm" c="dimmed">Nothing would change.</Text>}
+        {answer && answer.problems.length === 0 && answer.jobs.length === 0 && !answer.diff && <Text size="sm" c="dimmed">No changes.</Text>}
       </Stack>
     </Panel>
   );

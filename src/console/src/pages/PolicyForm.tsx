@@ -13,7 +13,7 @@ interface Props {
   readOnly: boolean;
 }
 
-const kinds = [{ value: 'tree', label: 'Folder' }, { value: 'volume', label: 'Volume' }, { value: 'shared-volume', label: 'Shared volume' }, { value: 'image', label: 'Disk image' }, { value: 'database', label: 'Database' }, { value: 'node', label: 'Whole node' }];
+const kinds = [{ value: 'tree', label: 'Directory' }, { value: 'volume', label: 'Volume' }, { value: 'shared-volume', label: 'Shared volume' }, { value: 'image', label: 'Disk image' }, { value: 'database', label: 'Database' }, { value: 'node', label: 'Entire node' }];
 const keeps = ['last', 'hourly', 'daily', 'weekly', 'monthly', 'yearly'];
 
 /** The usual parts of a policy; what it does not show stays as it is. */
@@ -34,38 +34,38 @@ export function PolicyForm({ policy, onChange, problems, fixedName, readOnly }: 
         <TextInput label="Name" required value={policy.name} readOnly={fixedName} maxLength={24} onChange={event => set('name', event.currentTarget.value)} error={wrong('name')} spellCheck={false} />
         {text('Description', 'description', policy.description)}
       </SimpleGrid>
-      <Fieldset legend="What">
+      <Fieldset legend="Protected items">
         <Stack gap="sm">
           {(policy.things ?? []).map((thing, i) => <ThingFields key={i} at={i} thing={thing} problem={wrong(`things[${i}]`)} onChange={next => onChange(withThing(policy, i, next))} onRemove={() => onChange(withoutThing(policy, i))} />)}
-          <Group><Button variant="default" onClick={() => onChange({ ...policy, things: [...(policy.things ?? []), { kind: 'tree', name: '' }] })}>Add another</Button></Group>
+          <Group><Button variant="default" onClick={() => onChange({ ...policy, things: [...(policy.things ?? []), { kind: 'tree', name: '' }] })}>Add item</Button></Group>
         </Stack>
       </Fieldset>
-      <Fieldset legend="Where to and when">
+      <Fieldset legend="Destination and schedule">
         <SimpleGrid cols={{ base: 1, sm: 2 }}>
           {vaults.length > 0 ? <MultiSelect label="Vaults" required data={vaults} value={policy.vaults ?? []} onChange={value => set('vaults', value)} error={wrong('vaults')} /> : <TagsInput label="Vaults" required value={policy.vaults ?? []} onChange={value => set('vaults', value)} error={wrong('vaults')} />}
-          {text('When', 'schedule.when', schedule.when, { required: true, description: 'A cron expression, every 6h, or on-demand.' })}
+          {text('Schedule', 'schedule.when', schedule.when, { required: true, description: 'A cron expression, every 6h, or on-demand.' })}
           {text('Time zone', 'schedule.zone', schedule.zone, { placeholder: 'UTC' })}
-          <TagsInput label="Only between" splitChars={[';']} placeholder="22:00-06:00" value={listOf(schedule.window)} onChange={value => set('schedule.window', value.length > 0 ? value : null)} error={wrong('schedule.window')} />
-          <Select label="A run that nobody could start" data={[{ value: 'run-once', label: 'runs as soon as it can' }, { value: 'skip', label: 'is skipped' }]} value={schedule.missed ?? 'run-once'} onChange={value => set('schedule.missed', value === 'run-once' ? null : value)} error={wrong('schedule.missed')} />
-          {text('At most per second', 'schedule.bandwidth', schedule.bandwidth, { placeholder: '10MiB' })}
-          {text('Account', 'user', policy.user, { placeholder: 'nobody', description: 'Its jobs run as this one, which must be able to read all of it and to write the vaults.' })}
+          <TagsInput label="Backup window" splitChars={[';']} placeholder="22:00-06:00" value={listOf(schedule.window)} onChange={value => set('schedule.window', value.length > 0 ? value : null)} error={wrong('schedule.window')} />
+          <Select label="Missed runs" data={[{ value: 'run-once', label: 'Run as soon as possible' }, { value: 'skip', label: 'Skip' }]} value={schedule.missed ?? 'run-once'} onChange={value => set('schedule.missed', value === 'run-once' ? null : value)} error={wrong('schedule.missed')} />
+          {text('Bandwidth limit', 'schedule.bandwidth', schedule.bandwidth, { placeholder: '10MiB', description: 'Per second.' })}
+          {text('Run as user', 'user', policy.user, { placeholder: 'nobody', description: 'Needs read access to all items and write access to the vaults.' })}
         </SimpleGrid>
       </Fieldset>
-      <Fieldset legend="Kept">
+      <Fieldset legend="Retention">
         <SimpleGrid cols={{ base: 2, xs: 3, md: 6 }}>
-          {keeps.map(rule => <TextInput key={rule} label={rule} inputMode="numeric" value={retention?.keep?.[rule] ?? ''} onChange={event => set(`retention.keep.${rule}`, event.currentTarget.value)} error={wrong(`retention.keep.${rule}`)} />)}
+          {keeps.map(rule => <TextInput key={rule} label={`Keep ${rule}`} inputMode="numeric" value={retention?.keep?.[rule] ?? ''} onChange={event => set(`retention.keep.${rule}`, event.currentTarget.value)} error={wrong(`retention.keep.${rule}`)} />)}
         </SimpleGrid>
       </Fieldset>
-      <Fieldset legend="Promises and proof">
+      <Fieldset legend="Objectives and verification">
         <SimpleGrid cols={{ base: 1, sm: 2 }}>
-          {hours('At most lost, hours', 'rpoSeconds', 'An alert when the last snapshot is older.')}
-          {hours('Back within, hours', 'rtoSeconds', 'Against measured restores and takeovers.')}
-          {text('Check the vault', 'verification.checkWhen', verification?.checkWhen, { placeholder: '0 6 * * 0' })}
-          {text('Prove a restore', 'verification.proofWhen', verification?.proofWhen, { placeholder: '0 8 * * 0' })}
-          {text('Scratch folder for proofs', 'verification.scratch', verification?.scratch, { placeholder: '/srv/scratch' })}
-          {channels.length > 0 && <MultiSelect label="Tell" description="None chosen: the channels of the alert rules." data={channels} value={policy.alertChannels ?? []} onChange={value => set('alertChannels', value)} />}
+          {hours('RPO (hours)', 'rpoSeconds', 'Raises an alert when the newest snapshot is older than this.')}
+          {hours('RTO (hours)', 'rtoSeconds', 'Compared with measured restore and failover times.')}
+          {text('Vault check schedule', 'verification.checkWhen', verification?.checkWhen, { placeholder: '0 6 * * 0' })}
+          {text('Restore verification schedule', 'verification.proofWhen', verification?.proofWhen, { placeholder: '0 8 * * 0' })}
+          {text('Scratch directory for verification', 'verification.scratch', verification?.scratch, { placeholder: '/srv/scratch' })}
+          {channels.length > 0 && <MultiSelect label="Alert channels" description="Leave empty to use the channels of the alert rules." data={channels} value={policy.alertChannels ?? []} onChange={value => set('alertChannels', value)} />}
         </SimpleGrid>
-        <Switch mt="md" label="Suspended: its jobs do not run" checked={policy.suspended ?? false} onChange={event => set('suspended', event.currentTarget.checked || null)} />
+        <Switch mt="md" label="Suspend all jobs of this policy" checked={policy.suspended ?? false} onChange={event => set('suspended', event.currentTarget.checked || null)} />
       </Fieldset>
     </Stack>
   );
@@ -93,14 +93,14 @@ function ThingFields({ at, thing, problem, onChange, onRemove }: ThingProps) {
   };
   const label = kinds.find(kind => kind.value === thing.kind)?.label ?? thing.kind;
   return (
-    <Stack gap={4} role="group" aria-label={`Thing ${at + 1}`}>
+    <Stack gap={4} role="group" aria-label={`Item ${at + 1}`}>
       <SimpleGrid cols={{ base: 1, sm: 4 }} style={{ alignItems: 'end' }}>
         <Select label="Kind" data={kinds} value={thing.kind} onChange={value => onChange({ ...thing, kind: value ?? 'tree' })} />
-        <TextInput label={thing.kind === 'tree' || thing.kind === 'image' ? 'Path' : `${label}'s name`} value={thing.name} onChange={event => onChange({ ...thing, name: event.currentTarget.value })} placeholder={thing.kind === 'tree' ? '/srv/data' : undefined} error={problem} spellCheck={false} />
-        <Select label="On" data={[...nodes, ...(onRole ? roles.map(role => `role ${role}`) : []), ...(where && !nodes.includes(where) && !roles.some(role => `role ${role}` === where) ? [where] : [])]} value={where} onChange={choose} clearable allowDeselect placeholder="any" clearButtonProps={{ 'aria-label': 'Any node' }} />
-        <Button variant="default" onClick={onRemove} aria-label={`Remove thing ${at + 1}`}>Remove</Button>
+        <TextInput label={thing.kind === 'tree' || thing.kind === 'image' ? 'Path' : `${label} name`} value={thing.name} onChange={event => onChange({ ...thing, name: event.currentTarget.value })} placeholder={thing.kind === 'tree' ? '/srv/data' : undefined} error={problem} spellCheck={false} />
+        <Select label="Node or role" data={[...nodes, ...(onRole ? roles.map(role => `role ${role}`) : []), ...(where && !nodes.includes(where) && !roles.some(role => `role ${role}` === where) ? [where] : [])]} value={where} onChange={choose} clearable allowDeselect placeholder="any" clearButtonProps={{ 'aria-label': 'Any node' }} />
+        <Button variant="default" onClick={onRemove} aria-label={`Remove item ${at + 1}`}>Remove</Button>
       </SimpleGrid>
-      {thing.kind !== 'database' && thing.kind !== 'image' && <TagsInput label="Leave out" placeholder={thing.exclude?.length ? undefined : '*.tmp'} value={thing.exclude ?? []} onChange={value => onChange({ ...thing, exclude: value })} />}
+      {thing.kind !== 'database' && thing.kind !== 'image' && <TagsInput label="Exclude" placeholder={thing.exclude?.length ? undefined : '*.tmp'} value={thing.exclude ?? []} onChange={value => onChange({ ...thing, exclude: value })} />}
     </Stack>
   );
 }

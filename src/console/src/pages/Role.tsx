@@ -33,12 +33,12 @@ export function Role({ role: name }: { role: string }) {
   return (
     <PageFrame title={name} trail={trail} badge={<State of={role.state} />} actions={<RoleActions role={role} />}>
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
-        <Panel title="Where it is">
+        <Panel title="Placement">
           <Facts of={[
             ['Owner', role.instances?.length ? role.instances.map(item => `${item.node}: ${item.state}`).join(', ') : <NodeLink key="o" name={role.owner} />],
-            ['Because', role.because],
+            ['Reason', role.because],
             ['State', <span key="s"><State of={role.state} /> {role.reason}</span>],
-            ['Wanted', role.desired],
+            ['Desired state', role.desired],
             ['Epoch', <span key="e" className="mono">{role.epoch}</span>],
             ['Maintenance', role.maintenance ? `until ${moment(role.maintenance.until)}${role.maintenance.reason ? `: ${role.maintenance.reason}` : ''}` : null],
           ]} />
@@ -50,14 +50,14 @@ export function Role({ role: name }: { role: string }) {
         <Tabs value={tab} onChange={value => setQuery({ tab: value })} keepMounted={false}>
           <Tabs.List>
             <Tabs.Tab value="explain">Explain</Tabs.Tab>
-            <Tabs.Tab value="history">History of owners</Tabs.Tab>
+            <Tabs.Tab value="history">Owner history</Tabs.Tab>
             {can('GET /events') && <Tabs.Tab value="events">Events</Tabs.Tab>}
-            <Tabs.Tab value="declaration">Declaration</Tabs.Tab>
+            <Tabs.Tab value="declaration">Configuration</Tabs.Tab>
           </Tabs.List>
           <Tabs.Panel value="explain"><Explain name={name} /></Tabs.Panel>
           <Tabs.Panel value="history"><Owners name={name} detail={data} /></Tabs.Panel>
           <Tabs.Panel value="events"><EventTable query={{ role: name }} /></Tabs.Panel>
-          <Tabs.Panel value="declaration" p="sm"><Code block tabIndex={0} aria-label="Declaration">{data?.declaration ?? ''}</Code></Tabs.Panel>
+          <Tabs.Panel value="declaration" p="sm"><Code block tabIndex={0} aria-label="Configuration">{data?.declaration ?? ''}</Code></Tabs.Panel>
         </Tabs>
       </div>
     </PageFrame>
@@ -68,12 +68,12 @@ function StandbyPanel({ role }: { role: RoleSummary }) {
   const can = useCan();
   const { data, error, isPending } = useGet<Standby[]>(can('GET /roles/{role}/standby') ? path`/roles/${role.name}/standby` : null, {}, 15_000);
   return (
-    <Panel title="Who stands by" flush actions={(data?.length ?? 0) > 0 && <Rehearse role={role} />}>
-      <DataTable label="Standby nodes" rows={data ?? []} error={error} pending={isPending} rowKey={row => row.node} empty={role.instances?.length ? 'It runs on every node that may own it.' : 'Nobody stands by: the loss of its owner takes it offline.'} columns={[
+    <Panel title="Standby nodes" flush actions={(data?.length ?? 0) > 0 && <Rehearse role={role} />}>
+      <DataTable label="Standby nodes" rows={data ?? []} error={error} pending={isPending} rowKey={row => row.node} empty={role.instances?.length ? 'This role runs on all possible owners.' : 'No standby node. The role goes offline if its owner fails.'} columns={[
         { title: 'Node', cell: row => <NodeLink name={row.node} />, look: 'tight' },
-        { title: 'Would win', cell: row => <State of={row.wouldWin ? 'yes' : 'none'} text={row.wouldWin ? 'Yes' : 'No'} />, look: 'tight' },
-        { title: 'Takeover', cell: row => (row.expectedTakeoverMs ? `≈ ${milliseconds(row.expectedTakeoverMs)}` : '–'), look: 'right' },
-        { title: 'Why', cell: row => row.reason },
+        { title: 'Next owner', cell: row => <State of={row.wouldWin ? 'yes' : 'none'} text={row.wouldWin ? 'Yes' : 'No'} />, look: 'tight' },
+        { title: 'Failover time', cell: row => (row.expectedTakeoverMs ? `≈ ${milliseconds(row.expectedTakeoverMs)}` : '–'), look: 'right' },
+        { title: 'Reason', cell: row => row.reason },
       ]} />
     </Panel>
   );
@@ -86,13 +86,13 @@ function Explain({ name }: { name: string }) {
     <Stack gap="sm" p="sm">
       <Text size="sm" fw={550}>{data.why}</Text>
       {data.evidence.length > 0 && <div><Text size="sm" c="dimmed">Evidence</Text><List size="sm">{data.evidence.map(line => <List.Item key={line}>{line}</List.Item>)}</List></div>}
-      {data.whatWouldChangeIt.length > 0 && <div><Text size="sm" c="dimmed">What would change it</Text><List size="sm">{data.whatWouldChangeIt.map(line => <List.Item key={line}>{line}</List.Item>)}</List></div>}
+      {data.whatWouldChangeIt.length > 0 && <div><Text size="sm" c="dimmed">What would change the placement</Text><List size="sm">{data.whatWouldChangeIt.map(line => <List.Item key={line}>{line}</List.Item>)}</List></div>}
       <div className="panel">
         <DataTable label="Candidates" rows={data.candidates} rowKey={row => row.node} columns={[
           { title: 'Rank', cell: row => (row.eligible ? row.rank : '–'), look: 'tight' },
           { title: 'Node', cell: row => <NodeLink name={row.node} />, look: 'tight' },
-          { title: 'Can own it', cell: row => <State of={row.eligible ? 'yes' : 'none'} text={row.eligible ? 'Yes' : 'No'} />, look: 'tight' },
-          { title: 'Why', cell: row => row.reason },
+          { title: 'Eligible', cell: row => <State of={row.eligible ? 'yes' : 'none'} text={row.eligible ? 'Yes' : 'No'} />, look: 'tight' },
+          { title: 'Reason', cell: row => row.reason },
         ]} />
       </div>
     </Stack>
@@ -110,15 +110,15 @@ function Owners({ name, detail }: { name: string; detail: RoleDetail | undefined
         { title: 'From', cell: row => <When at={row.from} absolute />, look: 'tight' },
         { title: 'To', cell: row => (row.to ? <When at={row.to} absolute /> : 'now'), look: 'tight' },
         { title: 'Outage', cell: row => duration(row.outageSeconds), look: 'right' },
-        { title: 'Because', cell: row => row.because ?? '' },
+        { title: 'Reason', cell: row => row.because ?? '' },
       ]} />}
-      {kept.items.length > 0 && <Text size="sm" fw={600} px={14} pt={14}>Last decisions</Text>}
-      <DataTable label="Decisions" rows={detail?.history ?? []} rowKey={row => `${row.epoch} ${row.phase} ${row.at}`} empty="No decision yet." columns={[
-        { title: 'At', cell: row => <When at={row.at} absolute />, look: 'tight' },
+      {kept.items.length > 0 && <Text size="sm" fw={600} px={14} pt={14}>Recent decisions</Text>}
+      <DataTable label="Decisions" rows={detail?.history ?? []} rowKey={row => `${row.epoch} ${row.phase} ${row.at}`} empty="No decisions yet." columns={[
+        { title: 'Time', cell: row => <When at={row.at} absolute />, look: 'tight' },
         { title: 'Owner', cell: row => <NodeLink name={row.owner} />, look: 'tight' },
-        { title: 'What', cell: row => words(row.kind), look: 'tight' },
+        { title: 'Decision', cell: row => words(row.kind), look: 'tight' },
         { title: 'Epoch', cell: row => <span className="mono">{row.epoch}</span>, look: 'tight' },
-        { title: 'Because', cell: row => row.because.sentence },
+        { title: 'Reason', cell: row => row.because.sentence },
       ]} />
     </>
   );

@@ -24,7 +24,7 @@ export function RoleEdit({ role }: { role?: string }) {
   const trail = [{ to: '/roles', text: 'Roles' }, ...(role ? [{ to: path`/roles/${role}`, text: role }] : [])];
   const title = role ? `Edit ${role}` : 'New role';
   if (role && !hasDraft(`role.${role}`) && start === undefined) return <PageFrame title={title} trail={trail}><ProblemNote error={there.error} /></PageFrame>;
-  return <PageFrame title={title} trail={trail} lead="Nothing changes before the last step."><Steps role={role ?? null} start={start ?? emptyRole} /></PageFrame>;
+  return <PageFrame title={title} trail={trail} lead="Changes take effect when you apply them in the last step."><Steps role={role ?? null} start={start ?? emptyRole} /></PageFrame>;
 }
 
 function Steps({ role, start }: { role: string | null; start: string }) {
@@ -34,20 +34,20 @@ function Steps({ role, start }: { role: string | null; start: string }) {
   const nodes = useCluster().data?.nodes.filter(node => node.kind === 'member').map(node => node.name) ?? [];
   const leave = (to: string) => { clear(); go(to); };
   return (
-    <Panel title="Declaration of the role">
+    <Panel title="Role configuration">
       <Stepper active={step} onStepClick={setStep} size="xs" mb="md">
         <Stepper.Step label="Name and nodes" />
         <Stepper.Step label="Resources" />
         <Stepper.Step label="Summary" />
       </Stepper>
-      {step < 2 && draft === null && <Text size="sm">This declaration can only be edited as text, in the last step.</Text>}
+      {step < 2 && draft === null && <Text size="sm">This configuration can only be edited as YAML, in the last step.</Text>}
       {step === 0 && draft && (
         <Stack gap="sm" maw={560}>
-          <TextInput label="Name" required value={draft.name} readOnly={role !== null} onChange={event => setText(withName(text, event.currentTarget.value))} description="Lower-case letters, digits and -" spellCheck={false} />
-          <MultiSelect label="Preferred owners" description="Best first." data={nodes} value={draft.preferred} onChange={value => setText(withKey(text, 'preferred-owners', value))} />
-          <MultiSelect label="Possible owners" description="None named: every member." data={nodes} value={draft.possible} onChange={value => setText(withKey(text, 'possible-owners', value))} />
-          <Select label="Runs" data={[{ value: 'single', label: 'on one node at a time' }, { value: 'everywhere', label: 'on every node that may own it' }]} value={draft.mode} onChange={value => setText(withKey(text, 'mode', value ?? 'single', 'single'))} />
-          <Select label="Goes back to a preferred owner" data={[...new Set(['never', 'at-once', 'when-idle', 'ask', draft.failback])]} value={draft.failback} onChange={value => setText(withKey(text, 'failback', value ?? 'never', 'never'))} />
+          <TextInput label="Name" required value={draft.name} readOnly={role !== null} onChange={event => setText(withName(text, event.currentTarget.value))} description="Lower-case letters, digits and hyphens." spellCheck={false} />
+          <MultiSelect label="Preferred owners" description="In order of preference." data={nodes} value={draft.preferred} onChange={value => setText(withKey(text, 'preferred-owners', value))} />
+          <MultiSelect label="Possible owners" description="Leave empty to allow all members." data={nodes} value={draft.possible} onChange={value => setText(withKey(text, 'possible-owners', value))} />
+          <Select label="Mode" data={[{ value: 'single', label: 'Run on one node at a time' }, { value: 'everywhere', label: 'Run on all possible owners' }]} value={draft.mode} onChange={value => setText(withKey(text, 'mode', value ?? 'single', 'single'))} />
+          <Select label="Failback" data={[...new Set(['never', 'at-once', 'when-idle', 'ask', draft.failback])]} value={draft.failback} onChange={value => setText(withKey(text, 'failback', value ?? 'never', 'never'))} />
         </Stack>
       )}
       {step === 1 && draft && <Resources text={text} setText={setText} />}
@@ -69,7 +69,7 @@ function Resources({ text, setText }: { text: string; setText: (text: string) =>
   return (
     <Stack gap="sm">
       <div className="panel">
-        <DataTable label="Resources" rows={resources} rowKey={row => row.name} empty="No resources yet: a role needs at least one to do anything." columns={[
+        <DataTable label="Resources" rows={resources} rowKey={row => row.name} empty="No resources yet. Add at least one." columns={[
           { title: 'Resource', cell: row => row.name },
           { title: 'Type', cell: row => row.type },
           { title: 'Depends on', cell: row => row.dependsOn.join(', ') },
@@ -101,9 +101,9 @@ function Summary({ text, setText, applied }: { text: string; setText: (text: str
       .then(answer => { told(answer, 'Applied.'); applied(); }, () => undefined);
   return (
     <Stack gap="sm">
-      <YamlEditor label="Declaration" value={text} onChange={setText} />
+      <YamlEditor label="Configuration" value={text} onChange={setText} />
       <div aria-live="polite">
-        <Text size="sm" fw={600} mb={6}>What would change {!fresh && <Loader size={12} role="status" aria-label="Asking" />}</Text>
+        <Text size="sm" fw={600} mb={6}>Preview {!fresh && <Loader size={12} role="status" aria-label="Loading preview" />}</Text>
         {fresh?.error !== undefined && <ProblemNote error={fresh.error} />}
         {fresh?.answer && <Diff changes={fresh.answer.changes} />}
       </div>

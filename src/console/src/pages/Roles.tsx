@@ -19,13 +19,13 @@ export function Roles() {
   return (
     <PageFrame title="Roles" actions={can('POST /apply') && <Button leftSection={<PlusIcon size={14} />} onClick={() => go('/new-role')}>New role</Button>}>
       <div className="panel">
-        <DataTable label="Roles" rows={data?.roles ?? []} find={role => `${role.name} ${ownersOf(role).join(' ')} ${role.state}`} error={error} pending={isPending} rowKey={role => role.name} empty="There are no roles yet."
+        <DataTable label="Roles" rows={data?.roles ?? []} find={role => `${role.name} ${ownersOf(role).join(' ')} ${role.state}`} error={error} pending={isPending} rowKey={role => role.name} empty="No roles yet."
           choices={[{ name: 'state', label: 'State', of: role => role.state }, { name: 'kind', label: 'Kind', of: role => (isJob(role) ? 'job' : 'role'), initial: 'role' }]} columns={[
           { title: 'Role', sort: role => role.name, cell: role => <RoleLink name={role.name} /> },
           { title: 'State', sort: role => role.state, cell: role => <><State of={role.state} />{role.maintenance && <> <State of="maintenance" plain /></>}</>, look: 'tight' },
           { title: 'Owner', sort: role => ownersOf(role)[0], cell: role => role.instances?.length ? some(ownersOf(role)) : <NodeLink name={role.owner} /> },
           { title: 'Resources', cell: role => some(role.resources.map(resource => resource.name)) },
-          { title: 'Why', cell: role => (role.state === 'online' ? role.because : role.reason) },
+          { title: 'Reason', cell: role => (role.state === 'online' ? role.because : role.reason) },
         ]} />
       </div>
     </PageFrame>

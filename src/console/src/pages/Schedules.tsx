@@ -19,19 +19,19 @@ export function Schedules() {
   const chosen = usePlace().query.get('job') ?? jobs[0] ?? null;
   const stopped = (row: Scheduler) => row.state === 'stopped';
   return (
-    <PageFrame title="Schedules" lead="Each node has a scheduler that starts its share of the jobs; the jobs of one that is lost go to the others.">
+    <PageFrame title="Schedules" lead="Each node schedules a share of the jobs. If a node fails, the others take over its jobs.">
       <div className="panel">
-        <DataTable<Scheduler> label="Schedulers" rows={schedulers.items} error={schedulers.error} pending={schedulers.pending} rowKey={row => row.node ?? ''} find={row => `${row.node ?? ''} ${row.state}`} choices={[{ name: 'state', label: 'Scheduler', of: row => row.state }]} empty="There are no schedulers." columns={[
-          { title: 'Node', sort: row => row.node, cell: row => (row.node ? <NodeLink name={row.node} /> : 'no node'), look: 'tight' },
+        <DataTable<Scheduler> label="Schedulers" rows={schedulers.items} error={schedulers.error} pending={schedulers.pending} rowKey={row => row.node ?? ''} find={row => `${row.node ?? ''} ${row.state}`} choices={[{ name: 'state', label: 'Scheduler', of: row => row.state }]} empty="No schedulers." columns={[
+          { title: 'Node', sort: row => row.node, cell: row => (row.node ? <NodeLink name={row.node} /> : 'Unassigned'), look: 'tight' },
           { title: 'Scheduler', cell: row => <State of={row.state === 'running' || stopped(row) ? row.state : 'none'} text={row.state === 'running' || stopped(row) ? undefined : 'None'} tone={row.state === 'running' ? 'ok' : stopped(row) ? 'warn' : 'calm'} />, look: 'tight' },
           { title: 'Jobs', sort: row => row.jobs.length, cell: row => row.jobs.slice(0, 20).map((job, i) => <span key={job.name}>{i > 0 && ', '}<JobLink name={job.name} />{i === 19 && row.jobs.length > 20 && ` and ${row.jobs.length - 20} more`}</span>) },
-          { title: 'Why', cell: row => row.reason ?? (row.state === 'running' || stopped(row) ? '' : row.state) },
+          { title: 'Reason', cell: row => row.reason ?? (row.state === 'running' || stopped(row) ? '' : row.state) },
           { title: '', cell: row => row.node && (
             <Group gap={6} wrap="nowrap">
               {stopped(row)
                 ? <Act size="compact-xs" needs="POST /schedulers/{node}/start" label={`Start the scheduler of ${row.node}`} change={{ method: 'POST', path: path`/schedulers/${row.node}/start` }} touches={['/schedulers']}>Start</Act>
                 : <Act size="compact-xs" needs="POST /schedulers/{node}/stop" label={`Stop the scheduler of ${row.node}`} change={{ method: 'POST', path: path`/schedulers/${row.node}/stop`, body: { reason: null } }} touches={['/schedulers']}
-                  confirm={{ title: `Stop the scheduler of ${row.node}?`, verb: 'Stop', danger: true, children: <Text size="sm">It starts no more runs; those that may run elsewhere go to other nodes.</Text> }}>Stop</Act>}
+                  confirm={{ title: `Stop the scheduler of ${row.node}?`, verb: 'Stop', danger: true, children: <Text size="sm">This node starts no new runs. Jobs that can run elsewhere move to other nodes.</Text> }}>Stop</Act>}
             </Group>
           ) },
         ]} />

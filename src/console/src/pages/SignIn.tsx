@@ -42,13 +42,13 @@ export function SignIn({ again }: { again?: string }) {
   const form = (
     <form onSubmit={event => void submit(event)}>
       <Stack gap="sm">
-        {again && <Text size="sm">Sign in again to go on. What you typed is still there.</Text>}
+        {again && <Text size="sm">Sign in again to continue. Your unsaved changes are preserved.</Text>}
         <TextInput label="Name" name="username" autoComplete="username" autoCapitalize="none" spellCheck={false} required value={name} onChange={event => setName(event.currentTarget.value)} readOnly={again !== undefined || own !== null} />
         {own === null
           ? <PasswordInput key="password" label="Password" name="password" autoComplete="current-password" required value={password} onChange={event => setPassword(event.currentTarget.value)} visibilityToggleButtonProps={showPassword} />
           : (
             <>
-              <Text size="sm" role="status">That password serves once. Choose your own.</Text>
+              <Text size="sm" role="status">You used a one-time password. Set a new password.</Text>
               <NewPassword value={own} onChange={setOwn} autoFocus />
             </>
           )}

@@ -11,7 +11,7 @@ import { SnapshotTable } from '../parts/SnapshotTable';
 export function Snapshots() {
   const can = useCan();
   const vaults = useList<Vault>(can('GET /vaults') ? '/vaults' : null).items.map(vault => vault.name);
-  const filters = [{ name: 'vault', label: 'Vault', ...(vaults.length > 0 ? { choices: vaults } : {}) }, { name: 'thing', label: 'Thing' }, { name: 'host', label: 'Host' }, { name: 'node', label: 'Machine' }];
+  const filters = [{ name: 'vault', label: 'Vault', ...(vaults.length > 0 ? { choices: vaults } : {}) }, { name: 'thing', label: 'Item' }, { name: 'host', label: 'Host' }, { name: 'node', label: 'Machine' }];
   const query = useFilters(filters);
   return (
     <PageFrame title="Snapshots" actions={can('GET /vaults/{name}/files') && <Button variant="default" onClick={() => go('/find')}>Find a file…</Button>}>

@@ -19,15 +19,15 @@ export function Tokens({ of }: { of: ReturnType<typeof useList<ApiToken>> }) {
   const [adding, setAdding] = useState(false);
   const [made, setMade] = useState<string | null>(null);
   return (
-    <Panel title="Tokens" flush actions={can('POST /tokens') && <Button variant="default" onClick={() => setAdding(true)}>New token…</Button>}>
+    <Panel title="API tokens" flush actions={can('POST /tokens') && <Button variant="default" onClick={() => setAdding(true)}>New token…</Button>}>
       {made && <ShownOnce text={made} onClose={() => setMade(null)} />}
-      <DataTable<ApiToken> label="Tokens" rows={of.items} error={of.error} pending={of.pending} rowKey={row => row.id} empty="There are no tokens." columns={[
+      <DataTable<ApiToken> label="API tokens" rows={of.items} error={of.error} pending={of.pending} rowKey={row => row.id} empty="No API tokens." columns={[
         { title: 'Token', cell: row => row.name },
-        { title: 'Level', cell: row => row.level, look: 'tight' },
+        { title: 'Access level', cell: row => row.level, look: 'tight' },
         { title: 'Areas', cell: row => (row.areas?.length ? row.areas.join(', ') : 'all'), look: 'tight' },
         { title: 'Expires', cell: row => <When at={row.expires} absolute />, look: 'tight' },
-        { title: 'Made by', cell: row => row.by ?? '–', look: 'tight' },
-        { title: '', cell: row => <Act size="compact-xs" needs="DELETE /tokens/{id}" label={`Revoke ${row.name}`} change={{ method: 'DELETE', path: path`/tokens/${row.id}` }} touches={['/tokens']} confirm={{ title: `Revoke ${row.name}`, verb: 'Revoke', typed: row.name, children: <Text size="sm">What uses it is refused at once.</Text> }}>Revoke</Act> },
+        { title: 'Created by', cell: row => row.by ?? '–', look: 'tight' },
+        { title: '', cell: row => <Act size="compact-xs" needs="DELETE /tokens/{id}" label={`Revoke ${row.name}`} change={{ method: 'DELETE', path: path`/tokens/${row.id}` }} touches={['/tokens']} confirm={{ title: `Revoke ${row.name}`, verb: 'Revoke', typed: row.name, children: <Text size="sm">Clients that use this token lose access immediately.</Text> }}>Revoke</Act> },
       ]} />
       {adding && <TokenDialog onMade={setMade} onClose={() => setAdding(false)} />}
     </Panel>
@@ -46,15 +46,15 @@ function TokenDialog({ onMade, onClose }: { onMade: (text: string) => void; onCl
     onMade(answer.token);
   };
   return (
-    <ConfirmDialog title="New token" verb="Make" onConfirm={make} onClose={onClose}>
-      <TextInput label="What it is for" required value={name} onChange={event => setName(event.currentTarget.value)} data-autofocus spellCheck={false} />
+    <ConfirmDialog title="New token" verb="Create" onConfirm={make} onClose={onClose}>
+      <TextInput label="Name" required value={name} onChange={event => setName(event.currentTarget.value)} data-autofocus spellCheck={false} />
       <Group grow align="flex-end">
-        <Select label="Level" data={levels} value={level} onChange={value => setLevel(value ?? 'viewer')} />
-        <NumberInput label="Valid for days" required min={1} max={400} value={days} onChange={setDays} />
+        <Select label="Access level" data={levels} value={level} onChange={value => setLevel(value ?? 'viewer')} />
+        <NumberInput label="Lifetime (days)" required min={1} max={400} value={days} onChange={setDays} />
       </Group>
       {known.length > 0 && (
         <MultiSelect
-          label="Areas" description={only.length === 0 ? 'None chosen: all of the API.' : 'Everything else is refused.'} data={known.map(area => area.name)} value={only} onChange={setOnly}
+          label="Areas" description={only.length === 0 ? 'Leave empty to allow the whole API.' : 'Requests to other areas are denied.'} data={known.map(area => area.name)} value={only} onChange={setOnly}
           renderOption={({ option }) => <div><Text size="sm">{option.label}</Text><Text size="xs" c="dimmed">{known.find(area => area.name === option.value)?.description}</Text></div>}
         />
       )}

@@ -25,7 +25,7 @@ export function Vault({ vault: name }: { vault: string }) {
   const [all, setAll] = useState(false);
   const vault = vaults.items.find(row => row.name === name);
   const trail = [{ to: '/vaults', text: 'Vaults' }];
-  if (!vault) return <PageFrame title={name} trail={trail}>{vaults.error ? <ProblemNote error={vaults.error} /> : !vaults.pending && <Text size="sm">No vault of this name is known here.</Text>}</PageFrame>;
+  if (!vault) return <PageFrame title={name} trail={trail}>{vaults.error ? <ProblemNote error={vaults.error} /> : !vaults.pending && <Text size="sm">This vault is not registered.</Text>}</PageFrame>;
   const base = path`/vaults/${name}`;
   return (
     <PageFrame title={name} trail={trail} lead={<span className="mono">{vault.location}</span>} actions={
@@ -35,15 +35,15 @@ export function Vault({ vault: name }: { vault: string }) {
       </>
     }>
       <Panel title="State">
-        <Facts of={[['Snapshots', vault.snapshots], ['Listed', <When key="l" at={vault.listed} />], ['Password file', <span key="p" className="mono">{vault.passwordFile}</span>], ['Asked on', vault.node ?? 'any node']]} />
+        <Facts of={[['Snapshots', vault.snapshots], ['Catalog updated', <When key="l" at={vault.listed} />], ['Password file', <span key="p" className="mono">{vault.passwordFile}</span>], ['Access node', vault.node ?? 'any node']]} />
         {vault.trouble && <Text size="sm" c="var(--bad)" mt="xs">{vault.trouble}</Text>}
         <Group gap="xs" mt="sm">
           <Act size="xs" needs="POST /vaults/{name}/test" change={{ method: 'POST', path: `${base}/test` }} touches={['/vaults', '/snapshots']}>Test</Act>
           {vault.trouble && <Act size="xs" needs="POST /vaults/{name}/create" change={{ method: 'POST', path: `${base}/create`, body: {} }} touches={['/vaults', '/snapshots']}
-            confirm={{ title: `Make ${name}`, verb: 'Make', children: <Text size="sm">An empty vault is made at {vault.location}, with the password in {vault.passwordFile}. One that is there already stays as it is.</Text> }}>Make it…</Act>}
+            confirm={{ title: `Initialize ${name}`, verb: 'Initialize', children: <Text size="sm">Creates an empty vault at {vault.location}, with the password in {vault.passwordFile}. An existing vault is not modified.</Text> }}>Initialize…</Act>}
           <VaultWork vault={name} />
           <Act size="xs" needs="POST /vaults/{name}/unlock" change={() => ({ method: 'POST', path: `${base}/unlock`, body: { all } })} touches={[]}
-            confirm={{ title: `Remove locks of ${name}`, verb: 'Remove', danger: all, children: <Checkbox label="Also of who may be at work: what they are writing is given up" checked={all} onChange={event => setAll(event.currentTarget.checked)} /> }}>Unlock…</Act>
+            confirm={{ title: `Remove stale locks from ${name}`, verb: 'Remove', danger: all, children: <Checkbox label="Also remove active locks (aborts running operations)" checked={all} onChange={event => setAll(event.currentTarget.checked)} /> }}>Unlock…</Act>
         </Group>
       </Panel>
       {can('GET /vaults/{name}/statistics') && <Contents vault={name} />}
@@ -59,10 +59,10 @@ function Contents({ vault }: { vault: string }) {
   const [asked, setAsked] = useState(false);
   const { data, error, isFetching } = useGet<VaultFigures>(asked ? path`/vaults/${vault}/statistics` : null);
   return (
-    <Panel title="What it holds" actions={!data && <Button size="xs" variant="default" loading={isFetching} onClick={() => setAsked(true)}>Count</Button>}>
+    <Panel title="Statistics" actions={!data && <Button size="xs" variant="default" loading={isFetching} onClick={() => setAsked(true)}>Calculate</Button>}>
       <ProblemNote error={error} />
-      {data ? <Facts of={[['All snapshots, restored', bytes(data.restoreBytes)], ['In the vault', bytes(data.rawBytes)], ['Without compression', bytes(data.uncompressedBytes)], ['Saved', data.restoreBytes > 0 ? `${Math.max(0, Math.round(100 - (100 * data.rawBytes) / data.restoreBytes))} %` : null]]} />
-        : !error && <Text size="sm" c="dimmed">Going through every snapshot takes a while in a large vault.</Text>}
+      {data ? <Facts of={[['Restore size of all snapshots', bytes(data.restoreBytes)], ['Stored size', bytes(data.rawBytes)], ['Uncompressed size', bytes(data.uncompressedBytes)], ['Space saved', data.restoreBytes > 0 ? `${Math.max(0, Math.round(100 - (100 * data.rawBytes) / data.restoreBytes))} %` : null]]} />
+        : !error && <Text size="sm" c="dimmed">This scans every snapshot and can be slow for a large vault.</Text>}
     </Panel>
   );
 }

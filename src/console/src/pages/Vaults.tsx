@@ -19,21 +19,21 @@ export function Vaults() {
   return (
     <PageFrame title="Vaults" actions={can('PUT /vaults/{name}') && <Button onClick={() => setEdited({ name: '', location: '', passwordFile: '' })}>Add vault…</Button>}>
       <div className="panel">
-        <DataTable<Vault> label="Vaults" rows={vaults.items} error={vaults.error} pending={vaults.pending} rowKey={row => row.name} empty="No vault is known here. Jobs may name one by its path all the same." columns={[
+        <DataTable<Vault> label="Vaults" rows={vaults.items} error={vaults.error} pending={vaults.pending} rowKey={row => row.name} empty="No vaults are registered. Jobs can still refer to a vault by its location." columns={[
           { title: 'Vault', cell: row => <Link to={path`/vaults/${row.name}`}>{row.name}</Link>, look: 'tight' },
           { title: 'Location', cell: row => <span className="mono">{row.location}</span> },
           { title: 'Password file', cell: row => <span className="mono">{row.passwordFile}</span> },
-          { title: 'Asked on', cell: row => row.node ?? 'any node' },
+          { title: 'Access node', cell: row => row.node ?? 'any node' },
           { title: 'Snapshots', cell: row => row.snapshots ?? '–', look: 'right' },
-          { title: 'Listed', cell: row => <><When at={row.listed} />{row.trouble && <Text size="xs" c="var(--bad)">{row.trouble}</Text>}</> },
+          { title: 'Catalog updated', cell: row => <><When at={row.listed} />{row.trouble && <Text size="xs" c="var(--bad)">{row.trouble}</Text>}</> },
           { title: '', cell: row => (
             <Group gap={6}>
               <Act size="compact-xs" needs="POST /vaults/{name}/test" label={`Test ${row.name}`} change={{ method: 'POST', path: path`/vaults/${row.name}/test` }} touches={['/vaults', '/snapshots']}>Test</Act>
-              <Act size="compact-xs" needs="POST /vaults/{name}/catalogue" label={`Read catalogue of ${row.name}`} change={{ method: 'POST', path: path`/vaults/${row.name}/catalogue` }} touches={['/snapshots', '/vaults']}>Read catalogue</Act>
-              {can('GET /databases') && can('POST /restores') && <Button size="compact-xs" variant="default" aria-label={`Restore a database of ${row.name}`} onClick={() => go(path`/restore-database/${row.name}`)}>Restore database…</Button>}
+              <Act size="compact-xs" needs="POST /vaults/{name}/catalogue" label={`Refresh catalog of ${row.name}`} change={{ method: 'POST', path: path`/vaults/${row.name}/catalogue` }} touches={['/snapshots', '/vaults']}>Refresh catalog</Act>
+              {can('GET /databases') && can('POST /restores') && <Button size="compact-xs" variant="default" aria-label={`Restore a database from ${row.name}`} onClick={() => go(path`/restore-database/${row.name}`)}>Restore database…</Button>}
               {can('PUT /vaults/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
-              <Act size="compact-xs" needs="DELETE /vaults/{name}" label={`Forget ${row.name}`} change={{ method: 'DELETE', path: path`/vaults/${row.name}` }} touches={['/vaults']}
-                confirm={{ title: `Forget ${row.name}`, verb: 'Forget', typed: row.name, children: <Text size="sm">The vault and its snapshots stay where they are; Holdfast no longer knows of them, and policies that name it stop.</Text> }}>Forget</Act>
+              <Act size="compact-xs" needs="DELETE /vaults/{name}" label={`Unregister ${row.name}`} change={{ method: 'DELETE', path: path`/vaults/${row.name}` }} touches={['/vaults']}
+                confirm={{ title: `Unregister ${row.name}`, verb: 'Unregister', typed: row.name, children: <Text size="sm">The vault is removed from the configuration, and policies can no longer use it. Its snapshots are not deleted.</Text> }}>Unregister</Act>
             </Group>
           ) },
         ]} />

@@ -7,7 +7,7 @@ export function AsksForMe({ overview }: { overview: Overview | undefined }) {
   const count = overview?.approvals?.forMe ?? 0;
   return (
     <div role="status" aria-live="polite">
-      {count > 0 && place.path !== '/approvals' && <div className="banner tone-warn">{count === 1 ? 'One act waits' : `${count} acts wait`} for you as a second person. <Link to="/approvals">Look at it</Link></div>}
+      {count > 0 && place.path !== '/approvals' && <div className="banner tone-warn">{count === 1 ? '1 request is' : `${count} requests are`} waiting for your approval. <Link to="/approvals">Review</Link></div>}
     </div>
   );
 }

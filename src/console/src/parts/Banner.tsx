@@ -15,7 +15,7 @@ export function Banner() {
   }, [moved, state]);
   return (
     <div role="status" aria-live="polite">
-      {lost && <div className="banner tone-warn">The management service does not answer. The console goes on trying; what you typed stays.</div>}
+      {lost && <div className="banner tone-warn">Reconnecting to the management service. Your unsaved changes are preserved.</div>}
       {!lost && moved && (
         <div className="banner tone-ok">
           Management moved to {moved.to}{moved.seconds === null ? '' : `, ${duration(moved.seconds)}`}

@@ -49,14 +49,14 @@ export function ConfirmDialog({ title, children, verb, typed, danger, secondPers
           )}
           {secondPerson && (
             <>
-              <Text size="sm" fw={550}>This needs a second person: nothing is done until another administrator approves it.</Text>
-              <TextInput label="Why, for whoever approves it" value={reason} maxLength={400} onChange={event => setReason(event.currentTarget.value)} autoComplete="off" />
+              <Text size="sm" fw={550}>This action runs only after a second administrator approves it.</Text>
+              <TextInput label="Reason for the request" value={reason} maxLength={400} onChange={event => setReason(event.currentTarget.value)} autoComplete="off" />
             </>
           )}
           <ProblemNote error={error} />
           <Group justify="flex-end" gap="xs">
             <Button variant="default" onClick={onClose}>Cancel</Button>
-            <Button type="submit" color={danger || typed !== undefined ? 'red.8' : undefined} disabled={!ready} loading={busy}>{secondPerson ? `Ask: ${verb}` : verb}</Button>
+            <Button type="submit" color={danger || typed !== undefined ? 'red.8' : undefined} disabled={!ready} loading={busy}>{secondPerson ? `Request approval: ${verb}` : verb}</Button>
           </Group>
         </Stack>
       </form>

@@ -13,9 +13,9 @@ export class Crashed extends Component<{ children: ReactNode }, { error: Error |
     // A new version was installed and the parts of the old one are gone.
     const renewed = /dynamically imported module|module script/i.test(error.message);
     return (
-      <Alert color="red" variant="outline" role="alert" title={renewed ? 'The console was renewed' : 'This page failed'}>
-        <Text size="sm">{renewed ? 'Load it again to go on.' : `${error.message}. The other pages work.`}</Text>
-        <Button mt="sm" variant="default" onClick={() => window.location.reload()}>Load again</Button>
+      <Alert color="red" variant="outline" role="alert" title={renewed ? 'The console was updated' : 'This page failed to load'}>
+        <Text size="sm">{renewed ? 'Reload the page to continue.' : `${error.message}. Other pages are not affected.`}</Text>
+        <Button mt="sm" variant="default" onClick={() => window.location.reload()}>Reload</Button>
       </Alert>
     );
   }

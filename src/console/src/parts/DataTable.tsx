@@ -4,6 +4,7 @@ import { words } from './format';
 import { ProblemNote } from './ProblemNote';
 import { setQuery, usePlace } from './router';
 import { asked, counted, everything, fitting, sorted, type Choice, type SortValue } from './rows';
+import { termFor } from './terms';
 
 export interface Column<T> {
   title: string;
@@ -53,7 +54,7 @@ export function DataTable<T>({ find, choices = [], ...table }: Props<T>) {
         {choices.map(choice => <ChoiceSelect key={choice.name} choice={choice} rows={fitting(table.rows, text, find, choices.filter(other => other !== choice), query)} query={query} />)}
         <Text size="sm" c="dimmed" role="status">{rows.length < table.rows.length ? `${rows.length} of ${table.rows.length}` : table.rows.length}</Text>
       </Group>
-      <Rows {...table} rows={inOrder(rows)} sort={sort} empty={rows.length < table.rows.length ? 'Nothing fits the filter.' : table.empty} />
+      <Rows {...table} rows={inOrder(rows)} sort={sort} empty={rows.length < table.rows.length ? 'No matches.' : table.empty} />
     </>
   );
 }
@@ -65,7 +66,7 @@ function ChoiceSelect<T>({ choice, rows, query }: { choice: Choice<T>; rows: T[]
   if (values.length < 2 && value === null) return null;
   return (
     <Select aria-label={choice.label} w={190} allowDeselect={false} value={value ?? everything} onChange={next => setQuery({ [choice.name]: next === (choice.initial ?? everything) ? null : next })}
-      data={[{ value: everything, label: `${choice.label}: any (${rows.length})` }, ...values.map(([known, many]) => ({ value: known, label: `${words(known)} (${many})` }))]} />
+      data={[{ value: everything, label: `${choice.label}: any (${rows.length})` }, ...values.map(([known, many]) => ({ value: known, label: `${words(termFor(known))} (${many})` }))]} />
   );
 }
 
@@ -77,8 +78,8 @@ function Rows<T>({ label, columns, rows: all, rowKey, empty, pending, error, mor
   if (pending && rows.length === 0) return <div className="inside" aria-busy="true" aria-label={`${label}: loading`} role="status"><Skeleton height={14} mb={8} /><Skeleton height={14} width="70%" /></div>;
   // A page may be empty and not the last: the service looks at so many rows for each, and no filter fitted one of them.
   const rest = all.length - rows.length;
-  const further = rest > 0 ? <Group justify="center" p="xs"><Button variant="default" onClick={() => setMost(most + 5 * atOnce)}>Show more ({rest})</Button></Group> : more && <Group justify="center" p="xs"><Button variant="default" loading={loadingMore} onClick={more}>{rows.length === 0 ? 'Look further back' : 'Show more'}</Button></Group>;
-  if (rows.length === 0) return <>{further ? <div className="empty">Nothing among the newest.</div> : <div className="empty">{empty ?? 'Nothing here.'}</div>}{further}</>;
+  const further = rest > 0 ? <Group justify="center" p="xs"><Button variant="default" onClick={() => setMost(most + 5 * atOnce)}>Show more ({rest})</Button></Group> : more && <Group justify="center" p="xs"><Button variant="default" loading={loadingMore} onClick={more}>{rows.length === 0 ? 'Search older entries' : 'Show more'}</Button></Group>;
+  if (rows.length === 0) return <>{further ? <div className="empty">No matches in the most recent entries.</div> : <div className="empty">{empty ?? 'No entries.'}</div>}{further}</>;
   return (
     <>
       <div className="scroll" role="group" aria-label={`${label}, table`} tabIndex={0}>

@@ -7,13 +7,13 @@ const tones = { add: 'ok', create: 'ok', remove: 'bad', delete: 'bad' } as const
 /** What an apply would change, and what it would restart. */
 export function Diff({ changes }: { changes: RoleChange[] }) {
   const real = changes.filter(change => !/^(same|unchanged|none)$/.test(change.action));
-  if (real.length === 0) return <Text size="sm" c="dimmed">Nothing would change.</Text>;
+  if (real.length === 0) return <Text size="sm" c="dimmed">No changes.</Text>;
   return (
     <Stack gap="xs">
       {real.map(change => (
         <div key={change.role} className="panel">
           <header><span><b>{change.role}</b> <State of={change.action} tone={tones[change.action as keyof typeof tones] ?? 'busy'} plain /></span></header>
-          <pre className="diff" tabIndex={0} aria-label={`Changes of ${change.role}`}>
+          <pre className="diff" tabIndex={0} aria-label={`Changes to ${change.role}`}>
             {change.fields.map(field => (
               <span key={field.path}>
                 {field.before !== null && field.before !== undefined && <span className="minus">− {field.path}: {field.before}</span>}

@@ -14,14 +14,14 @@ export function Doctor() {
   const { data, error, isFetching, refetch } = useGet<DoctorReport>(asked ? '/doctor' : null);
   const rows = [...(data?.findings ?? [])].sort((a, b) => order[a.level] - order[b.level]);
   return (
-    <Panel title="Examination" flush actions={<Button variant="default" loading={isFetching} onClick={() => (asked ? void refetch() : setAsked(true))}>Examine every node</Button>}>
-      {!asked && <Text size="sm" c="dimmed" p="sm">Each node looks at itself and at its way to every other, and says what cannot work.</Text>}
+    <Panel title="Diagnostics" flush actions={<Button variant="default" loading={isFetching} onClick={() => (asked ? void refetch() : setAsked(true))}>Run diagnostics</Button>}>
+      {!asked && <Text size="sm" c="dimmed" p="sm">Checks the setup of each node and its connections to the other nodes.</Text>}
       {asked && <DataTable label="Findings" rows={rows} pending={isFetching} error={error} rowKey={row => `${row.node} ${row.check} ${row.what}`} columns={[
         { title: 'Level', cell: row => <State of={row.level} />, look: 'tight' },
         { title: 'Node', cell: row => row.node, look: 'tight' },
         { title: 'Check', cell: row => row.check, look: 'tight' },
-        { title: 'Found', cell: row => row.what },
-        { title: 'Do', cell: row => row.do ?? '' },
+        { title: 'Finding', cell: row => row.what },
+        { title: 'Recommended action', cell: row => row.do ?? '' },
       ]} />}
     </Panel>
   );

@@ -33,7 +33,7 @@ export function DocumentDialog({ title, document, name, pathOf, touches, onClose
       return setWrong(sentenceOf(error));
     }
     const named = typeof body === 'object' && body !== null && !Array.isArray(body) ? { ...body, name: called, revision: name === null ? 'none' : (document as { revision?: string }).revision } : body;
-    keep.mutateAsync({ method: 'PUT', path: pathOf(called), body: named }).then(answer => { tell(answer?.message ?? `${called} is kept.`); onClose(); }, () => undefined);
+    keep.mutateAsync({ method: 'PUT', path: pathOf(called), body: named }).then(answer => { tell(answer?.message ?? `${called} saved.`); onClose(); }, () => undefined);
   };
   return (
     <Modal opened onClose={onClose} size="xl" title={<Text fw={600}>{title}</Text>}>
@@ -43,7 +43,7 @@ export function DocumentDialog({ title, document, name, pathOf, touches, onClose
           <YamlEditor label={title} value={text} onChange={setText} />
           {wrong && <Text size="sm" c="var(--bad)" role="alert">{wrong}</Text>}
           <ProblemNote error={keep.error} />
-          <Group justify="flex-end" gap="xs"><Button variant="default" onClick={onClose}>Cancel</Button><Button type="submit" loading={keep.isPending}>Keep</Button></Group>
+          <Group justify="flex-end" gap="xs"><Button variant="default" onClick={onClose}>Cancel</Button><Button type="submit" loading={keep.isPending}>Save</Button></Group>
         </Stack>
       </form>
     </Modal>

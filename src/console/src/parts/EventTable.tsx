@@ -10,12 +10,12 @@ const keyOf = (event: EventRow) => String(event.id);
 export function EventTable({ query }: { query: Query }) {
   const events = usePaged<EventRow>('/events', keyOf, query, 50);
   return (
-    <DataTable label="Events" rows={events.items} error={events.error} pending={events.pending} more={events.more} loadingMore={events.loadingMore} rowKey={keyOf} empty="Nothing happened." columns={[
-      { title: 'At', cell: event => <When at={event.at} absolute="seconds" />, look: 'tight' },
+    <DataTable label="Events" rows={events.items} error={events.error} pending={events.pending} more={events.more} loadingMore={events.loadingMore} rowKey={keyOf} empty="No events." columns={[
+      { title: 'Time', cell: event => <When at={event.at} absolute="seconds" />, look: 'tight' },
       { title: 'Node', cell: event => <NodeLink name={event.node} />, look: 'tight' },
       { title: 'Kind', cell: event => <span className="mono">{event.kind}</span>, look: 'tight' },
       { title: 'Role', cell: event => [event.role, event.resource].filter(Boolean).join(' / ') },
-      { title: 'What happened', look: 'wide', cell: event => <>{event.message}{event.because ? <span style={{ color: 'var(--mantine-color-dimmed)' }}> {event.because}</span> : null}</> },
+      { title: 'Message', look: 'wide', cell: event => <>{event.message}{event.because ? <span style={{ color: 'var(--mantine-color-dimmed)' }}> {event.because}</span> : null}</> },
     ]} />
   );
 }

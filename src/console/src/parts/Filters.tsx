@@ -1,5 +1,6 @@
 import { Group, Select, TextInput } from '@mantine/core';
 import { setQuery, usePlace } from './router';
+import { termFor } from './terms';
 
 export interface Filter {
   name: string;
@@ -13,7 +14,7 @@ export function Filters({ of }: { of: Filter[] }) {
   return (
     <Group gap="xs" align="flex-end">
       {of.map(filter => filter.choices
-        ? <Select key={filter.name} size="xs" label={filter.label} w={150} clearable data={filter.choices} value={query.get(filter.name)} onChange={value => setQuery({ [filter.name]: value })} placeholder="any" clearButtonProps={{ 'aria-label': `Any ${filter.label.toLowerCase()}` }} allowDeselect />
+        ? <Select key={filter.name} size="xs" label={filter.label} w={150} clearable data={filter.choices.map(value => ({ value, label: filter.name === 'vault' ? value : termFor(value) }))} value={query.get(filter.name)} onChange={value => setQuery({ [filter.name]: value })} placeholder="any" clearButtonProps={{ 'aria-label': `Any ${filter.label.toLowerCase()}` }} allowDeselect />
         : <TextInput key={filter.name} size="xs" label={filter.label} w={180} value={query.get(filter.name) ?? ''} onChange={event => setQuery({ [filter.name]: event.currentTarget.value })} placeholder="any" />)}
     </Group>
   );

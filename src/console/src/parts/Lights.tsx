@@ -8,7 +8,7 @@ export function Lights({ overview, connected }: { overview: Overview | undefined
   const database = overview?.database.state ?? 'unknown';
   return (
     <>
-      <span title={overview ? `Service on ${overview.service.node}, epoch ${overview.service.epoch}` : undefined}><State of={service} text="Service" /><span className="unseen">{connected ? 'answers' : 'does not answer'}</span></span>
+      <span title={overview ? `Service on ${overview.service.node}, epoch ${overview.service.epoch}` : undefined}><State of={service} text="Service" /><span className="unseen">{connected ? 'connected' : 'disconnected'}</span></span>
       <span title={overview?.database.reason ?? `Database: ${database}`}><State of={database} tone={toneOf(database)} text="Database" /><span className="unseen">{database}</span></span>
     </>
   );

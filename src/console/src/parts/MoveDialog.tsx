@@ -36,20 +36,20 @@ export function MoveDialog({ role, onClose }: { role: RoleSummary; onClose: () =
     <Modal opened onClose={onClose} size="lg" title={<Text fw={600}>Move {role.name} from {role.owner}</Text>}>
       <Stack gap="sm">
         <ProblemNote error={explain.error ?? standby.error} />
-        {nobody && <Text size="sm">No other node can take it now.</Text>}
-        <Radio.Group label="To" value={to} onChange={setTo}>
+        {nobody && <Text size="sm">No other node is eligible.</Text>}
+        <Radio.Group label="Target node" value={to} onChange={setTo}>
           <Stack gap={8} mt={6}>
-            {!nobody && <Radio value="" label="Whoever is best" description={best && `It would be ${best}.`} />}
+            {!nobody && <Radio value="" label="Best available node" description={best && `Currently ${best}.`} />}
             {others.map(candidate => (
               <Radio key={candidate.node} value={candidate.node} disabled={!candidate.eligible} label={candidate.node}
-                description={[candidate.reason, reach(candidate.node)?.expectedTakeoverMs ? `takes over in about ${milliseconds(reach(candidate.node)?.expectedTakeoverMs)} after a loss` : null].filter(Boolean).join('; ')} />
+                description={[candidate.reason, reach(candidate.node)?.expectedTakeoverMs ? `estimated failover time ${milliseconds(reach(candidate.node)?.expectedTakeoverMs)}` : null].filter(Boolean).join('; ')} />
             ))}
           </Stack>
         </Radio.Group>
         {!nobody && (
           <div className="panel"><div className="inside">
-            <Text size="sm" fw={600}>What happens</Text>
-            <Text size="sm">{role.resources.length === 0 ? 'The role' : role.resources.map(resource => resource.name).reverse().join(', ')} {role.resources.length > 1 ? 'stop' : 'stops'} on {role.owner}, then {role.resources.length > 1 ? 'they start' : 'it starts'} on {chosen ?? 'the next node'}. Clients wait meanwhile{expected ? `, less than the ${milliseconds(expected)} that a takeover after a loss would need` : ''}.</Text>
+            <Text size="sm" fw={600}>Impact</Text>
+            <Text size="sm">{role.resources.length === 0 ? 'The role' : role.resources.map(resource => resource.name).reverse().join(', ')} {role.resources.length > 1 ? 'stop' : 'stops'} on {role.owner}, then {role.resources.length > 1 ? 'they start' : 'it starts'} on {chosen ?? 'the next node'}. The service is unavailable during the move{expected ? `, for less than the estimated failover time of ${milliseconds(expected)}` : ''}.</Text>
           </div></div>
         )}
         {!nobody && role.owner && <LossEffects node={role.owner} role={role.name} />}

@@ -18,7 +18,7 @@ export function NewPassword({ value, onChange, autoFocus }: { value: Chosen; onC
   return (
     <>
       <PasswordInput key="first" label="New password" name="new-password" description={`At least ${shortest} characters.`} autoComplete="new-password" required minLength={shortest} value={value.first} onChange={event => onChange({ ...value, first: event.currentTarget.value })} visibilityToggleButtonProps={showPassword} autoFocus={autoFocus} />
-      <PasswordInput key="second" label="The same again" name="new-password-again" autoComplete="new-password" required value={value.second} onChange={event => onChange({ ...value, second: event.currentTarget.value })} error={differ(value) ? 'They differ.' : undefined} visibilityToggleButtonProps={showPassword} />
+      <PasswordInput key="second" label="Confirm password" name="new-password-again" autoComplete="new-password" required value={value.second} onChange={event => onChange({ ...value, second: event.currentTarget.value })} error={differ(value) ? 'The passwords do not match.' : undefined} visibilityToggleButtonProps={showPassword} />
     </>
   );
 }

@@ -17,7 +17,7 @@ export function NodeActions({ node, compact }: { node: NodeStatus; compact?: boo
   const size = compact ? 'compact-xs' : 'xs';
   return (
     <Group gap={6} wrap={compact ? 'nowrap' : 'wrap'}>
-      {can('GET /nodes/{node}/reboot') && <Button size={size} variant="default" onClick={() => setAsking(true)} aria-label={`Can I reboot ${node.name}?`}>Can I reboot?</Button>}
+      {can('GET /nodes/{node}/reboot') && <Button size={size} variant="default" onClick={() => setAsking(true)} aria-label={`Reboot check for ${node.name}`}>Reboot check</Button>}
       {node.intent === 'active' && (
         <Act size={size} needs="POST /nodes/{node}/drain" label={`Drain ${node.name}`} change={{ method: 'POST', path: path`/nodes/${node.name}/drain` }} touches={touches}
           confirm={{ title: `Drain ${node.name}?`, verb: 'Drain', children: <DrainEffects node={node.name} /> }}>Drain</Act>
@@ -26,11 +26,11 @@ export function NodeActions({ node, compact }: { node: NodeStatus; compact?: boo
       {(node.intent !== 'active' || node.quarantine) && <Act size={size} needs="POST /nodes/{node}/resume" label={`Resume ${node.name}`} change={{ method: 'POST', path: path`/nodes/${node.name}/resume` }} touches={touches}>Resume</Act>}
       {!compact && node.state === 'down' && (
         <Act needs="POST /nodes/{node}/confirm-down" color="red.8" change={{ method: 'POST', path: path`/nodes/${node.name}/confirm-down` }} touches={touches}
-          confirm={{ title: `Confirm that ${node.name} is off`, verb: 'It is off', typed: node.name, children: <Text size="sm">Its roles may start elsewhere. When it still runs and writes to a shared disk, data is damaged: look at the machine first.</Text> }}>Confirm down</Act>
+          confirm={{ title: `Confirm that ${node.name} is powered off`, verb: 'Confirm fencing', typed: node.name, children: <Text size="sm">Its roles will start on other nodes. Check the machine first: if it is still writing to a shared disk, data will be corrupted.</Text> }}>Confirm down</Act>
       )}
       {!compact && (
         <Act needs="POST /nodes/{node}/evict" color="red.8" change={{ method: 'POST', path: path`/nodes/${node.name}/evict` }} touches={touches}
-          confirm={{ title: `Evict ${node.name}`, verb: 'Evict', typed: node.name, children: <><Text size="sm">It is no longer part of the cluster; to come back it has to join again.</Text><DrainEffects node={node.name} /></> }}>Evict</Act>
+          confirm={{ title: `Evict ${node.name}`, verb: 'Evict', typed: node.name, children: <><Text size="sm">The node is removed from the cluster and must join again to return.</Text><DrainEffects node={node.name} /></> }}>Evict</Act>
       )}
       {asking && <RebootDialog node={node.name} onClose={() => setAsking(false)} />}
     </Group>

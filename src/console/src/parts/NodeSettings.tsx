@@ -10,13 +10,13 @@ import { ProblemNote } from './ProblemNote';
 import { told } from './told';
 
 const fields: [keyof NodeSettingsForm, string, string][] = [
-  ['description', 'Description', 'Where it stands, what it is for.'],
-  ['jobs', 'Jobs at once', 'How many jobs may have a run at work on it; others wait.'],
-  ['bandwidth', 'Bandwidth of each run', 'A second, to its vault and from it, such as 10MiB. Of this and the job’s own the smaller one counts, from its next run on.'],
-  ['diskFreePercent', 'Unwell below free disk, %', 'Of the disk of its state. By default only with less than 1 GiB; a percentage set here counts alone.'],
-  ['memoryFreePercent', 'Unwell below free memory, %', 'By default only with less than 256 MiB; a percentage set here counts alone.'],
-  ['storeMilliseconds', 'Unwell when a renewal takes longer, ms', 'Of its lease. Half a lease is the most, and the default.'],
-  ['power', 'Power switch', 'A fence agent and its options: what switches it off when it was lost with a disk that says fence: power. Its password: holdfast node set NODE powerPassword=-'],
+  ['description', 'Description', 'For example, its location or purpose.'],
+  ['jobs', 'Concurrent jobs', 'Further jobs wait until a run finishes.'],
+  ['bandwidth', 'Bandwidth limit per run', 'Per second in each direction, such as 10MiB. New runs use the lower of this and the job’s limit.'],
+  ['diskFreePercent', 'Minimum free disk space (%)', 'The node is unhealthy if its state disk has less. The default applies only below 1 GiB.'],
+  ['memoryFreePercent', 'Minimum free memory (%)', 'The node is unhealthy if it has less. The default applies only below 256 MiB.'],
+  ['storeMilliseconds', 'Maximum lease renewal time (ms)', 'The node is unhealthy if renewals take longer. The default and maximum is half the lease.'],
+  ['power', 'Fence device', 'The fence agent and options used for disks with fence: power. To set its password: holdfast node set NODE powerPassword=-'],
 ];
 
 /** What a node is set to. */
@@ -43,7 +43,7 @@ function Form({ answer }: { answer: NodeSettingsAnswer }) {
   const mistakes = mistakesOf(form, answer.defaults);
   const changed = JSON.stringify(form) !== JSON.stringify(start);
   const restart = () => { setDraft({ form: start, revision }); clear(); save.reset(); };
-  const submit = () => save.mutateAsync({ method: 'PUT', path: at, body: { ...settingsOf(form, answer.names, answer.settings.powerPassword), revision: draft.revision } }).then(done => { if (told(done, 'The settings are saved.')) clear(); else restart(); }, () => undefined);
+  const submit = () => save.mutateAsync({ method: 'PUT', path: at, body: { ...settingsOf(form, answer.names, answer.settings.powerPassword), revision: draft.revision } }).then(done => { if (told(done, 'Settings saved.')) clear(); else restart(); }, () => undefined);
   return (
     <form onSubmit={event => { event.preventDefault(); if (Object.keys(mistakes).length === 0) void submit(); }}>
       <Stack gap="sm">

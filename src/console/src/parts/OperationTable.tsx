@@ -13,13 +13,13 @@ export function OperationTable({ query }: { query: Query }) {
   const runs = usePaged<Operation>('/operations', row => row.id, query);
   return (
     <DataTable<Operation> label="Runs" rows={runs.items} error={runs.error} pending={runs.pending} more={runs.more} loadingMore={runs.loadingMore} rowKey={row => row.id} empty="No runs." columns={[
-      { title: 'Due', cell: row => <OperationLink id={row.id}>{moment(row.due)}</OperationLink>, look: 'tight' },
+      { title: 'Scheduled', cell: row => <OperationLink id={row.id}>{moment(row.due)}</OperationLink>, look: 'tight' },
       { title: 'Job', cell: row => <JobLink name={row.job} /> },
       { title: 'State', cell: row => <State of={row.state} />, look: 'tight' },
       { title: 'Node', cell: row => <NodeLink name={row.node} />, look: 'tight' },
-      { title: 'Took', cell: row => duration(tookSeconds(row)), look: 'right' },
+      { title: 'Duration', cell: row => duration(tookSeconds(row)), look: 'right' },
       { title: 'Attempts', cell: row => row.attempts, look: 'right' },
-      { title: 'What came of it', look: 'wide', cell: row => row.reason },
+      { title: 'Result', look: 'wide', cell: row => row.reason },
     ]} />
   );
 }

@@ -32,7 +32,7 @@ export function PageFrame({ title, trail = [], badge, lead, actions, children }:
     <Stack gap="md">
       <Stack gap={4}>
         {trail.length > 0 && (
-          <nav aria-label="Where you are">
+          <nav aria-label="Breadcrumb">
             <Text size="xs" c="dimmed">{trail.map(step => <span key={step.to}><Link to={step.to}>{step.text}</Link> / </span>)}</Text>
           </nav>
         )}

@@ -12,17 +12,17 @@ export function PasswordDialog({ name, onClose }: { name: string; onClose: () =>
   const [password, setPassword] = useState('');
   const [own, setOwn] = useState({ first: '', second: '' });
   const change = async () => {
-    if (own.first !== own.second) throw new Error('The new passwords differ.');
+    if (own.first !== own.second) throw new Error('The new passwords do not match.');
     session.open(await api.post<Session>('/session', { name, password, newPassword: own.first }));
-    tell('Your password is changed. You are signed out everywhere else.');
+    tell('Password changed. Your other sessions were signed out.');
   };
   return (
     <ConfirmDialog title="Change your password" verb="Change" onConfirm={change} onClose={onClose}>
       <Stack gap="sm">
         <input type="text" name="username" autoComplete="username" value={name} readOnly hidden />
-        <PasswordInput label="Present password" name="password" autoComplete="current-password" required value={password} onChange={event => setPassword(event.currentTarget.value)} visibilityToggleButtonProps={showPassword} data-autofocus />
+        <PasswordInput label="Current password" name="password" autoComplete="current-password" required value={password} onChange={event => setPassword(event.currentTarget.value)} visibilityToggleButtonProps={showPassword} data-autofocus />
         <NewPassword value={own} onChange={setOwn} />
-        {differ(own) && <Text className="unseen" role="status">The new passwords differ.</Text>}
+        {differ(own) && <Text className="unseen" role="status">The new passwords do not match.</Text>}
       </Stack>
     </ConfirmDialog>
   );

@@ -10,7 +10,7 @@ import { ProblemNote } from './ProblemNote';
 export function RebootDialog({ node, onClose }: { node: string; onClose: () => void }) {
   const { data, error } = useGet<RebootAnswer>(path`/nodes/${node}/reboot`);
   return (
-    <Modal opened onClose={onClose} title={<Text fw={600}>Can I reboot {node} now?</Text>} size="xl">
+    <Modal opened onClose={onClose} title={<Text fw={600}>Is it safe to reboot {node}?</Text>} size="xl">
       <Stack gap="sm" aria-live="polite">
         <ProblemNote error={error} />
         {data && (
@@ -18,7 +18,7 @@ export function RebootDialog({ node, onClose }: { node: string; onClose: () => v
             <div><State of={data.yes ? 'yes' : 'no'} text={data.yes ? 'Yes' : 'No'} /></div>
             <List size="sm">{data.reasons.map(reason => <List.Item key={reason}>{reason}</List.Item>)}</List>
             {data.moves.length > 0 && <Outlooks of={data.moves} label="Roles that move" />}
-            {data.losesRedundancy.length > 0 && <Text size="sm">Without a second place meanwhile: <b>{data.losesRedundancy.join(', ')}</b>.</Text>}
+            {data.losesRedundancy.length > 0 && <Text size="sm">No failover target during the reboot: <b>{data.losesRedundancy.join(', ')}</b>.</Text>}
           </>
         )}
       </Stack>

@@ -19,15 +19,15 @@ export function Rehearse({ role }: { role: RoleSummary }) {
   const [asking, setAsking] = useState(false);
   if (!can('POST /roles/{role}/rehearse')) return null;
   const run = (freeze?: string) => rehearse.mutateAsync({ method: 'POST', path: withQuery(path`/roles/${role.name}/rehearse`, { freeze }) }).then(
-    answer => tell(`${answer.node}: ${answer.passed ? 'it would start' : 'it would not start'}, in ${milliseconds(answer.startMs)}. ${answer.frozenMs ? `Whoever wrote waited ${milliseconds(answer.frozenMs)}. ` : ''}${answer.resources.filter(item => item.reason).map(item => `${item.name}: ${item.reason}`).join('; ')}`, answer.passed ? 'ok' : 'bad'),
+    answer => tell(`${answer.node}: ${answer.passed ? 'rehearsal passed' : 'rehearsal failed'} in ${milliseconds(answer.startMs)}. ${answer.frozenMs ? `Writes were blocked for ${milliseconds(answer.frozenMs)}. ` : ''}${answer.resources.filter(item => item.reason).map(item => `${item.name}: ${item.reason}`).join('; ')}`, answer.passed ? 'ok' : 'bad'),
     (error: unknown) => tell(sentenceOf(error), 'bad'));
   return (
     <>
       <Button variant="default" loading={rehearse.isPending} onClick={() => void run()}>Rehearse<Text span className="unseen"> on its standby</Text></Button>
-      {role.owner && role.resources.some(resource => resource.type === 'disk') && <Button variant="default" disabled={rehearse.isPending} onClick={() => setAsking(true)}>With its disks…</Button>}
+      {role.owner && role.resources.some(resource => resource.type === 'disk') && <Button variant="default" disabled={rehearse.isPending} onClick={() => setAsking(true)}>Include disks…</Button>}
       {asking && (
         <ConfirmDialog title={`Rehearse ${role.name} with its disks`} verb="Rehearse" onClose={() => setAsking(false)} onConfirm={() => run(`${longest}s`)}>
-          <Text size="sm">{role.owner} holds the disks still while {role.name} is started on them elsewhere. Whoever writes there waits: about as long as a takeover takes, and never more than {longest} s.</Text>
+          <Text size="sm">{role.owner} freezes the disks while {role.name} is test-started on a standby node. Writes block for about the failover time, and at most {longest} s.</Text>
         </ConfirmDialog>
       )}
     </>

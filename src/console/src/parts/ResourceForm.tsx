@@ -30,7 +30,7 @@ export function ResourceForm({ others, busy, onAdd, onCancel }: Props) {
     <form onSubmit={event => { event.preventDefault(); event.stopPropagation(); submit(); }}>
       <Stack gap="sm">
         <Group grow align="flex-start">
-          <TextInput label="Name" required value={name} onChange={event => setName(event.currentTarget.value)} error={taken ? 'The role has a resource of this name.' : undefined} pattern="[a-z0-9]([a-z0-9_.\-]*[a-z0-9])?" title="Lower-case letters, digits and - inside" spellCheck={false} />
+          <TextInput label="Name" required value={name} onChange={event => setName(event.currentTarget.value)} error={taken ? 'This name is already used in the role.' : undefined} pattern="[a-z0-9]([a-z0-9_.\-]*[a-z0-9])?" title="Lower-case letters, digits and hyphens" spellCheck={false} />
           <Select label="Type" data={resourceTypes.map(item => ({ value: item.type, label: item.text }))} value={type} onChange={value => setType(value ?? 'process')} />
         </Group>
         {fields.map(field => {
@@ -39,7 +39,7 @@ export function ResourceForm({ others, busy, onAdd, onCancel }: Props) {
             ? <Select {...common} key={field.name} data={field.choices} value={values[field.name] ?? null} placeholder={field.required ? undefined : field.choices[0]} onChange={value => setValues({ ...values, [field.name]: value ?? '' })} />
             : <TextInput {...common} key={field.name} placeholder={field.example} value={values[field.name] ?? ''} spellCheck={false} onChange={event => setValues({ ...values, [field.name]: event.currentTarget.value })} />;
         })}
-        {others.length > 0 && <MultiSelect label="Depends on" description="They are online first." data={others} value={dependsOn} onChange={setDependsOn} />}
+        {others.length > 0 && <MultiSelect label="Depends on" description="These resources start first." data={others} value={dependsOn} onChange={setDependsOn} />}
         <Group justify="flex-end" gap="xs"><Button variant="default" onClick={onCancel}>Cancel</Button><Button type="submit" loading={busy}>Add</Button></Group>
       </Stack>
     </form>

@@ -20,7 +20,7 @@ export function ResourceTable({ role }: { role: RoleSummary }) {
   const fixed = role.resources.some(resource => resource.type === 'job');
   return (
     <Panel title="Resources" flush actions={!fixed && can('POST /roles/{role}/resources') && <Button variant="default" onClick={() => setAdding(true)}>Add resource…</Button>}>
-      <DataTable label="Resources" rows={role.resources} rowKey={row => row.name} empty="It has no resources yet." columns={[
+      <DataTable label="Resources" rows={role.resources} rowKey={row => row.name} empty="No resources yet." columns={[
         { title: 'Resource', cell: row => row.name },
         { title: 'Type', cell: row => row.type, look: 'tight' },
         { title: 'State', cell: row => <State of={row.state} />, look: 'tight' },
@@ -29,9 +29,9 @@ export function ResourceTable({ role }: { role: RoleSummary }) {
           <Group gap={6} wrap="nowrap">
             {row.state === 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/online" label={`Bring ${row.name} online`} change={change(row, 'online')} touches={touches}>Online</Act>}
             {row.state !== 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/offline" label={`Take ${row.name} offline`} change={change(row, 'offline')} touches={touches}
-              confirm={{ title: `Take ${row.name} offline?`, verb: 'Take offline', danger: true, children: <Text size="sm">What depends on it goes offline with it, and stays so until it is wanted online again.</Text> }}>Offline</Act>}
+              confirm={{ title: `Take ${row.name} offline?`, verb: 'Take offline', danger: true, children: <Text size="sm">Dependent resources also go offline until you bring this resource online.</Text> }}>Offline</Act>}
             {row.state !== 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/restart" label={`Restart ${row.name}`} change={change(row, 'restart')} touches={touches}
-              confirm={{ title: `Restart ${row.name}?`, verb: 'Restart', children: <Text size="sm">It stops and starts on the same node, with what depends on it.</Text> }}>Restart</Act>}
+              confirm={{ title: `Restart ${row.name}?`, verb: 'Restart', children: <Text size="sm">The resource and its dependents restart on the same node.</Text> }}>Restart</Act>}
           </Group>
         ) },
       ]} />

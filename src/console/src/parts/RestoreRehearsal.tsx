@@ -28,7 +28,7 @@ export function RestoreRehearsal({ request, facts, overwrites, done }: Props) {
   const restore = async () => {
     const answer = await real.mutateAsync({ method: 'POST', path: '/restores', body: { ...request, dryRun: false } });
     done();
-    if (!told(answer, 'The restore began.')) return go('/approvals');
+    if (!told(answer, 'Restore started.')) return go('/approvals');
     const operation = answer?.operation;
     go(operation ? path`/operations/${operation}` : '/jobs?tab=runs');
   };
@@ -45,7 +45,7 @@ export function RestoreRehearsal({ request, facts, overwrites, done }: Props) {
           <div className="panel">
             {dry.data.reason && <div className="inside"><Text size="sm">{dry.data.reason}</Text></div>}
             {dry.data.figures && <div className="inside"><Facts of={Object.entries(dry.data.figures).map(([name, value]) => [words(name), figure(name, value)])} /></div>}
-            <DataTable label="What would change" rows={dry.data.changes ?? []} rowKey={row => row.path} empty="No list of changes was given." columns={[
+            <DataTable label="Planned changes" rows={dry.data.changes ?? []} rowKey={row => row.path} empty="No changes listed." columns={[
               { title: 'Change', cell: row => row.action, look: 'tight' },
               { title: 'Path', cell: row => <span className="mono">{row.path}</span> },
               { title: 'Size', cell: row => bytes(row.size), look: 'right' },
@@ -53,7 +53,7 @@ export function RestoreRehearsal({ request, facts, overwrites, done }: Props) {
           </div>
         )}
       </div>
-      {asking && <ConfirmDialog title="Write over what is there" verb="Restore" typed={request.node} onConfirm={restore} onClose={() => setAsking(false)}><Text size="sm">Files on {request.node} that differ from the snapshot are written over.</Text></ConfirmDialog>}
+      {asking && <ConfirmDialog title="Overwrite existing files" verb="Restore" typed={request.node} onConfirm={restore} onClose={() => setAsking(false)}><Text size="sm">Files on {request.node} that differ from the snapshot will be overwritten.</Text></ConfirmDialog>}
     </Stack>
   );
 }
@@ -61,5 +61,5 @@ export function RestoreRehearsal({ request, facts, overwrites, done }: Props) {
 /** The machine to restore on: one that is up. */
 export function RestoreNode({ value, onChange }: { value: string; onChange: (node: string) => void }) {
   const nodes = useCluster().data?.nodes.filter(node => node.kind !== 'witness' && node.state === 'up').map(node => node.name) ?? [];
-  return <Select label="On node" required data={nodes} value={value || null} onChange={node => onChange(node ?? '')} />;
+  return <Select label="Target node" required data={nodes} value={value || null} onChange={node => onChange(node ?? '')} />;
 }

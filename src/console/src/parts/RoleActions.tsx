@@ -25,7 +25,7 @@ export function RoleActions({ role }: { role: RoleSummary }) {
       {(role.desired === 'offline' || role.phase === 'failed') && <Act needs="POST /roles/{role}/start" change={{ method: 'POST', path: path`/roles/${role.name}/start` }} touches={touches}>Start</Act>}
       {role.desired === 'online' && role.name !== 'management' && (
         <Act needs="POST /roles/{role}/stop" change={{ method: 'POST', path: path`/roles/${role.name}/stop` }} touches={touches}
-          confirm={{ title: `Stop ${role.name}?`, verb: 'Stop', danger: true, children: <Text size="sm">Its resources go offline and stay so, on every node, until somebody starts it.</Text> }}>Stop</Act>
+          confirm={{ title: `Stop ${role.name}?`, verb: 'Stop', danger: true, children: <Text size="sm">All resources of the role stay offline until you start it again.</Text> }}>Stop</Act>
       )}
       {single && <FailbackActions role={role} />}
       {role.maintenance
@@ -34,7 +34,7 @@ export function RoleActions({ role }: { role: RoleSummary }) {
       {can('POST /apply') && <Button variant="default" onClick={() => go(path`/roles/${role.name}/edit`)}>Edit</Button>}
       {role.name !== 'management' && (
         <Act needs="DELETE /roles/{role}" color="red.8" change={{ method: 'DELETE', path: path`/roles/${role.name}` }} touches={touches} then={() => go('/roles')}
-          confirm={{ title: `Delete ${role.name}`, verb: 'Delete', typed: role.name, children: <Text size="sm">The role is taken offline and its declaration is removed. Data on its disks stays.</Text> }}>Delete</Act>
+          confirm={{ title: `Delete ${role.name}`, verb: 'Delete', typed: role.name, children: <Text size="sm">The role is taken offline and its configuration is deleted. Data on its disks is kept.</Text> }}>Delete</Act>
       )}
       {dialog === 'move' && <MoveDialog role={role} onClose={() => setDialog(null)} />}
       {dialog === 'maintenance' && <MaintenanceDialog role={role.name} onClose={() => setDialog(null)} />}
@@ -43,11 +43,13 @@ export function RoleActions({ role }: { role: RoleSummary }) {
 }
 
 function FailbackActions({ role }: { role: RoleSummary }) {
-  if (!/fail ?back|preferred/i.test(role.reason) || !/\?|ask|waits/i.test(role.reason)) return null;
+  // A pending failback is reported only as a cluster warning, which quotes the command that declines it.
+  const warnings = useCluster().data?.warnings ?? [];
+  if (!warnings.some(warning => warning.includes(`holdfast role failback ${role.name} --no`))) return null;
   return (
     <>
       <Act needs="POST /roles/{role}/failback" change={{ method: 'POST', path: path`/roles/${role.name}/failback` }} touches={touches}>Fail back</Act>
-      <Act needs="POST /roles/{role}/stay" change={{ method: 'POST', path: path`/roles/${role.name}/stay` }} touches={touches}>Stay</Act>
+      <Act needs="POST /roles/{role}/stay" change={{ method: 'POST', path: path`/roles/${role.name}/stay` }} touches={touches}>Decline failback</Act>
     </>
   );
 }
@@ -56,5 +58,5 @@ function FailbackActions({ role }: { role: RoleSummary }) {
 export function LossEffects({ node, role }: { node: string; role: string }) {
   const can = useCan();
   const { data } = useGet<WhatIfAnswer>(can('GET /what-if') ? '/what-if' : null, { down: node });
-  return data ? <Outlooks of={data.roles.filter(item => item.role === role)} label={`If ${node} were lost`} /> : null;
+  return data ? <Outlooks of={data.roles.filter(item => item.role === role)} label={`If ${node} fails`} /> : null;
 }

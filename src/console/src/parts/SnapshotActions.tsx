@@ -15,7 +15,7 @@ const needs: Record<Asked, string> = {
   tags: 'POST /snapshots/{id}/tags', hold: 'POST /snapshots/{id}/hold', release: 'DELETE /snapshots/{id}/hold', forget: 'DELETE /snapshots/{id}', back: 'POST /snapshots/{id}/bring-back',
 };
 
-const names: Record<Asked, string> = { tags: 'Tags…', hold: 'Put on hold…', release: 'Release…', forget: 'Forget…', back: 'Bring back…' };
+const names: Record<Asked, string> = { tags: 'Tags…', hold: 'Place legal hold…', release: 'Release hold…', forget: 'Forget…', back: 'Undelete…' };
 
 /** What can be done with a snapshot as it is. */
 function possible(row: SnapshotRow): Asked[] {
@@ -32,7 +32,7 @@ export function SnapshotActions({ row }: { row: SnapshotRow }) {
   return (
     <>
       <Menu position="bottom-end" withinPortal>
-        <Menu.Target><Button size="compact-xs" variant="default" aria-label={`Change ${row.id.slice(0, 8)}`}>Change</Button></Menu.Target>
+        <Menu.Target><Button size="compact-xs" variant="default" aria-label={`Actions for ${row.id.slice(0, 8)}`}>Actions</Button></Menu.Target>
         <Menu.Dropdown>{offered.map(act => <Menu.Item key={act} onClick={() => setAsked(act)}>{names[act]}</Menu.Item>)}</Menu.Dropdown>
       </Menu>
       {asked && <SnapshotDialog row={row} act={asked} onClose={() => setAsked(null)} />}
@@ -55,16 +55,16 @@ function SnapshotDialog({ row, act, onClose }: { row: SnapshotRow; act: Asked; o
     });
     told(answer, 'Done.');
   };
-  const verbs: Record<Asked, string> = { tags: 'Keep', hold: 'Put on hold', release: 'Release', forget: 'Forget', back: 'Bring back' };
+  const verbs: Record<Asked, string> = { tags: 'Save', hold: 'Place legal hold', release: 'Release hold', forget: 'Forget', back: 'Undelete' };
   const destroys = act === 'forget' || act === 'release';
   return (
     <ConfirmDialog title={`${names[act].replace('…', '')}: ${short}`} verb={verbs[act]} typed={destroys ? short : undefined} secondPerson={secondPerson} onConfirm={make} onClose={onClose}>
       <Text size="sm">Snapshot of {row.host}, taken {moment(row.taken, true)}: {row.paths.join(', ')}</Text>
-      {act === 'tags' && <TextInput label="Tags" description="Separated by commas." value={tags} onChange={event => setTags(event.currentTarget.value)} spellCheck={false} data-autofocus />}
-      {act === 'hold' && <Text size="sm">While it is on hold no rule and nobody forgets it.</Text>}
-      {act === 'release' && <Text size="sm">The rules of its policy count for it again, and may forget it soon.</Text>}
-      {act === 'forget' && <Select label="It can be brought back for" value={delay} onChange={value => setDelay(value ?? '7d')} data={[{ value: '7d', label: '7 days' }, { value: '30d', label: '30 days' }, { value: '1d', label: '1 day' }, { value: '0s', label: 'not at all' }]} />}
-      {act !== 'back' && act !== 'forget' && <Text size="xs" c="dimmed">A changed snapshot gets a new id.</Text>}
+      {act === 'tags' && <TextInput label="Tags" description="Comma-separated." value={tags} onChange={event => setTags(event.currentTarget.value)} spellCheck={false} data-autofocus />}
+      {act === 'hold' && <Text size="sm">Neither retention rules nor users can forget a snapshot on legal hold.</Text>}
+      {act === 'release' && <Text size="sm">Retention rules apply again and may remove this snapshot.</Text>}
+      {act === 'forget' && <Select label="Undelete period" value={delay} onChange={value => setDelay(value ?? '7d')} data={[{ value: '7d', label: '7 days' }, { value: '30d', label: '30 days' }, { value: '1d', label: '1 day' }, { value: '0s', label: 'None (delete immediately)' }]} />}
+      {act !== 'back' && act !== 'forget' && <Text size="xs" c="dimmed">This changes the snapshot ID.</Text>}
     </ConfirmDialog>
   );
 }

@@ -27,7 +27,7 @@ export function VaultDialog({ vault, onClose }: { vault: Vault; onClose: () => v
     let answer = await keep.mutateAsync({ method: 'PUT', path: path`/vaults/${name}`, body: { location, passwordFile, node, revision, ...(onServer && user !== '' ? { login: { user, password: secret } } : {}) } });
     setRevision(undefined); // It is this one's own from here on, also when what follows fails and is tried again.
     if (create) answer = await keep.mutateAsync({ method: 'POST', path: path`/vaults/${name}/create`, body: {} });
-    tell(answer?.message ?? 'Kept.');
+    tell(answer?.message ?? 'Saved.');
     onClose();
   };
   return (
@@ -35,18 +35,18 @@ export function VaultDialog({ vault, onClose }: { vault: Vault; onClose: () => v
       <form onSubmit={event => { event.preventDefault(); void submit().catch(() => undefined); }}>
         <Stack gap="sm">
           <TextInput label="Name" required value={name} readOnly={!isNew} onChange={event => setName(event.currentTarget.value)} spellCheck={false} />
-          <TextInput label="Location" required description="A folder, rest:https://…, or s3:…" value={location} onChange={event => setLocation(event.currentTarget.value)} spellCheck={false} />
-          <TextInput label="Password file" required description="On every node that uses the vault, readable by root alone." value={passwordFile} onChange={event => setPasswordFile(event.currentTarget.value)} spellCheck={false} />
+          <TextInput label="Location" required description="A directory, rest:https://…, or s3:…" value={location} onChange={event => setLocation(event.currentTarget.value)} spellCheck={false} />
+          <TextInput label="Password file" required description="Must exist on every node that uses the vault, readable only by root." value={passwordFile} onChange={event => setPasswordFile(event.currentTarget.value)} spellCheck={false} />
           {onServer && (
             <>
-              <TextInput label={location.startsWith('s3:') ? 'Access key' : 'User'} description={vault.hasLogin ? 'A login is kept; leave this empty to keep it.' : 'For its server. Kept sealed, for jobs and restores.'} value={user} onChange={event => setUser(event.currentTarget.value)} autoComplete="off" spellCheck={false} />
+              <TextInput label={location.startsWith('s3:') ? 'Access key' : 'User'} description={vault.hasLogin ? 'Leave empty to keep the saved credentials.' : 'Server credentials for jobs and restores. Stored encrypted.'} value={user} onChange={event => setUser(event.currentTarget.value)} autoComplete="off" spellCheck={false} />
               {user !== '' && <PasswordInput label={location.startsWith('s3:') ? 'Secret key' : 'Password'} required value={secret} onChange={event => setSecret(event.currentTarget.value)} autoComplete="new-password" />}
             </>
           )}
-          <Select label="Asked on" description="For a vault that not every node reaches." data={nodes} value={node} onChange={setNode} clearable allowDeselect placeholder="any node" clearButtonProps={{ 'aria-label': 'Any node' }} />
-          {isNew && can('POST /vaults/{name}/create') && <Checkbox label="There is none yet: make it" checked={create} onChange={event => setCreate(event.currentTarget.checked)} />}
+          <Select label="Access node" description="Set this if only some nodes can reach the vault." data={nodes} value={node} onChange={setNode} clearable allowDeselect placeholder="any node" clearButtonProps={{ 'aria-label': 'Any node' }} />
+          {isNew && can('POST /vaults/{name}/create') && <Checkbox label="Initialize a new vault at this location" checked={create} onChange={event => setCreate(event.currentTarget.checked)} />}
           <ProblemNote error={keep.error} />
-          <Group justify="flex-end" gap="xs"><Button variant="default" onClick={onClose}>Cancel</Button><Button type="submit" loading={keep.isPending}>Keep</Button></Group>
+          <Group justify="flex-end" gap="xs"><Button variant="default" onClick={onClose}>Cancel</Button><Button type="submit" loading={keep.isPending}>Save</Button></Group>
         </Stack>
       </form>
     </Modal>

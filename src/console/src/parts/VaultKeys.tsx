@@ -21,12 +21,12 @@ export function VaultKeys({ vault }: { vault: string }) {
     <Panel title="Passwords" flush actions={can('POST /vaults/{name}/keys') && <Button size="xs" variant="default" onClick={() => setAdding(true)}>Add password…</Button>}>
       <DataTable<VaultKey> label="Passwords" rows={keys.items} error={keys.error} pending={keys.pending} rowKey={row => row.id} columns={[
         { title: 'Key', cell: row => <span className="mono">{row.id.slice(0, 10)}</span>, look: 'tight' },
-        { title: 'Made by', cell: row => `${row.user}@${row.host}` },
-        { title: 'Made', cell: row => <When at={row.created} />, look: 'tight' },
-        { title: 'Use', cell: row => (row.current ? 'The vault is opened with it here' : 'Opens it too') },
+        { title: 'Created by', cell: row => `${row.user}@${row.host}` },
+        { title: 'Created', cell: row => <When at={row.created} />, look: 'tight' },
+        { title: 'Status', cell: row => (row.current ? 'Used by the cluster' : 'Additional key') },
         { title: '', cell: row => !row.current && (
           <Act size="compact-xs" needs="DELETE /vaults/{name}/keys/{key}" label={`Remove key ${row.id.slice(0, 10)}`} change={{ method: 'DELETE', path: path`/vaults/${vault}/keys/${row.id}` }} touches={[place]}
-            confirm={{ title: `Remove key ${row.id.slice(0, 10)}`, verb: 'Remove', typed: row.id.slice(0, 10), children: <Text size="sm">Its password opens the vault no more: jobs and people that use it are locked out.</Text> }}>Remove</Act>
+            confirm={{ title: `Remove key ${row.id.slice(0, 10)}`, verb: 'Remove', typed: row.id.slice(0, 10), children: <Text size="sm">Jobs and users that use this password lose access to the vault.</Text> }}>Remove</Act>
         ) },
       ]} />
       {adding && <KeyDialog vault={vault} place={place} onClose={() => setAdding(false)} />}
@@ -47,21 +47,21 @@ function KeyDialog({ vault, place, onClose }: { vault: string; place: string; on
     <Modal opened onClose={onClose} title={<Text fw={600}>Add a password to {vault}</Text>}>
       <form onSubmit={event => { event.preventDefault(); if (ready) void submit(); }}>
         <Stack gap="sm">
-          <Radio.Group label="For" value={inFile ? 'file' : 'typed'} onChange={value => setInFile(value === 'file')}>
+          <Radio.Group label="Used by" value={inFile ? 'file' : 'typed'} onChange={value => setInFile(value === 'file')}>
             <Stack gap={6} mt={6}>
-              <Radio value="typed" label="People" description="One to keep in a safe place. It is typed here and kept nowhere." />
-              <Radio value="file" label="Nodes" description="One that is in a file on every node that uses the vault." />
+              <Radio value="typed" label="Administrators" description="A recovery password. Holdfast does not store it, so keep it in a safe place." />
+              <Radio value="file" label="Nodes" description="A password stored in a file on every node that uses the vault." />
             </Stack>
           </Radio.Group>
           {inFile ? (
             <>
               <TextInput label="Password file" required value={passwordFile} onChange={event => setPasswordFile(event.currentTarget.value)} spellCheck={false} />
-              <Checkbox label="Open the vault with it from now on" description="The old password opens it too until its key is removed. Apply the policies that keep to this vault before that." checked={use} onChange={event => setUse(event.currentTarget.checked)} />
+              <Checkbox label="Switch the cluster to this password" description="The old password stays valid. Reapply the policies that use this vault before you remove its key." checked={use} onChange={event => setUse(event.currentTarget.checked)} />
             </>
           ) : (
             <>
               <PasswordInput label="New password" required autoComplete="new-password" value={password} onChange={event => setPassword(event.currentTarget.value)} />
-              <PasswordInput label="The same again" required autoComplete="new-password" value={again} error={again !== '' && again !== password ? 'The two differ.' : undefined} onChange={event => setAgain(event.currentTarget.value)} />
+              <PasswordInput label="Confirm password" required autoComplete="new-password" value={again} error={again !== '' && again !== password ? 'The passwords do not match.' : undefined} onChange={event => setAgain(event.currentTarget.value)} />
             </>
           )}
           <ProblemNote error={add.error} />

@@ -15,7 +15,7 @@ import { told } from './told';
 
 type Work = 'check' | 'prune' | 'forget' | 'copy' | 'repair';
 
-const names: Record<Work, string> = { check: 'Check…', prune: 'Free space…', forget: 'Forget by rules…', copy: 'Copy from a vault…', repair: 'Repair…' };
+const names: Record<Work, string> = { check: 'Check…', prune: 'Prune…', forget: 'Apply retention…', copy: 'Copy from a vault…', repair: 'Repair…' };
 const dialogs: Record<Work, (props: { vault: string; onClose: () => void }) => ReactNode> = { check: CheckDialog, prune: PruneDialog, forget: ForgetDialog, copy: CopyDialog, repair: RepairDialog };
 
 /** What keeps a vault in order and takes its time: each is a job of its own, whose run is shown when it began. */
@@ -71,12 +71,12 @@ function WorkDialog({ vault, what, title, verb, body, rehearsed, danger, childre
         <Stack gap="sm">
           {children}
           <div aria-live="polite">{isSeen && dry.data && <Preview of={dry.data} />}</div>
-          {secondPerson && <TextInput label="Why, for whoever approves it" description="This needs a second person: nothing is done until another administrator approves it." value={reason} maxLength={400} onChange={event => setReason(event.currentTarget.value)} autoComplete="off" />}
+          {secondPerson && <TextInput label="Reason for the request" description="This action runs only after a second administrator approves it." value={reason} maxLength={400} onChange={event => setReason(event.currentTarget.value)} autoComplete="off" />}
           <ProblemNote error={real.error ?? dry.error} />
           <Group justify="flex-end" gap="xs">
             <Button variant="default" onClick={onClose}>Cancel</Button>
-            {rehearsed && <Button variant="default" disabled={!body} loading={dry.isPending} onClick={() => void rehearse()}>Show what it would do</Button>}
-            <Button type="submit" color={danger ? 'red.8' : undefined} disabled={!body || (rehearsed && !isSeen)} loading={real.isPending}>{secondPerson ? `Ask: ${verb}` : verb}</Button>
+            {rehearsed && <Button variant="default" disabled={!body} loading={dry.isPending} onClick={() => void rehearse()}>Dry run</Button>}
+            <Button type="submit" color={danger ? 'red.8' : undefined} disabled={!body || (rehearsed && !isSeen)} loading={real.isPending}>{secondPerson ? `Request approval: ${verb}` : verb}</Button>
           </Group>
         </Stack>
       </form>
@@ -89,12 +89,12 @@ function Preview({ of }: { of: VaultWorkAnswer }) {
     <div className="panel">
       <div className="inside"><Text size="sm">{of.reason}</Text></div>
       {of.snapshots && (
-        <DataTable<JudgedSnapshot> label="What becomes of each snapshot" rows={of.snapshots} rowKey={row => row.id} empty="The vault has no snapshots." columns={[
-          { title: 'Then', cell: row => <State of={row.stays ? 'stays' : 'goes'} tone={row.stays ? 'ok' : 'warn'} />, look: 'tight' },
-          { title: 'Taken', cell: row => moment(row.taken), look: 'tight' },
+        <DataTable<JudgedSnapshot> label="Retention preview" rows={of.snapshots} rowKey={row => row.id} empty="The vault has no snapshots." columns={[
+          { title: 'Action', cell: row => <State of={row.stays ? 'keep' : 'forget'} tone={row.stays ? 'ok' : 'warn'} />, look: 'tight' },
+          { title: 'Created', cell: row => moment(row.taken), look: 'tight' },
           { title: 'Host', cell: row => row.host },
           { title: 'Paths', cell: row => row.paths.join(', ') },
-          { title: 'Because', cell: row => row.because.join(', ') || 'no rule keeps it' },
+          { title: 'Reason', cell: row => row.because.join(', ') || 'no matching rule' },
         ]} />
       )}
       {of.found && of.found.length > 0 && <div className="inside">{of.found.map(sentence => <Text key={sentence} size="sm" style={{ overflowWrap: 'anywhere' }}>{sentence}</Text>)}</div>}
@@ -107,12 +107,12 @@ function CheckDialog({ vault, onClose }: { vault: string; onClose: () => void })
   const [read, setRead] = useState('');
   return (
     <WorkDialog vault={vault} what="check" title={`Check ${vault}`} verb="Check" body={read ? { read } : {}} onClose={onClose}>
-      <Text size="sm">Finds out whether everything that snapshots need is there. What is read is compared with its hash, too.</Text>
-      <Radio.Group label="Read" value={read} onChange={setRead}>
+      <Text size="sm">Checks that all data referenced by snapshots exists. Data that is read is also verified against its hash.</Text>
+      <Radio.Group label="Data to read" value={read} onChange={setRead}>
         <Stack gap={6} mt={6}>
-          <Radio value="" label="No data" description="Quick: lists are compared." />
-          <Radio value="10%" label="A tenth of the data" />
-          <Radio value="100%" label="All data" description="As long as reading the whole vault takes." />
+          <Radio value="" label="Metadata only" description="Fastest." />
+          <Radio value="10%" label="10% of the data" />
+          <Radio value="100%" label="All data" description="Reads the entire vault." />
         </Stack>
       </Radio.Group>
     </WorkDialog>
@@ -122,9 +122,9 @@ function CheckDialog({ vault, onClose }: { vault: string; onClose: () => void })
 function PruneDialog({ vault, onClose }: { vault: string; onClose: () => void }) {
   const [maxUnused, setMaxUnused] = useState('5%');
   return (
-    <WorkDialog vault={vault} what="prune" title={`Free space in ${vault}`} verb="Free space" rehearsed body={maxUnused.trim() ? { maxUnused: maxUnused.trim() } : null} onClose={onClose}>
-      <Text size="sm">Removes what no snapshot needs. No snapshot goes by it.</Text>
-      <TextInput label="Unused data that may stay" description="A share such as 5%, or a size such as 200M. Less takes longer." value={maxUnused} onChange={event => setMaxUnused(event.currentTarget.value)} maw={300} />
+    <WorkDialog vault={vault} what="prune" title={`Prune ${vault}`} verb="Prune" rehearsed body={maxUnused.trim() ? { maxUnused: maxUnused.trim() } : null} onClose={onClose}>
+      <Text size="sm">Deletes data that no snapshot references. Snapshots are kept.</Text>
+      <TextInput label="Maximum unused data" description="A percentage such as 5%, or a size such as 200M. Lower values take longer." value={maxUnused} onChange={event => setMaxUnused(event.currentTarget.value)} maw={300} />
     </WorkDialog>
   );
 }
@@ -137,12 +137,12 @@ function ForgetDialog({ vault, onClose }: { vault: string; onClose: () => void }
   const [delay, setDelay] = useState('7d');
   const given = Object.fromEntries(Object.entries(keep).filter(([, text]) => text.trim() !== ''));
   return (
-    <WorkDialog vault={vault} what="forget" title={`Forget snapshots of ${vault} by rules`} verb="Forget" rehearsed danger body={Object.keys(given).length > 0 ? { keep: given, host: host.trim() || null, delay } : null} onClose={onClose}>
-      <Text size="sm">Of each host and what it backs up, so many stay; the others go, but for those on legal hold. Policies prune what is theirs by themselves.</Text>
+    <WorkDialog vault={vault} what="forget" title={`Apply retention to ${vault}`} verb="Forget" rehearsed danger body={Object.keys(given).length > 0 ? { keep: given, host: host.trim() || null, delay } : null} onClose={onClose}>
+      <Text size="sm">The rules apply to each host and set of paths. All other snapshots are forgotten unless they are on legal hold. Policies apply their own retention automatically.</Text>
       <Group gap="xs" align="flex-end">{rules.map(rule => <TextInput key={rule} label={`Keep ${rule}`} inputMode="numeric" w={110} value={keep[rule] ?? ''} onChange={event => setKeep({ ...keep, [rule]: event.currentTarget.value })} />)}</Group>
       <Group gap="xs" align="flex-end">
-        <TextInput label="Only of host" placeholder="every host" value={host} onChange={event => setHost(event.currentTarget.value)} spellCheck={false} />
-        <Select label="They can be brought back for" value={delay} onChange={value => setDelay(value ?? '7d')} data={[{ value: '7d', label: '7 days' }, { value: '30d', label: '30 days' }, { value: '1d', label: '1 day' }, { value: '0s', label: 'not at all' }]} />
+        <TextInput label="Host" placeholder="all hosts" value={host} onChange={event => setHost(event.currentTarget.value)} spellCheck={false} />
+        <Select label="Undelete period" value={delay} onChange={value => setDelay(value ?? '7d')} data={[{ value: '7d', label: '7 days' }, { value: '30d', label: '30 days' }, { value: '1d', label: '1 day' }, { value: '0s', label: 'None (delete immediately)' }]} />
       </Group>
     </WorkDialog>
   );
@@ -163,19 +163,19 @@ function CopyDialog({ vault, onClose }: { vault: string; onClose: () => void }) 
   const body = from === null || (part === 'some' && snapshots.length === 0) ? null : part === 'all' ? { from } : part === 'some' ? { from, snapshots } : { from, nodes, sharedVolumes: volumes };
   return (
     <WorkDialog vault={vault} what={part === 'seed' ? 'seed' : 'copy'} title={`Copy into ${vault}`} verb="Copy" rehearsed={part === 'seed'} body={body} onClose={onClose}>
-      <Select label="From" data={others} value={from} onChange={choose} nothingFoundMessage="No other vault is known." maw={300} required />
-      <Radio.Group label="What" value={part} onChange={value => setPart(value as Part)}>
+      <Select label="Source vault" data={others} value={from} onChange={choose} nothingFoundMessage="No other vault is registered." maw={300} required />
+      <Radio.Group label="Scope" value={part} onChange={value => setPart(value as Part)}>
         <Stack gap={6} mt={6}>
-          <Radio value="all" label="All snapshots" description="What is there already is not copied again." />
-          <Radio value="some" label="Some snapshots" />
-          {can('POST /vaults/{name}/seed') && <Radio value="seed" label="What it needs to begin with" description="A complete backup of every node and shared volume, or of those that you choose, and nothing if one is missing." />}
+          <Radio value="all" label="All snapshots" description="Existing data is skipped." />
+          <Radio value="some" label="Selected snapshots" />
+          {can('POST /vaults/{name}/seed') && <Radio value="seed" label="Initial seed" description="One complete backup of each selected node and shared volume. Nothing is copied if one is missing." />}
         </Stack>
       </Radio.Group>
       {part === 'some' && <Choice label="Snapshots" known={there.map(row => ({ value: row.id, label: `${moment(row.taken)} ${row.host}: ${row.paths.join(', ')} (${row.id.slice(0, 8)})` }))} value={snapshots} onChange={setSnapshots} />}
       {part === 'seed' && (
         <>
-          <Choice label="Nodes" placeholder="every node that made one" known={known(there.map(row => row.node ?? row.host))} value={nodes} onChange={setNodes} />
-          <Choice label="Shared volumes" placeholder="every one that was there" known={known(there.flatMap(row => row.sharedVolumes))} value={volumes} onChange={setVolumes} />
+          <Choice label="Nodes" placeholder="all nodes with backups" known={known(there.map(row => row.node ?? row.host))} value={nodes} onChange={setNodes} />
+          <Choice label="Shared volumes" placeholder="all shared volumes" known={known(there.flatMap(row => row.sharedVolumes))} value={volumes} onChange={setVolumes} />
         </>
       )}
     </WorkDialog>
@@ -197,14 +197,14 @@ function RepairDialog({ vault, onClose }: { vault: string; onClose: () => void }
   const body = part === 'packs' ? (packs.length > 0 ? { part, packs } : null) : { part };
   return (
     <WorkDialog vault={vault} what="repair" title={`Repair ${vault}`} verb="Repair" rehearsed danger body={body} onClose={onClose}>
-      <Radio.Group label="What, in this order" value={part} onChange={setPart}>
+      <Radio.Group label="Part to repair (in this order)" value={part} onChange={setPart}>
         <Stack gap={6} mt={6}>
-          <Radio value="index" label="The index" description="Made to say what is in the packs." />
-          <Radio value="packs" label="Packs" description="What can still be read is taken out of damaged ones." />
-          <Radio value="snapshots" label="Snapshots" description="Those that lost data are written anew with what is left." />
+          <Radio value="index" label="Index" description="Rebuilds the index from the pack files." />
+          <Radio value="packs" label="Packs" description="Salvages readable data from damaged packs." />
+          <Radio value="snapshots" label="Snapshots" description="Rewrites damaged snapshots without the missing data." />
         </Stack>
       </Radio.Group>
-      {part === 'packs' && <Choice label="Damaged packs" placeholder="their ids, as a check names them" known={[]} value={packs} onChange={setPacks} />}
+      {part === 'packs' && <Choice label="Damaged packs" placeholder="pack IDs from a vault check" known={[]} value={packs} onChange={setPacks} />}
     </WorkDialog>
   );
 }

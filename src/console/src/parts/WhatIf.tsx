@@ -20,12 +20,12 @@ export function WhatIf({ nodes }: { nodes: string[] }) {
   const answer = useGet<WhatIfAnswer>(down.length > 0 ? '/what-if' : null, { down: down.join(',') });
   const failures = useGet<FailureOutlook[]>(can('GET /failures') && nodes.length > 1 ? '/failures' : null);
   return (
-    <Panel title="What if">
+    <Panel title="Failure analysis">
       <Stack gap="sm">
         {nodes.length > few
-          ? <MultiSelect label="If these nodes were lost:" data={nodes} value={down} onChange={setDown} searchable clearable clearButtonProps={{ 'aria-label': 'No node' }} maw={500} />
+          ? <MultiSelect label="If these nodes fail:" data={nodes} value={down} onChange={setDown} searchable clearable clearButtonProps={{ 'aria-label': 'Clear selection' }} maw={500} />
           : (
-            <Checkbox.Group value={down} onChange={setDown} label="If these nodes were lost:">
+            <Checkbox.Group value={down} onChange={setDown} label="If these nodes fail:">
               <Group gap="md" mt={6}>{nodes.map(node => <Checkbox key={node} value={node} label={node} size="sm" />)}</Group>
             </Checkbox.Group>
           )}
@@ -34,18 +34,18 @@ export function WhatIf({ nodes }: { nodes: string[] }) {
           {down.length > 0 && answer.data && (
             <Stack gap={6}>
               <Text size="sm">Store: <State of={answer.data.store} /> {answer.data.votes}</Text>
-              <Outlooks of={answer.data.roles} label="What each role would do" />
+              <Outlooks of={answer.data.roles} label="Effect on each role" />
             </Stack>
           )}
         </div>
         {failures.data && (
           <div className="panel">
-            <DataTable label={nodes.length > few ? 'Each loss of one node' : 'Each loss of one or two nodes'} rows={failures.data} rowKey={row => row.down.join(',')} columns={[
-              { title: 'Lost', cell: row => row.down.join(' and '), look: 'tight' },
+            <DataTable label={nodes.length > few ? 'Single-node failures' : 'One- and two-node failures'} rows={failures.data} rowKey={row => row.down.join(',')} columns={[
+              { title: 'Failed nodes', cell: row => row.down.join(' and '), look: 'tight' },
               { title: 'Store', cell: row => <State of={row.store} />, look: 'tight' },
-              { title: 'Moves', cell: row => some(row.moves) || '–' },
+              { title: 'Fails over', cell: row => some(row.moves) || '–' },
               { title: 'Offline', cell: row => some(row.offline) || '–' },
-              { title: 'Waits for your word', cell: row => some(row.needsWord) || '–' },
+              { title: 'Needs manual fencing', cell: row => some(row.needsWord) || '–' },
             ]} />
           </div>
         )}

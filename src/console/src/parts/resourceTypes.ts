@@ -11,39 +11,39 @@ export interface PropertyField {
 
 /** What the guided form asks for each type. Everything else a type can have is in the text; the service checks both alike. */
 export const resourceTypes: { type: string; text: string; fields: PropertyField[] }[] = [
-  { type: 'process', text: 'Program', fields: [
+  { type: 'process', text: 'Process', fields: [
     { name: 'command', label: 'Command', kind: 'command', required: true, example: '/usr/sbin/nginx -g "daemon off;"', help: 'The program and its arguments; it must stay in the foreground.' },
-    { name: 'user', label: 'Account', example: 'nobody', help: 'The default is nobody; write root to run as root.' },
+    { name: 'user', label: 'Run as user', example: 'nobody', help: 'The default is nobody; enter root to run as root.' },
     { name: 'directory', label: 'Working directory', example: '/' },
   ] },
-  { type: 'service', text: 'Service of systemd', fields: [{ name: 'service', label: 'Service', required: true, example: 'nginx', help: 'It must not be enabled: the cluster starts it.' }] },
-  { type: 'ip-address', text: 'Virtual address', fields: [
+  { type: 'service', text: 'systemd service', fields: [{ name: 'service', label: 'Service', required: true, example: 'nginx', help: 'Disable the unit in systemd; the cluster starts it.' }] },
+  { type: 'ip-address', text: 'Virtual IP address', fields: [
     { name: 'address', label: 'Address with prefix length', required: true, example: '10.0.0.100/24' },
-    { name: 'interface', label: 'Interface', help: 'The default is the one that has an address in the same subnet.' },
+    { name: 'interface', label: 'Interface', help: 'Defaults to the interface with an address in the same subnet.' },
   ] },
   { type: 'disk', text: 'Shared disk', fields: [
     { name: 'device', label: 'Device', required: true, example: 'UUID=…', help: 'UUID=…, a path under /dev, or an image file.' },
-    { name: 'target', label: 'Mounted on', required: true, example: '/srv/data' },
-    { name: 'fence', label: 'After an owner was lost', choices: ['reservation', 'operator', 'power', 'lease'], help: 'Without a choice: reservation where the disk has it, else operator. reservation has the disk itself refuse what the lost owner writes; operator waits for somebody to confirm that it is off; power has it switched off by its power switch, which its settings name; lease trusts the leash.' },
+    { name: 'target', label: 'Mount point', required: true, example: '/srv/data' },
+    { name: 'fence', label: 'Fencing method', choices: ['reservation', 'operator', 'power', 'lease'], help: 'reservation: the disk rejects writes from the failed owner. operator: wait for manual confirmation. power: use the node’s fence device. lease: rely on self-fencing. Defaults to reservation if the disk supports it, otherwise operator.' },
   ] },
   { type: 'network-name', text: 'Network name', fields: [
     { name: 'name', label: 'Name', required: true, example: 'files.example.com' },
-    { name: 'server', label: 'Name server for updates', help: 'Without one the name is only in the hosts files of the nodes.' },
+    { name: 'server', label: 'DNS server for dynamic updates', help: 'If empty, the name is added only to the hosts file of each node.' },
   ] },
   { type: 'script', text: 'Script', fields: [
-    { name: 'online', label: 'Online', kind: 'command', required: true, example: '/srv/hook start' },
-    { name: 'check', label: 'Check', kind: 'command', example: '/srv/hook check' },
-    { name: 'offline', label: 'Offline', kind: 'command', required: true, example: '/srv/hook stop' },
-    { name: 'user', label: 'Account', example: 'nobody' },
+    { name: 'online', label: 'Start command', kind: 'command', required: true, example: '/srv/hook start' },
+    { name: 'check', label: 'Health check command', kind: 'command', example: '/srv/hook check' },
+    { name: 'offline', label: 'Stop command', kind: 'command', required: true, example: '/srv/hook stop' },
+    { name: 'user', label: 'Run as user', example: 'nobody' },
   ] },
   { type: 'file-share', text: 'File share', fields: [
     { name: 'protocol', label: 'Protocol', required: true, choices: ['nfs', 'smb'] },
-    { name: 'path', label: 'Folder', required: true, example: '/srv/data/share', help: 'On a disk of the role that this depends on.' },
-    { name: 'clients', label: 'Clients (nfs)', kind: 'list', example: '10.0.0.0/24' },
+    { name: 'path', label: 'Directory', required: true, example: '/srv/data/share', help: 'Must be on a disk resource that this share depends on.' },
+    { name: 'clients', label: 'NFS clients', kind: 'list', example: '10.0.0.0/24' },
   ] },
-  { type: 'ocf', text: 'Agent of resource-agents', fields: [{ name: 'agent', label: 'Agent', required: true, example: 'ocf:heartbeat:IPaddr2', help: 'It runs as root. Its parameters go into the text.' }] },
+  { type: 'ocf', text: 'OCF resource agent', fields: [{ name: 'agent', label: 'Agent', required: true, example: 'ocf:heartbeat:IPaddr2', help: 'Runs as root. Add its parameters in the YAML editor.' }] },
   { type: 'vault-server', text: 'Vault server', fields: [
-    { name: 'path', label: 'Folder', required: true, example: '/srv/vaults' },
+    { name: 'path', label: 'Directory', required: true, example: '/srv/vaults' },
     { name: 'port', label: 'Port', example: '8000' },
     { name: 'append-only', label: 'Append only', choices: ['no', 'yes'] },
   ] },

@@ -9,7 +9,7 @@ export function told(answer: unknown, otherwise: string): boolean {
     return true;
   }
   for (const path of ['/approvals', '/overview']) void invalidate(queries, path);
-  tell('Nothing was done yet: it waits for a second person. See Approvals.', 'warn');
+  tell('Not executed yet: the request needs approval by a second administrator. See Approvals.', 'warn');
   return false;
 }
 
