@@ -30,9 +30,9 @@ internal sealed class Asking(RepositoryDatabase database)
         await OperationsAsync("thing", _ => new(Thing: Any("thing-", 200)));
         await OperationsAsync("job, failed, of a month", _ => new(Job: Any("job-", 200), State: "failed") { From = newest.AddDays(-60), To = newest.AddDays(-30) });
         await OperationsAsync("state, node and kind", _ => new(State: "failed", Node: Any("node-", 5), Kind: "backup"));
-        await OperationsAsync("what there is none of (kind and node)", _ => new(Kind: "check", Node: "node-9"));
-        await OperationsAsync("what there is none of in the commonest state", _ => new(State: "completed", Node: "node-9"));
-        await OperationsAsync("proofs of a thing by a policy", _ => new(Kind: "proof", Policy: Any("policy-", 10), Thing: Any("thing-", 200)));
+        await OperationsAsync("no match (kind and node)", _ => new(Kind: "check", Node: "node-9"));
+        await OperationsAsync("no match in the most common state", _ => new(State: "completed", Node: "node-9"));
+        await OperationsAsync("verifications by item and policy", _ => new(Kind: "proof", Policy: Any("policy-", 10), Thing: Any("thing-", 200)));
         await AskAsync("operations: one by its id", async i => await database.Operations.FindAsync($"job-{i % 200}:r{i * 1000}", default) is null ? 0 : 1);
         await AskAsync("operations: count of a day by state", async _ => (await database.Operations.CountAsync(newest.AddDays(-1), default)).Count);
         await EventsAsync("all", _ => new());
@@ -41,7 +41,7 @@ internal sealed class Asking(RepositoryDatabase database)
         await EventsAsync("role", _ => new(Role: Any("job-", 200)));
         await EventsAsync("node, in the middle", _ => new(Node: Any("node-", 5)) { To = oldest + ((newest - oldest) * _random.NextDouble()) });
         await EventsAsync("a common text", _ => new(Text: "attempt 1"));
-        await EventsAsync("a text that is nowhere", _ => new(Text: "needle"));
+        await EventsAsync("text without a match", _ => new(Text: "needle"));
         await EventsAsync("role and text", _ => new(Role: Any("job-", 200), Text: "9"));
         await AskAsync("events: the stream", async _ => (await database.Events.AfterAsync(_random.Next(1_000_000), 100, default)).Length);
         await AskAsync("audit: all", async _ => (await database.Audit.ListAsync(new(), default)).Items.Length);
