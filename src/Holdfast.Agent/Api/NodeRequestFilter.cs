@@ -9,6 +9,8 @@ namespace Holdfast.Agent.Api;
 /// </summary>
 internal static class NodeRequestFilter
 {
+    private const string RunJob = "POST /v1/jobs/{job}/run";
+
     private static readonly Dictionary<string, string[]> QueryParameters = new()
     {
         ["POST /v1/apply"] = ["dryRun"],
@@ -58,7 +60,9 @@ internal static class NodeRequestFilter
             {
                 var route = $"{http.Request.Method} {endpoint.RoutePattern.RawText}";
                 RequestValidator.ValidateQuery(http.Request.Query, QueryParameters.GetValueOrDefault(route, []));
-                if (!RoutesWithBody.Contains(route))
+                if (route == RunJob)
+                    await ValidateRunAsync(http);
+                else if (!RoutesWithBody.Contains(route))
                     RequestValidator.ValidateEmpty(await RequestValidator.PeekJsonAsync(http));
             }
         }
@@ -70,4 +74,8 @@ internal static class NodeRequestFilter
 
         await next(http);
     }
+
+    // The management service sends an unused "reason", and its process can be older than the agent during an upgrade.
+    private static async Task ValidateRunAsync(HttpContext http) =>
+        RequestValidator.ValidateFields(await RequestValidator.PeekJsonAsync(http), ApiJson.Default.JobPauseRequest);
 }

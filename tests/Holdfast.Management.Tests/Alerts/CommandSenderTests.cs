@@ -51,7 +51,7 @@ public sealed class CommandSenderTests : IDisposable
 
         var failure = await Assert.ThrowsAsync<AlertDeliveryException>(() => _sender.SendAsync(Command($"sleep 1000 & echo $! > {file}; wait") with { TimeoutSeconds = 2 }, Deliveries.Some(), CancellationToken.None));
 
-        Assert.Contains("exited with 137", failure.Reason, StringComparison.Ordinal);
+        Assert.Contains("exited with code 137", failure.Reason, StringComparison.Ordinal);
         var child = (await File.ReadAllTextAsync(file)).Trim();
         // Killed; whether somebody has reaped it is another matter.
         Assert.True(!File.Exists($"/proc/{child}/stat") || (await File.ReadAllTextAsync($"/proc/{child}/stat")).Contains(") Z ", StringComparison.Ordinal));
