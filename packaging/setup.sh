@@ -24,7 +24,7 @@ declare -A package_of=(
   [node]=nodejs [npm]=npm [chromium]=chromium [chromium-headless-shell]=chromium-headless-shell
   [smbd]=samba [smbclient]=smbclient [ganesha.nfsd]=nfs-ganesha [/usr/lib/x86_64-linux-gnu/ganesha/libfsalvfs.so]=nfs-ganesha-vfs [nfs-cp]=libnfs-utils [/usr/lib/python3/dist-packages/samba/__init__.py]=python3-samba
   [/usr/lib/python3/dist-packages/aiosmtpd/smtp.py]=python3-aiosmtpd
-  [qemu-system-x86_64]=qemu-system-x86 [cpio]=cpio [depmod]=kmod [lvcreate]=lvm2 [iscsid]=open-iscsi
+  [qemu-system-x86_64]=qemu-system-x86 [cpio]=cpio [depmod]=kmod [lvcreate]=lvm2 [iscsid]=open-iscsi [tgtd]=tgt
   [swift-proxy-server]=swift-proxy [swift-account-server]=swift-account [swift-container-server]=swift-container [swift-object-server]=swift-object [memcached]=memcached
 )
 # What the tests of resource types run: cluster agents, a service of systemd's, a name server, file servers and their clients, a power switch's agent.
@@ -38,7 +38,7 @@ database_needs=(restic mariadbd mariadb-install-db mariadb-backup mbstream maria
 # What the tests of the management service run: a mail server.
 management_needs=(/usr/lib/python3/dist-packages/aiosmtpd/smtp.py)
 # What the tests run that need a kernel of their own: a virtual machine, and LVM in it.
-machine_needs=(qemu-system-x86_64 cpio depmod lvcreate iscsid)
+machine_needs=(qemu-system-x86_64 cpio depmod lvcreate iscsid tgtd)
 # What hosts with wall clocks of their own run under.
 clock_needs=(/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1)
 # What ./build runs for the console, and what its tests run.
@@ -154,7 +154,7 @@ install_packages() (
   say "Installing ${wanted[*]}: $(awk -F "' " '/^\x27/ { split($2, part, " "); bytes += part[2]; count++ } END { printf "%d package(s), %.1f MB to fetch", count, bytes / 1e6 }' <<<"$uris"). Their services are not started."
 
   # Holdfast or the tests run these: the packages' own units would take their ports at the next boot.
-  declare -A units_of=([etcd]=etcd [nginx]=nginx [named]=named [smbd]="smbd nmbd samba-ad-dc" [ganesha.nfsd]="nfs-ganesha rpcbind" [memcached]=memcached [iscsid]="iscsid open-iscsi"
+  declare -A units_of=([etcd]=etcd [nginx]=nginx [named]=named [smbd]="smbd nmbd samba-ad-dc" [ganesha.nfsd]="nfs-ganesha rpcbind" [memcached]=memcached [iscsid]="iscsid open-iscsi" [tgtd]=tgt
     [swift-proxy-server]=swift-proxy [swift-account-server]="swift-account swift-account-auditor swift-account-reaper swift-account-replicator"
     [swift-container-server]="swift-container swift-container-auditor swift-container-replicator swift-container-sharder swift-container-sync swift-container-updater"
     [swift-object-server]="swift-object swift-object-auditor swift-object-expirer swift-object-reconstructor swift-object-replicator swift-object-updater")

@@ -6,7 +6,7 @@ using Holdfast.Leash.Protocol;
 namespace Holdfast.Leash.Reservations;
 
 /// <summary>
-/// A disk that can be reserved, by the kernel's own calls (linux/pr.h), which serve SCSI, NVMe and the paths of a multipath device alike. Those that read
+/// One path to a disk that can be reserved, by the kernel's own calls (linux/pr.h), which serve SCSI and NVMe alike. Those that read
 /// came with Linux 6.19; before, a SCSI disk is asked by its own command, and an NVMe disk cannot be used.
 /// </summary>
 internal sealed unsafe class ReservableDisk : IDisposable
@@ -24,23 +24,34 @@ internal sealed unsafe class ReservableDisk : IDisposable
 
     private readonly int _fd;
 
-    private ReservableDisk(int fd) => _fd = fd;
+    private ReservableDisk(int fd, string path) => (_fd, Path) = (fd, path);
 
-    /// <summary>Opens the disk that a device is on; null when it cannot be opened.</summary>
-    public static ReservableDisk? Open(string device)
+    public string Path { get; }
+
+    /// <summary>Opens one path to a disk (see <see cref="DiskTopology"/>); null when it cannot be opened.</summary>
+    public static ReservableDisk? Open(string path)
     {
         // For reading: udev looks at every device anew that was open for writing.
-        var fd = DiskOf(device) is { } disk ? Libc.Open(disk, Libc.O_RDONLY | Libc.O_NONBLOCK) : -1;
-        return fd >= 0 ? new(fd) : null;
+        var fd = Libc.Open(path, Libc.O_RDONLY | Libc.O_NONBLOCK);
+        return fd >= 0 ? new(fd, path) : null;
     }
 
-    /// <summary>Whether nothing else is on the disk: no partition, and no logical volume. The device mapper's paths of one disk are that disk.</summary>
-    public static bool IsWhole(string device) =>
-        FolderOf(device) is { } folder && !File.Exists($"{folder}/partition")
-        && (!File.Exists($"{folder}/dm/uuid") || File.ReadAllText($"{folder}/dm/uuid").StartsWith("mpath-", StringComparison.Ordinal));
-
     /// <summary>Who is registered, and who holds it; null when the disk has no reservations or cannot be asked.</summary>
-    public DiskReservation? Read() => ReadByKernel() ?? ReadByCommand();
+    public DiskReservation? Read()
+    {
+        var present = ReadByKernel() ?? ReadByCommand();
+        return present is { Keys.Count: 0 } && LacksPersistence() ? null : present;
+    }
+
+    /// <summary>
+    /// Linux registers with APTPL, which a target refuses unless REPORT CAPABILITIES has PTPL_C. tgt is such a target:
+    /// it would forget the reservation when it restarts.
+    /// </summary>
+    private bool LacksPersistence()
+    {
+        var capabilities = stackalloc byte[8];
+        return Ask(2, capabilities, 8) && (capabilities[2] & 1) == 0;
+    }
 
     private DiskReservation? ReadByKernel()
     {
@@ -62,7 +73,7 @@ internal sealed unsafe class ReservableDisk : IDisposable
         return new(keys, isHeld ? new(BinaryPrimitives.ReadUInt64BigEndian(new(answer + 8, 8))) : null);
     }
 
-    /// <summary>Registers this machine, by every path, whatever it was registered as before. Returns 0, the disk's own code, or -1 with the error in <see cref="Libc.Errno"/>.</summary>
+    /// <summary>Registers this path, whatever it was registered as before. Returns 0, the disk's own code, or -1 with the error in <see cref="Libc.Errno"/>.</summary>
     public int Register(ReservationKey key)
     {
         var change = new Registration { NewKey = key.Value, Flags = IgnoreExistingKey };
@@ -118,25 +129,6 @@ internal sealed unsafe class ReservableDisk : IDisposable
         }
 
         return false;
-    }
-
-    /// <summary>The kernel reserves no partitions: the disk that they are on is what has reservations.</summary>
-    private static string? DiskOf(string device) =>
-        FolderOf(device) is not { } folder ? null
-        : !File.Exists($"{folder}/partition") ? device
-        : File.ReadLines($"{folder}/../uevent").FirstOrDefault(line => line.StartsWith("DEVNAME=", StringComparison.Ordinal)) is { } name ? $"/dev/{name[8..]}" : null;
-
-    private static string? FolderOf(string device)
-    {
-        Libc.Stat found;
-        fixed (byte* path = Libc.Text(device))
-        {
-            if (Libc.stat(path, &found) != 0 || (found.Mode & 0xF000) != 0x6000) return null;
-        }
-
-        var (major, minor) = (((found.SpecialDevice >> 8) & 0xfff) | ((found.SpecialDevice >> 32) & ~0xffful), (found.SpecialDevice & 0xff) | ((found.SpecialDevice >> 12) & ~0xfful & 0xffffffff));
-        var link = new DirectoryInfo($"/sys/dev/block/{major}:{minor}");
-        return link.Exists ? link.ResolveLinkTarget(returnFinalTarget: true)?.FullName : null; // A container may not have it.
     }
 
     /// <summary>struct pr_registration.</summary>

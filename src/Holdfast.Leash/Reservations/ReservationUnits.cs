@@ -62,28 +62,29 @@ internal sealed class ReservationUnits(LeashShell shell)
 
     private void Released(ReservationUnit unit, string? problem, Action<Refusal?> answer)
     {
-        if (problem is not null) Log.Write("reservation-left", $"{unit.Unit}: {unit.Device} is still reserved, which its next owner ends: {problem}");
+        if (problem is not null) Log.Write("reservation-left", $"{unit.Unit}: {unit.Device} may stay reserved until its next owner preempts the key: {problem}");
         shell.Remove(unit);
         answer(null);
     }
 
     private static string? GiveBack(ReservationUnit unit)
     {
-        using var disk = ReservableDisk.Open(unit.Device);
-        if (disk is null) return $"it cannot be opened: {Libc.LastError}";
+        using var disk = DiskPaths.Open(unit.Device);
+        if (disk is null) return "it cannot be opened on any path";
         var result = disk.Unregister(unit.Key);
-        return result == 0 || ReservableDisk.IsConflict(result) ? null : Describe(result); // In conflict: it is another's by now.
+        return result != 0 ? Describe(result) : disk.Skipped.Count > 0 ? $"{string.Join(", ", disk.Skipped)} did not respond" : null;
     }
 
     private static Refusal? Take(ReservationUnit unit)
     {
-        using var disk = ReservableDisk.Open(unit.Device);
-        if (disk is null) return Refusal.Failure($"{unit.Device} cannot be opened: {Libc.LastError}.");
+        using var disk = DiskPaths.Open(unit.Device);
+        if (disk is null) return Refusal.Failure($"{unit.Device} cannot be opened on any path.");
 
         // First registered, then read: of two that do so at once at least one sees the other, and the older gives way. Whoever is registered may write, so
         // this one is taken back when it does.
         var result = disk.Register(unit.Key);
         if (result != 0) return Refusal.Failure($"{unit.Device} does not register this machine: {Describe(result)}.");
+        foreach (var path in disk.Skipped) Log.Write("path-skipped", $"{unit.Device}: path {path} is down and was not registered");
         for (var round = 0; round < Rounds; round++)
         {
             if (disk.Read() is not { } present) return GiveUp(Refusal.Failure($"{unit.Device} does not say who has it reserved."));

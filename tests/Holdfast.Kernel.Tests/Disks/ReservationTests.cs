@@ -99,7 +99,7 @@ public sealed class ReservationTests(VirtualMachine machine)
         await test(a, b);
     }, name);
 
-    private sealed class Node(RunningLeash leash, string name, string device) : IAsyncDisposable
+    internal sealed class Node(RunningLeash leash, string name, string device) : IAsyncDisposable
     {
         public RunningLeash Leash => leash;
 

@@ -15,9 +15,9 @@ internal sealed class SharedDisk : IAsyncDisposable
     /// <summary>Gets the disk's devices, one for each machine.</summary>
     public string[] Paths { get; }
 
-    public static async Task<SharedDisk> CreateAsync()
-    {
-        await ShellAsync("""
+    /// <summary>Loads the drivers and starts the iSCSI initiator.</summary>
+    public static Task PrepareAsync() =>
+        ShellAsync("""
             mkdir -p /etc/target/pr # The target writes reservations down, so that they outlive its own power.
             modprobe -a configfs target_core_mod iscsi_target_mod iscsi_tcp sd_mod
             mountpoint -q /sys/kernel/config || mount -t configfs configfs /sys/kernel/config
@@ -25,6 +25,10 @@ internal sealed class SharedDisk : IAsyncDisposable
             echo InitiatorName=iqn.2026-01.test.holdfast:machine >/etc/iscsi/initiatorname.iscsi
             pidof iscsid >/dev/null || iscsid
             """);
+
+    public static async Task<SharedDisk> CreateAsync(int initiators = 2)
+    {
+        await PrepareAsync();
         await ShellAsync($"""
             disk={Target}/core/rd_mcp_0/shared
             mkdir -p $disk
@@ -39,17 +43,34 @@ internal sealed class SharedDisk : IAsyncDisposable
             echo 1 >$group/attrib/cache_dynamic_acls
             echo 0 >$group/attrib/demo_mode_write_protect
             echo 1 >$group/enable
-            for machine in a b; do
+            for machine in $(seq -f m%g {initiators}); do
               iscsiadm -m iface -I $machine -o new
               iscsiadm -m iface -I $machine -o update -n iface.initiatorname -v iqn.2026-01.test.holdfast:$machine
               iscsiadm -m node -o new -T {Name} -p 127.0.0.1:3260,1 -I $machine
               iscsiadm -m node -T {Name} -p 127.0.0.1:3260,1 -I $machine --login
             done
             """);
-        var paths = (await ShellAsync("for try in $(seq 500); do set -- /sys/class/scsi_disk/*/device/block/*; [ $# -ge 2 ] && [ -e /dev/${2##*/} ] && break; sleep 0.02; done; for disk; do echo /dev/${disk##*/}; done")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        Assert.Equal(2, paths.Length);
+        var paths = await WaitForDevicesAsync(initiators);
         await ShellAsync($"mkfs.ext4 -q {paths[0]}");
         return new(paths);
+    }
+
+    /// <summary>Waits until the machine has this many SCSI disks, and returns them.</summary>
+    public static async Task<string[]> WaitForDevicesAsync(int count)
+    {
+        var paths = (await ShellAsync($$"""
+            for try in $(seq 500); do
+              set --
+              for disk in /sys/class/scsi_disk/*/device/block/*; do
+                if [ -b "/dev/${disk##*/}" ]; then set -- "$@" "/dev/${disk##*/}"; fi
+              done
+              [ $# -lt {{count}} ] || break
+              sleep 0.02
+            done
+            printf '%s\n' "$@"
+            """)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.Equal(count, paths.Length);
+        return paths;
     }
 
     /// <summary>Runs a script that must succeed; returns what it printed.</summary>
@@ -69,6 +90,6 @@ internal sealed class SharedDisk : IAsyncDisposable
         echo 0 >$group/enable
         rm $group/lun/lun_0/port
         rmdir $group/lun/lun_0 $group/np/* $group {Target}/iscsi/{Name} {Target}/core/rd_mcp_0/shared
-        for machine in a b; do iscsiadm -m iface -I $machine -o delete; done
+        for machine in $(seq -f m%g {Paths.Length}); do iscsiadm -m iface -I $machine -o delete; done
         """);
 }

@@ -12,6 +12,7 @@ internal sealed partial class DiskLock(ResourceContext context)
     private readonly ReservationKey _own = ReservationKey.Of(context.Role.Name.Value, context.Warrant.Epoch);
 
     private bool _hasNone;
+    private int? _initialPaths;
 
     // A resource's name cannot contain a dot, so this is no other resource's unit.
     private string Unit => $"{context.Unit}.reservation";
@@ -28,13 +29,14 @@ internal sealed partial class DiskLock(ResourceContext context)
         if (present is null)
         {
             return !IsRequired ? false : throw ResourceFailure.Of("disk-not-reservable",
-                $"{path} has no reservations that node {context.Node} could make, and the role says 'fence: reservation'.", "See 'sg_persist --in --read-keys' there, or choose another fence.");
+                $"{path} does not support persistent reservations on node {context.Node}, but the role has 'fence: reservation'.", "Check for PTPL_C with 'sg_persist --in --report-capabilities', or choose another fence setting.");
         }
 
         await context.Leash.ReleaseAsync(Unit, cancellationToken); // Of an agent that ended before it had mounted.
         try
         {
             await context.Leash.ReserveAsync(new ReserveRequest(Unit, context.Warrant, path), cancellationToken).AsEffectOf("disk-reserved", $"{path} could not be reserved");
+            _initialPaths = present.WorkingPaths;
             return IsHeld = true;
         }
         catch (HoldfastException error) when (!IsRequired && !DiskResourceType.TrustsReservation(context.Resource) && present.Holder is null)
@@ -58,7 +60,11 @@ internal sealed partial class DiskLock(ResourceContext context)
         if (present.Holder is { } holder && !present.Keys.Contains(_own)) return $"{path} was taken by another node (key {holder}), and refuses what this one writes";
         if (IsHeld && present.Holder is null) return $"{path} has lost its reservation";
         IsHeld = present.Holder == _own;
-        return null;
+        // Registering under a mounted file system could readmit a node that was just fenced; a restart does it safely.
+        _initialPaths ??= present.WorkingPaths;
+        return IsHeld && present.WorkingPaths > _initialPaths && present.WorkingPaths > present.Keys.Count(key => key == _own)
+            ? $"{path} has a new path that cannot write until a restart registers it"
+            : null;
     }
 
     /// <summary>Lets others have the disk. Idempotent.</summary>

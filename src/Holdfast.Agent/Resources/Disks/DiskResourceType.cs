@@ -85,7 +85,7 @@ internal sealed class DiskResourceType : IResourceType
         }
 
         if (RequiresReservation(resource) && await DiskReservation.ReadAsync(device, cancellationToken) is null)
-            problems.Add(new(ResourceProperties.PathOf(role, resource, "fence"), $"is reservation, but {device} has none that node {context.Node} could make; see 'sg_persist --in --read-keys {device}' there, or choose another."));
+            problems.Add(new(ResourceProperties.PathOf(role, resource, "fence"), $"is reservation, but {device} does not support persistent reservations on node {context.Node}; check for PTPL_C with 'sg_persist --in --report-capabilities {device}', or choose another fence setting."));
 
         var fileSystem = header.FileSystem ?? await BlockDevices.FileSystemTypeAsync(device, cancellationToken);
         if (fileSystem is null) return [.. problems, new(path, $"{device} has no file system; make one first, such as 'mkfs.ext4 {device}'.")];
