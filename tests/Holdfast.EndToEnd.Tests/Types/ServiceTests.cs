@@ -99,6 +99,33 @@ public sealed class ServiceTests(ThreeNodesWithSystemd lab) : IClassFixture<Thre
         Assert.Empty(await Cluster.RolesAsync(lab["a"]));
     }
 
+    [TypeFact]
+    public async Task A_service_named_by_an_alias_is_killed_at_the_deadline()
+    {
+        foreach (var host in Cluster.Hosts)
+        {
+            // On a, systemd's own stop never ends: only the leash's kill can end the service.
+            var stop = host == lab["a"] ? "/usr/bin/sleep infinity" : "/usr/bin/true";
+            await host.ShellAsync($"""
+                cd /etc/systemd/system
+                printf '%s\n' '[Service]' 'ExecStart=/usr/bin/sleep 86401' 'ExecStop={stop}' 'TimeoutStopSec=infinity' >real.service
+                ln -sf real.service nickname.service
+                systemctl daemon-reload
+                """);
+        }
+
+        await Cluster.ApplyAsync(lab["a"], Web("nickname", "preferred-owners: [a, b, c]"));
+        await lab.OnlineAsync("web", lab["a"]);
+        await lab["a"].ShellAsync("grep -q /system.slice/real.service /run/holdfast/revoke");
+        await lab["a"].PullCableAsync();
+
+        await TakenOverAsync(lab["a"]);
+
+        Assert.Empty(lab["a"].Find(arguments => arguments is [_, "86401", ..]));
+        await lab["a"].PlugCableAsync();
+        await lab.AllUpAsync();
+    }
+
     private static string Web(string service, string more) => $$"""
         roles:
           web:

@@ -16,6 +16,12 @@ public sealed class ServiceUnitTests
         Assert.Empty(Settings["LimitMEMLOCK"]);
     }
 
+    [Theory]
+    [InlineData("dbus.service")]
+    [InlineData("open-iscsi.service")]
+    [InlineData("multipathd.service")]
+    public void Roles_stop_before_the_services_that_they_need(string unit) => Assert.Contains(unit, Settings["After"].SelectMany(line => line.Split(' ')));
+
     private static string Root()
     {
         var folder = AppContext.BaseDirectory;

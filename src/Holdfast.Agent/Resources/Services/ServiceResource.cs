@@ -21,6 +21,7 @@ internal sealed partial class ServiceResource(ResourceContext context, string ta
     private const string Start = """
         set -e
         unit=$1 grant=$2 folder=/run/systemd/system/$1.d
+        [ "$3" = "$unit" ] || rm -f "/run/systemd/system/$3.d/zz-holdfast.conf" # Older builds gated the alias.
         mkdir -p "$folder" "${grant%/*}"
         printf '%s\n' '# Made by Holdfast: a role runs this service.' '[Unit]' "AssertPathExists=$grant" '[Service]' 'Restart=no' >"$folder/zz-holdfast.conf.new"
         mv -f "$folder/zz-holdfast.conf.new" "$folder/zz-holdfast.conf"
@@ -37,7 +38,7 @@ internal sealed partial class ServiceResource(ResourceContext context, string ta
         """;
 
     private const string Stop = """
-        rm -f "$2"
+        rm -f "$2" "${2%/*}/$3"
         systemctl --no-ask-password stop "$1"
         """;
 
@@ -45,17 +46,15 @@ internal sealed partial class ServiceResource(ResourceContext context, string ta
 
     public TimeSpan? CheckInterval => context.Resource.Duration("check-interval", ServiceResourceType.DefaultCheckInterval);
 
-    private string Grant => $"{Grants}/{_name}";
-
     public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) => context.Started(held, tag) && await CheckAsync(cancellationToken) is null;
 
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
         var unit = await ServiceUnit.FindAsync(_name, context.Time, cancellationToken);
         if (unit is not { LoadState: "loaded" }) throw ResourceFailure.Of("service-missing", $"systemd of node {context.Node} {ServiceResourceType.WhyUnusable(unit, _name)}.");
-        if (File.Exists(Grant)) throw ResourceFailure.Of("service-granted", $"Another role runs {_name} on node {context.Node}.", "A service belongs to one role; take it out of one of them.");
+        if (File.Exists($"{Grants}/{unit.Id}")) throw ResourceFailure.Of("service-granted", $"Another role runs {_name} on node {context.Node}.", "A service belongs to one role; take it out of one of them.");
 
-        var result = await RunAsync(Start, context.Resource.StartTimeout, tag, unit.Slice, cancellationToken).AsEffectOf("start-failed", $"{_name} could not be started");
+        var result = await RunAsync(Start, context.Resource.StartTimeout, tag, unit, cancellationToken).AsEffectOf("start-failed", $"{_name} could not be started");
         if (result is { TimedOut: false, ExitCode: 0 }) return;
 
         await OfflineAsync(CancellationToken.None);
@@ -67,9 +66,9 @@ internal sealed partial class ServiceResource(ResourceContext context, string ta
     {
         try
         {
-            var slice = (await ServiceUnit.FindAsync(_name, context.Time, cancellationToken))?.Slice ?? "system.slice";
-            var result = await RunAsync(Stop, context.Resource.StopTimeout, "", slice, cancellationToken);
-            if (result.TimedOut) await RunAsync("systemctl --no-ask-password kill --signal=KILL \"$1\"", TimeSpan.FromSeconds(10), "", slice, cancellationToken);
+            var unit = await ServiceUnit.FindAsync(_name, context.Time, cancellationToken);
+            var result = await RunAsync(Stop, context.Resource.StopTimeout, "", unit, cancellationToken);
+            if (result.TimedOut) await RunAsync("systemctl --no-ask-password kill --signal=KILL \"$1\"", TimeSpan.FromSeconds(10), "", unit, cancellationToken);
             if (result is not { TimedOut: false, ExitCode: 0 }) Log.StopFailed(context.Logger, _name, result.TimedOut ? "it takes too long" : ResourceFailure.LastLine(result.Output));
         }
         catch (LeashRefusedException refusal)
@@ -90,15 +89,16 @@ internal sealed partial class ServiceResource(ResourceContext context, string ta
             { ActiveState: var state, Result: var result } => $"{_name} is {state} ({result})",
         };
 
-    private Task<RunResult> RunAsync(string script, TimeSpan limit, string newTag, string slice, CancellationToken cancellationToken) => context.Leash.RunAsync(new RunRequest
+    private Task<RunResult> RunAsync(string script, TimeSpan limit, string newTag, ServiceUnit? unit, CancellationToken cancellationToken) => context.Leash.RunAsync(new RunRequest
     {
         Unit = context.Unit,
         Warrant = context.Warrant,
-        Command = ["sh", "-c", script, "sh", _name, Grant],
+        Command = ["sh", "-c", script, "sh", unit?.Id ?? _name, $"{Grants}/{unit?.Id ?? _name}", _name],
         Timeout = limit,
         Tag = newTag,
         InMachine = true,
-        Revocations = [Revocations.Service(_name, Grant, ServiceUnit.ControlGroupOf(_name, slice))],
+        // When systemd does not answer, the leash keeps what it was given at the start.
+        Revocations = unit is null ? [] : [Revocations.Service(unit.Id, $"{Grants}/{unit.Id}", ServiceUnit.ControlGroupOf(unit.Id, unit.Slice))],
     }, cancellationToken);
 
     private static partial class Log // Event ids 3100-3199: resources.

@@ -23,7 +23,7 @@ internal sealed class ServiceResourceType : IResourceType
         foreach (var problem in ResourceProperties.CheckDuration(role, resource, "check-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1))) yield return problem;
         if (ServiceUnit.NameOf(resource.Text("service") ?? "") is not { } name) yield return new(path, $"'{resource.Text("service")}' is not the name of a service; write it as systemctl shows it, such as nginx or nginx.service.");
         else if (name.EndsWith("@.service", StringComparison.Ordinal)) yield return new(path, $"{name} is a template; name an instance of it.");
-        else if (name is "holdfast.service" or "dbus.service" or "systemd-journald.service") yield return new(path, $"{name} is something that the node itself needs.");
+        else if (IsEssential(name)) yield return new(path, $"{name} is something that the node itself needs.");
         else if (role.Resources.Any(other => other != resource && other.Type == Name && other.Text("service") is { } text && ServiceUnit.NameOf(text) == name)) yield return new(path, $"{name} is run by another resource of this role too.");
     }
 
@@ -36,6 +36,9 @@ internal sealed class ServiceResourceType : IResourceType
 
         var unit = await ServiceUnit.FindAsync(name, TimeProvider.System, cancellationToken);
         if (unit is not { LoadState: "loaded" }) return [new(path, $"systemd of node {context.Node} {WhyUnusable(unit, name)}.")];
+        if (IsEssential(unit.Id)) return [new(path, $"{name} is an alias of {unit.Id}, which the node itself needs.")];
+        if (unit.Id != name && role.Resources.Any(other => other.Type == Name && ServiceUnit.NameOf(other.Text("service") ?? "") == unit.Id))
+            return [new(path, $"{name} is an alias of {unit.Id}, which another resource of this role runs.")];
         if (unit.StartsByItself) return [new(path, $"{name} is {unit.FileState} on node {context.Node}: it would start there by itself at boot, whoever owns the role. Disable it there: systemctl disable --now {name}")];
 
         var isOurs = context.HeldHere.Any(held => held.Role == role.Name.Value)
@@ -46,6 +49,8 @@ internal sealed class ServiceResourceType : IResourceType
     }
 
     public IResource Create(ResourceContext context) => new ServiceResource(context, ResourceDigest.Of(this, context.Resource));
+
+    private static bool IsEssential(string name) => name is "holdfast.service" or "dbus.service" or "systemd-journald.service";
 
     internal static string WhyUnusable(ServiceUnit? unit, string name) => unit?.LoadState switch
     {
