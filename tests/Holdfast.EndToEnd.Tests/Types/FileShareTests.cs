@@ -118,6 +118,22 @@ public sealed class FileShareTests(ThreeNodesWithDisk lab, ITestOutputHelper out
         Assert.Contains("name the addresses or networks that may use it", error, StringComparison.Ordinal);
     }
 
+    [ShareFact]
+    public async Task An_nfs_client_sees_local_writes_at_once()
+    {
+        const string List = $"timeout 20 nfs-ls 'nfs://{Address}/data/local?version=4'";
+        await Cluster.ApplyAsync(lab["a"], Files());
+        var owner = await lab.OnlineAsync("files");
+        await owner.ShellAsync($"mkdir -m 755 {Target}/data/local; printf 123 >{Target}/data/local/grows");
+        Assert.Contains(" 3 grows", await ReadAsync(List), StringComparison.Ordinal);
+
+        await owner.ShellAsync($"cd {Target}/data/local; printf 4567 >>grows; touch added");
+
+        var listed = await ClientAsync(List);
+        Assert.Contains(" 7 grows", listed, StringComparison.Ordinal);
+        Assert.Contains(" 0 added", listed, StringComparison.Ordinal);
+    }
+
     private static string Files() => $$"""
         roles:
           files:

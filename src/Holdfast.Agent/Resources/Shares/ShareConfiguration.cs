@@ -10,11 +10,13 @@ internal static class ShareConfiguration
     /// <summary>
     /// For NFS-Ganesha (ganesha-config(8)). Clients take up what they had open within the grace period, from the record in the state folder,
     /// which moves with the disk; and only from a server that calls itself the same, wherever it runs.
+    /// It caches neither attributes nor directories: it would not see what Samba or a local program writes.
     /// </summary>
     public static string Ganesha(RoleSpec role, ResourceSpec resource) => string.Create(CultureInfo.InvariantCulture, $$"""
         NFS_CORE_PARAM { Protocols = 4; NFS_Port = {{FileShareType.PortOf(resource)}}; Bind_addr = {{NetworkNameType.AddressesOf(role, resource)[0]}}; Enable_NLM = false; Enable_RQUOTA = false; Enable_UDP = false; }
         NFSv4 { Grace_Period = 15; Lease_Lifetime = 10; RecoveryBackend = fs; RecoveryRoot = "{{FileShareType.StateOf(role, resource)}}"; Minor_Versions = 0, 1, 2; Server_Scope = "{{role.Name}}-{{resource.Name}}"; Server_Owner = "{{role.Name}}-{{resource.Name}}"; Only_Numeric_Owners = true; }
-        EXPORT_DEFAULTS { Access_Type = None; }
+        MDCACHE { Dir_Chunk = 0; }
+        EXPORT_DEFAULTS { Access_Type = None; Attr_Expiration_Time = 0; }
         EXPORT {
             Export_Id = 1; Path = "{{resource.RequiredText("path")}}"; Pseudo = "/{{FileShareType.ShareOf(resource)}}"; Protocols = 4; Transports = TCP; SecType = sys; Squash = Root_Squash; Anonymous_Uid = 65534; Anonymous_Gid = 65534; Access_Type = None;
             CLIENT { Clients = {{string.Join(", ", resource.List("clients"))}}; Access_Type = {{(IsReadOnly(resource) ? "RO" : "RW")}}; }
