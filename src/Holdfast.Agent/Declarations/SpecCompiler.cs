@@ -11,17 +11,22 @@ namespace Holdfast.Agent.Declarations;
 public static class SpecCompiler
 {
     /// <summary>Completes a role; idempotent.</summary>
-    public static RoleSpec Complete(RoleSpec role) => role with
+    public static RoleSpec Complete(RoleSpec role) => WithFencing(role) with
+    {
+        Resources = [.. role.Resources.Select(resource => VaultServerType.Complete(role, FileShareType.Complete(role, Normalize(resource))))],
+    };
+
+    /// <summary>Derives from its resources how a lost owner of a role is fenced.</summary>
+    internal static RoleSpec WithFencing(RoleSpec role) => role with
     {
         // Leases rule 15: nothing but the lease keeps a lost owner's kernel from writing to such a disk.
         NeedsConfirmedEnd = role.Resources.Any(NeedsConfirmedEnd),
         FencedByPower = role.Resources.Any(resource => NeedsConfirmedEnd(resource) && DiskResourceType.FencedByPower(resource)),
-        Resources = [.. role.Resources.Select(resource => VaultServerType.Complete(role, FileShareType.Complete(role, Normalize(resource))))],
     };
 
     /// <summary>Whether nothing but the lease keeps a lost owner from writing to what the resource mounts, as far as the declaration tells.</summary>
     internal static bool NeedsConfirmedEnd(ResourceSpec resource) =>
-        (resource.Type == DiskResourceType.TypeName && DiskResourceType.NeedsConfirmedEnd(resource)) || OcfEffects.NeedsConfirmedEnd(resource);
+        (resource.Type == DiskResourceType.TypeName && DiskResourceType.NeedsConfirmedEnd(resource)) || OcfFencing.IsRequired(resource);
 
     private static ResourceSpec Normalize(ResourceSpec resource)
     {

@@ -142,6 +142,9 @@ public interface IResource
     /// <summary>Gets the main process whose end the leash tells of, once online; 0 when there is none.</summary>
     int ProcessId => 0;
 
+    /// <summary>Gets a start timeout that replaces the declared one; it may grow while the resource starts.</summary>
+    TimeSpan? StartTimeout => null;
+
     /// <summary>Gets whether the resource is a disk that, by itself, refuses what anybody but its owner writes.</summary>
     bool IsReserved => false;
 

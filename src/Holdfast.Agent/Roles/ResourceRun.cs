@@ -19,6 +19,8 @@ internal sealed class ResourceRun(ResourceSpec spec, IResource resource, Cancell
     /// <summary>Gets what is cancelled at the next change. Read it before what may change.</summary>
     public CancellationToken Changed => Volatile.Read(ref _changed).Token;
 
+    public TimeSpan StartTimeout => Resource.StartTimeout ?? Spec.StartTimeout;
+
     public CancellationTokenSource Stop { get; } = stop;
 
     public Task Watch { get; set; } = Task.CompletedTask;

@@ -95,6 +95,7 @@ internal sealed class RoleRun
         var resource = _machine.Spec.Resources.FirstOrDefault(r => $"{Spec.Name}/{r.Name}" == unit);
         if (resource is null) return;
         var how = exitCode is > 128 and <= 128 + 64 ? $"its process was ended by signal {exitCode - 128}" : $"its process exited with {exitCode}";
+        if (exitCode == 0 && resource.Type == "process") how += " (a daemon that forks must be given its foreground option, or use the type service or script)";
         _inputs.Writer.TryWrite(new RoleInput.Exited(resource.Name, processId, $"{how}; what it wrote is in {ProgramLog.Of(_context.LogDirectory, Spec.Name, resource.Name)}"));
     }
 
@@ -235,7 +236,7 @@ internal sealed class RoleRun
                 }
                 catch (OperationCanceledException) when (limit.IsCancellationRequested && !stopped.IsCancellationRequested)
                 {
-                    throw new HoldfastException(ErrorKind.Unavailable, "resource.start-timeout", $"it was not online within {run.Spec.StartTimeout.TotalSeconds:0.#} s{run.LastProblem}");
+                    throw new HoldfastException(ErrorKind.Unavailable, "resource.start-timeout", $"it was not online within {run.StartTimeout.TotalSeconds:0.#} s{run.LastProblem}");
                 }
                 finally
                 {
@@ -272,7 +273,7 @@ internal sealed class RoleRun
         while (!over.IsCancellationRequested)
         {
             var changed = run.Changed;
-            var rest = run.Spec.StartTimeout - _context.Time.GetElapsedTime(begun);
+            var rest = run.StartTimeout - _context.Time.GetElapsedTime(begun);
             if (rest <= TimeSpan.Zero) limit.Cancel();
             else await _context.Time.PauseUntilAsync(rest, changed, over);
         }

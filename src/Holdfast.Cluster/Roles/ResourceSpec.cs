@@ -16,6 +16,12 @@ public enum DesiredState
 /// <summary>The smallest thing brought online, as declared inside its role.</summary>
 public sealed record ResourceSpec
 {
+    /// <summary>The default of <see cref="StartTimeout"/>.</summary>
+    public static readonly TimeSpan DefaultStartTimeout = TimeSpan.FromSeconds(60);
+
+    /// <summary>The default of <see cref="StopTimeout"/>.</summary>
+    public static readonly TimeSpan DefaultStopTimeout = TimeSpan.FromSeconds(30);
+
     /// <summary>Gets the name, unique inside the role.</summary>
     public required ResourceName Name { get; init; }
 
@@ -41,10 +47,10 @@ public sealed record ResourceSpec
     public bool NonCritical { get; init; }
 
     /// <summary>Gets how long it may take to come online. The default is 60 seconds.</summary>
-    public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);
+    public TimeSpan StartTimeout { get; init; } = DefaultStartTimeout;
 
     /// <summary>Gets how long it may take to stop gracefully before it is killed. The default is 30 seconds.</summary>
-    public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan StopTimeout { get; init; } = DefaultStopTimeout;
 
     /// <summary>Gets whether it is wanted online while its role is.</summary>
     public DesiredState Desired { get; init; } = DesiredState.Online;

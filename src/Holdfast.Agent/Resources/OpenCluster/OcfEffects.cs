@@ -44,11 +44,6 @@ internal static class OcfEffects
     public static string? ValueOf(ResourceSpec resource, OcfAgent agent) =>
         ParameterOf(resource, agent) is { } parameter && resource.Map("parameters").TryGetValue(parameter, out var value) ? value.Split('/') is [var address, _] && Of(resource, agent) == Address ? address : value : null;
 
-    /// <summary>Whether, after an owner was lost, its kernel might still write to what the agent mounted (leases rule 15).</summary>
-    public static bool NeedsConfirmedEnd(ResourceSpec resource) =>
-        resource.Type == OcfResourceType.TypeName && resource.Text("agent") is { } name && OcfAgent.TryParse(name) is { } agent && Of(resource, agent) is Mount && resource.Text("fence") is not "lease"
-        && resource.Map("parameters").GetValueOrDefault("fstype") is not ("nfs" or "nfs4" or "cifs" or "smbfs" or "tmpfs" or "none");
-
     /// <summary>How the leash takes it back.</summary>
     public static string[] Revocations(ResourceContext context, OcfAgent agent, TimeSpan stopLimit) => Of(context.Resource, agent) switch
     {

@@ -17,6 +17,9 @@ internal sealed record OcfMetadata(IReadOnlyDictionary<string, OcfParameter> Par
     /// <summary>How long an action may take by the agent's advice.</summary>
     public TimeSpan TimeoutOf(string action, TimeSpan otherwise) => Actions.TryGetValue(action, out var known) && known.Timeout > TimeSpan.Zero ? known.Timeout : otherwise;
 
+    /// <summary>The last answer of <see cref="OfAsync"/> for this agent; null before there was one.</summary>
+    public static OcfMetadata? Cached(OcfAgent agent) => Known.TryGetValue(agent.Path, out var known) ? known.Metadata : null;
+
     /// <summary>Asks the agent on this node, and remembers the answer until the agent is replaced. It only looks: <c>meta-data</c> has no effect.</summary>
     /// <returns>The answer, or what is wrong.</returns>
     public static async Task<(OcfMetadata? Metadata, string? Problem)> OfAsync(OcfAgent agent, TimeProvider time, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Cluster.Roles;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -15,7 +16,8 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
     private static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(20);
 
     private readonly OcfAgent _agent = OcfAgent.TryParse(context.Resource.RequiredText("agent"))!;
-    private OcfMetadata? _metadata;
+
+    public TimeSpan? StartTimeout => StartLimit;
 
     public TimeSpan? CheckInterval => context.Resource.Duration("check-interval", OcfResourceType.DefaultCheckInterval);
 
@@ -26,7 +28,6 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
     {
         var (metadata, problem) = await OcfMetadata.OfAsync(_agent, context.Time, cancellationToken);
         if (metadata is null) throw ResourceFailure.Of("ocf-missing", $"{context.Unit} on node {context.Node}: {problem}.");
-        _metadata = metadata;
         if (OcfEffects.Of(context.Resource, _agent) == OcfEffects.Mount && OcfEffects.ValueOf(context.Resource, _agent) is { } folder && Disks.MountTable.At(folder) is { } mount)
             throw ResourceFailure.Of("ocf-mounted", $"{mount.Device} is already mounted on {folder} of node {context.Node}, and no role put it there.", $"Unmount it: umount {folder}");
 
@@ -34,14 +35,14 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
         // What a node that lost its lease could not stop gently is killed, and may have left a trace that start takes for itself.
         if ((await RunAsync("monitor", MonitorLimit, newTag: null, TimeSpan.Zero, cancellationToken)).ExitCode is not NotRunning)
             await RunAsync("stop", StopLimit, newTag: "", TimeSpan.Zero, cancellationToken);
-        await RequireAsync("start", context.Resource.StartTimeout, tag, cancellationToken);
+        await RequireAsync("start", StartLimit, tag, cancellationToken);
     }
 
     public async Task OfflineAsync(CancellationToken cancellationToken)
     {
         try
         {
-            _metadata ??= (await OcfMetadata.OfAsync(_agent, context.Time, cancellationToken)).Metadata;
+            await LoadMetadataAsync(cancellationToken);
             var result = await RunAsync("stop", StopLimit, newTag: "", TimeSpan.Zero, cancellationToken);
             if (result.ExitCode != Success) Log.StopFailed(context.Logger, context.Unit, Complaint(result, "stop", StopLimit));
         }
@@ -57,6 +58,7 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
 
     public async Task<string?> CheckAsync(CancellationToken cancellationToken)
     {
+        await LoadMetadataAsync(cancellationToken);
         var result = await RunAsync("monitor", MonitorLimit, newTag: null, CheckInterval!.Value, cancellationToken);
         return result is { TimedOut: false, ExitCode: Success or Promoted } ? null : Complaint(result, "monitor", MonitorLimit);
     }
@@ -65,9 +67,19 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
     public static string[] CommandOf(OcfAgent agent, string action) =>
         ["sh", "-c", "mkdir -p /run/resource-agents && exec \"$@\"", "sh", agent.Path, action];
 
-    private TimeSpan MonitorLimit => _metadata?.TimeoutOf("monitor", UsualTimeout) ?? UsualTimeout;
+    private TimeSpan MonitorLimit => OcfMetadata.Cached(_agent)?.TimeoutOf("monitor", UsualTimeout) ?? UsualTimeout;
 
-    private TimeSpan StopLimit => context.Resource.StopTimeout;
+    private TimeSpan StartLimit => LimitOf("start", context.Resource.StartTimeout, ResourceSpec.DefaultStartTimeout);
+
+    private TimeSpan StopLimit => LimitOf("stop", context.Resource.StopTimeout, ResourceSpec.DefaultStopTimeout);
+
+    /// <summary>A timeout at its default is raised to the agent's advice. Records do not say whether a default was typed.</summary>
+    private TimeSpan LimitOf(string action, TimeSpan declared, TimeSpan byDefault) =>
+        declared == byDefault && OcfMetadata.Cached(_agent)?.TimeoutOf(action, declared) is { } advised && advised > declared ? advised : declared;
+
+    // An adopted resource was never started by this process.
+    private Task LoadMetadataAsync(CancellationToken cancellationToken) =>
+        OcfMetadata.Cached(_agent) is null ? OcfMetadata.OfAsync(_agent, context.Time, cancellationToken) : Task.CompletedTask;
 
     private async Task RequireAsync(string action, TimeSpan limit, string? newTag, CancellationToken cancellationToken)
     {

@@ -22,7 +22,7 @@ internal sealed class OcfResourceType : IResourceType
             "What it does outside of its processes, for the leash to take back when the node's lease ends: none, address, mount or stop (its own stop action is run then, and must succeed well before the other nodes go on). The default is what is known of the agent, and stop for others."),
         Names.ComputerName.Rule,
         new("check-interval", PropertyShape.Text, Required: false, "The pause between its monitor actions, from 100ms to 1h. The default is 10s.", InPlace: true),
-        new("fence", PropertyShape.Text, Required: false, "For agents that mount a disk, as for the type disk: operator (the default), power or lease.", InPlace: true),
+        new("fence", PropertyShape.Text, Required: false, "How a lost owner is fenced before failover: operator, power or lease, as for the disk type. The default is operator for storage agents (such as Filesystem, LVM-activate, ZFS and mdraid) and lease for others.", InPlace: true),
     ];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
