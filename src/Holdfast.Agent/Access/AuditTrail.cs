@@ -8,6 +8,7 @@ using Holdfast.Agent.Api;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Logins;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Fencing;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 using Microsoft.AspNetCore.Http;
@@ -57,7 +58,8 @@ internal sealed class AuditTrail(AgentHost host, TimeProvider time)
     public static async Task<IReadOnlyList<AuditRecord>> LastAsync(NodeRuntime runtime, int limit, CancellationToken cancellationToken) =>
     [
         .. (await runtime.Registry.Store.ReadAsync(RegistryKeys.Audit, cancellationToken)).Records.OrderByDescending(record => record.Key, StringComparer.Ordinal).Take(limit)
-            .Select(record => RegistryJson.Decode(record.Value.Value, RegistryJson.Default.AuditRecord)),
+            .Select(record => RegistryJson.Decode(record.Value.Value, RegistryJson.Default.AuditRecord))
+            .Select(record => record with { What = FenceSecrets.MaskQuoted(record.What) }),
     ];
 
     private static string KeyOf(DateTimeOffset at) =>
@@ -96,6 +98,8 @@ internal sealed class AuditTrail(AgentHost host, TimeProvider time)
     private static JsonNode? Shown(JsonNode? value, string name = "") => value switch
     {
         not null when name.EndsWith("password", StringComparison.OrdinalIgnoreCase) => "…",
+        not null when name.Equals("power", StringComparison.OrdinalIgnoreCase) =>
+            value.GetValueKind() == JsonValueKind.String ? FenceSecrets.Mask(value.GetValue<string>()) : "…",
         JsonObject fields => new JsonObject(fields.Select(field => KeyValuePair.Create(field.Key, Shown(field.Value, field.Key)))),
         JsonArray items => new JsonArray([.. items.Select(item => Shown(item))]),
         JsonValue text when text.TryGetValue<string>(out var written) => VaultPlace.Split(written).Place,

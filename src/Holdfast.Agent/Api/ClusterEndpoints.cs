@@ -90,7 +90,7 @@ internal sealed class ClusterEndpoints(AgentHost host, TimeProvider time)
 
     private NodeRuntime Runtime => host.RequireRuntime();
 
-    private NodeSettingsOperations Settings => new(Runtime.Operations, host.Journal, Runtime.Keys is null ? null : Runtime.ClusterKey.CurrentAsync);
+    private NodeSettingsOperations Settings => new(Runtime.Operations, Runtime.Registry, host.Journal, Runtime.Keys is null ? null : Runtime.ClusterKey.CurrentAsync);
 
     private static NodeName Node(HttpContext http) => new(Part(http, "node"));
 
@@ -186,7 +186,7 @@ internal sealed class ClusterEndpoints(AgentHost host, TimeProvider time)
     private async Task EventsAsync(HttpContext http)
     {
         var limit = int.TryParse(http.Request.Query["limit"], out var asked) ? Math.Clamp(asked, 1, MostEvents) : 100;
-        var (role, node) = ((string?)http.Request.Query["role"], (string?)http.Request.Query["node"]);
+        var (role, node) = ((string?)http.Request.Query["role"], NodeName.Normalize(http.Request.Query["node"]));
         // What is asked about may be older than the last events of everything else.
         var looked = role is null && node is null ? limit : MostEvents;
         bool Wanted(ClusterEvent item) => (role is null || item.Role == role || item.Role?.StartsWith($"{role}@", StringComparison.Ordinal) == true) && (node is null || item.Node == node);

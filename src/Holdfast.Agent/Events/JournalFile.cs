@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Holdfast.Agent.Api;
+using Holdfast.Cluster.Fencing;
 
 namespace Holdfast.Agent.Events;
 
@@ -143,13 +144,19 @@ internal sealed class JournalFile(string path, long segmentBytes = JournalFile.U
     {
         try
         {
-            return line.Length == 0 ? null : JsonSerializer.Deserialize(line, ApiJson.Default.ClusterEvent);
+            return line.Length == 0 ? null : WithoutSecrets(JsonSerializer.Deserialize(line, ApiJson.Default.ClusterEvent));
         }
         catch (JsonException)
         {
             return null; // The last line of a node that lost power may be cut.
         }
     }
+
+    private static ClusterEvent? WithoutSecrets(ClusterEvent? entry) => entry is not { Kind: "node.set" or "audit" } ? entry : entry with
+    {
+        Message = FenceSecrets.MaskQuoted(entry.Message),
+        Data = entry.Data is { Change: { } change } data ? data with { Change = change with { What = FenceSecrets.MaskQuoted(change.What) } } : entry.Data,
+    };
 
     private static bool EndsInsideALine(string file)
     {

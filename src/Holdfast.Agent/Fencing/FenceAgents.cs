@@ -21,23 +21,29 @@ internal sealed class FenceAgents(ClusterRegistry registry, ClusterFeed feed, Fu
     /// <inheritdoc/>
     public async Task<FenceAnswer> AskAsync(NodeName node, string action, CancellationToken cancellationToken)
     {
-        if (feed.Current?.View.SettingsOf(node) is not { Power: { } text } settings || PowerSwitch.Read(text, out _) is not { } power) return new(null, $"node {node} has no power switch any more");
+        if (feed.Current?.View.SettingsOf(node) is not { Power: { } text } settings) return new(null, $"node {node} has no power switch any more");
         try
         {
+            if (PowerSwitch.Read(await SealedFenceOptions.OpenAsync(node, text, registry, clusterKey, cancellationToken), out var problem) is not { } power)
+                return new(null, $"its power setting {problem}");
             return await RunAsync(power, action, settings.PowerPassword is null ? null : await PasswordAsync(node, cancellationToken), time, cancellationToken);
         }
         catch (Exception exception) when (exception is HoldfastException or CryptographicException)
         {
-            return new(null, $"its password cannot be read from the store: {exception.Message}");
+            return new(null, $"its secrets cannot be read from the cluster store: {exception.Message}");
         }
     }
+
+    /// <inheritdoc/>
+    public async Task<bool> CutsPowerAsync(NodeName node, CancellationToken cancellationToken) =>
+        PowerSwitch.Read(feed.Current?.View.SettingsOf(node).Power ?? "", out _) is { } power && await FenceAgentKind.CutsPowerAsync(power, time, cancellationToken);
 
     /// <summary>Runs a fence agent.</summary>
     internal static async Task<FenceAnswer> RunAsync(PowerSwitch power, string action, string? password, TimeProvider time, CancellationToken cancellationToken)
     {
         if (CommandCheck.FindProgram(power.Agent) is not { } program) return new(null, $"{power.Agent} is not installed here (package fence-agents)");
         return await Tool.RunAsync(program, [], Limit, time, cancellationToken, power.Request(action, password)) is { } answer
-            ? new(answer.ExitCode, Line(answer.Errors.Trim().Length > 0 ? answer.Errors : answer.Output, password))
+            ? new(answer.ExitCode, Line(answer.Errors.Trim().Length > 0 ? answer.Errors : answer.Output, power, password))
             : new(null, $"{power.Agent} did not answer within {Limit.TotalSeconds:0} s");
     }
 
@@ -49,9 +55,10 @@ internal sealed class FenceAgents(ClusterRegistry registry, ClusterFeed feed, Fu
     }
 
     // An agent may repeat what it was told; this goes into journals and into the store.
-    private static string Line(string said, string? password)
+    private static string Line(string said, PowerSwitch power, string? password)
     {
-        if (!string.IsNullOrEmpty(password)) said = said.Replace(password, "…", StringComparison.Ordinal);
+        var secrets = power.Options.SelectMany(option => FenceSecrets.Find($"{option.Key}={option.Value}")).Select(option => option.Value.Trim('"')).Append(password ?? "");
+        foreach (var secret in secrets.Where(secret => secret.Length > 0).OrderByDescending(secret => secret.Length)) said = said.Replace(secret, "…", StringComparison.Ordinal);
         var line = string.Join("; ", said.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
         return line.Length <= LongestAnswer ? line : $"…{line[^LongestAnswer..]}"; // What it ended with comes last.
     }

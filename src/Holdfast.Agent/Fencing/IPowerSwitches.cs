@@ -10,4 +10,7 @@ internal interface IPowerSwitches
     /// <param name="action"><c>off</c>, <c>on</c>, <c>status</c> or <c>monitor</c>.</param>
     /// <returns>The answer. That it cannot be asked is one too.</returns>
     Task<FenceAnswer> AskAsync(NodeName node, string action, CancellationToken cancellationToken);
+
+    /// <summary>Whether <c>off</c> ends everything on the machine, so that <c>on</c> is safe afterwards.</summary>
+    Task<bool> CutsPowerAsync(NodeName node, CancellationToken cancellationToken);
 }

@@ -98,6 +98,12 @@ internal sealed class PowerKeeper(
     private async Task SwitchOnAsync(NodeName node, CancellationToken cancellationToken)
     {
         if (feed.Current?.View.Nodes.GetValueOrDefault(node).Value is not { Intent: not NodeIntent.Evicted }) return;
+        if (!await switches.CutsPowerAsync(node, cancellationToken))
+        {
+            journal.Add("node.left-off", $"Node {node} stays fenced: its fence agent may only have disconnected it, so it could still write. Reboot {node}, then run the agent's 'on' action.");
+            return;
+        }
+
         var on = await switches.AskAsync(node, "on", cancellationToken);
         if (on.IsDone) journal.Add("node.switched-on", $"Node {node} was on when it was lost, and is switched on again.");
         else journal.Add("node.left-off", $"{PowerTrial.Told($"Node {node} was not switched on again: its power switch failed", on)}. Switch it on by hand.");

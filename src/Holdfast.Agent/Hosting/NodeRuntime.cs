@@ -238,6 +238,8 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         {
             loops.Add(KeepAsync("power fencing", new PowerKeeper(Node, Registry, Feed, Keeper, Planner, switches, _time, _journal).RunAsync));
             loops.Add(KeepAsync("fence device monitoring", new PowerWatch(Node, Keeper, Planner, Operations, switches, _time, _journal).RunAsync));
+            var nodeSettings = new NodeSettingsOperations(Operations, Registry, _journal, ClusterKey.CurrentAsync);
+            loops.Add(KeepAsync("fencing settings from older builds", new FencingMigration(Node, Feed, Operations, nodeSettings, _journal, _time).RunAsync));
         }
 
         if (!Identity.Client) loops.Add(KeepAsync("daily configuration backup", new BackupKeeper(Node, Registry.Store, _options.StateDirectory, _journal, _time).RunAsync));

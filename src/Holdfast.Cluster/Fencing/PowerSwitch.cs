@@ -24,7 +24,7 @@ public sealed record PowerSwitch(string Agent, ImmutableArray<KeyValuePair<strin
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         problem = text.Length > Longest ? $"has {text.Length} characters; the limit is {Longest}."
             : text.Any(char.IsControl) ? "must be one line without control characters."
-            : words is not [var first, ..] || !IsAgent(first) ? $"is '{text}'; it must begin with a fence agent, such as fence_ipmilan, followed by its options as NAME=VALUE."
+            : words is not [var first, ..] || !IsAgent(first) ? $"is '{FenceSecrets.Mask(text)}'; it must begin with a fence agent, such as fence_ipmilan, followed by its options as NAME=VALUE."
             : words.Skip(1).Select(WhyNot).FirstOrDefault(wrong => wrong is not null);
         return problem is null ? new(words[0], [.. words.Skip(1).Select(word => word.Split('=', 2)).Select(pair => KeyValuePair.Create(pair[0], pair[1]))]) : null;
     }

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Holdfast.Cluster.Naming;
 
 /// <summary>The name of a node; see <see cref="EntityName"/> for its shape.</summary>
@@ -9,12 +11,17 @@ public readonly record struct NodeName : IComparable<NodeName>
     /// <exception cref="HoldfastException">Code <c>name.invalid</c>.</exception>
     public NodeName(string value)
     {
-        Value = EntityName.Require(value, "node");
-        _hash = value.GetHashCode(StringComparison.Ordinal);
+        Value = EntityName.Require(Normalize(value), "node");
+        _hash = Value.GetHashCode(StringComparison.Ordinal);
     }
 
     /// <summary>Gets the text of the name.</summary>
     public string Value { get; }
+
+    /// <summary>Node names ignore case, as host names do. A text that is no node name is returned as it is.</summary>
+    [return: NotNullIfNotNull(nameof(text))]
+    public static string? Normalize(string? text) =>
+        text.AsSpan().ContainsAnyInRange('A', 'Z') && text!.ToLowerInvariant() is var lower && EntityName.IsValid(lower) ? lower : text;
 
     /// <inheritdoc/>
     public int CompareTo(NodeName other) => string.CompareOrdinal(Value, other.Value);

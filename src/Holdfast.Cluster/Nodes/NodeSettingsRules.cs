@@ -66,14 +66,14 @@ public static class NodeSettingsRules
 
     /// <summary>What changes between two settings, one clause; empty when nothing does.</summary>
     public static string Difference(NodeSettings before, NodeSettings after) =>
-        string.Join(", ", Texts(before).Zip(Texts(after)).Where(pair => pair.First.Value != pair.Second.Value).Select(pair => $"{pair.First.Name} {pair.Second.Value ?? "default"} (was {pair.First.Value ?? "default"})"));
+        string.Join(", ", Texts(before).Zip(Texts(after)).Where(pair => pair.First.Name == "power" ? before.Power != after.Power : pair.First.Value != pair.Second.Value).Select(pair => $"{pair.First.Name} {pair.Second.Value ?? "default"} (was {pair.First.Value ?? "default"})"));
 
     /// <summary>Every setting with its value as a text; null for what is not set.</summary>
     public static IEnumerable<(string Name, string? Value)> Texts(NodeSettings settings) =>
     [
         ("description", settings.Description), ("jobs", Text(settings.Jobs)), ("bandwidth", Size(settings.Bandwidth)),
         ("diskFreePercent", Text(settings.DiskFreePercent)), ("memoryFreePercent", Text(settings.MemoryFreePercent)), ("storeMilliseconds", Text(settings.StoreMilliseconds)),
-        ("power", settings.Power), ("powerPassword", settings.PowerPassword),
+        ("power", FenceSecrets.Mask(settings.Power)), ("powerPassword", settings.PowerPassword),
     ];
 
     /// <summary>How many bytes a second a run may send that its job and its node limit: the smaller one counts.</summary>

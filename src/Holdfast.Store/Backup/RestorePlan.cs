@@ -41,7 +41,8 @@ public static class RestorePlan
     private static readonly string[] OfTheFounding = [RegistryKeys.Settings, RegistryKeys.Revoked, RegistryKeys.ClusterKey, RegistryKeys.Planner, RegistryKeys.Authority, RegistryKeys.AuthorityKey, RegistryKeys.NextAuthorityKey];
 
     /// <summary>Documents of the management service that speak of a moment: who is signed in, which alerts are open, what waits for a second person.</summary>
-    private static readonly string[] OfTheMoment = [RegistryKeys.Management + "sessions", RegistryKeys.Management + "alert-state", RegistryKeys.Management + "approval-"];
+    private static readonly string[] OfTheMoment = [RegistryKeys.Management + "sessions", RegistryKeys.Management + "alert-state", RegistryKeys.Management + "approval-",
+        RegistryKeys.FenceOptions]; // These belong to node records, which are not restored.
 
     /// <summary>Who may do what. It goes to another cluster, which has nobody yet; in its own, whom it was taken from must not get it back.</summary>
     private static readonly string[] OfPeople = [RegistryKeys.Access, RegistryKeys.Management + "people"];

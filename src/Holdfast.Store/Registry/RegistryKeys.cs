@@ -58,6 +58,9 @@ public static class RegistryKeys
     /// <summary>The password of a node's power switch, sealed.</summary>
     public static string PowerPassword(NodeName node) => Secrets + PowerPasswordName(node);
 
+    /// <summary>Followed by a node's name: its whole <c>power</c> setting, sealed, when that has secret options.</summary>
+    public const string FenceOptions = Secrets + "fence-options.";
+
     public const string Audit = "audit/";
 
     /// <summary>What <c>holdfast doctor</c> tries commits with.</summary>

@@ -5,6 +5,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Consoles;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
+using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Nodes;
 
 namespace Holdfast.Cli.Nodes;
@@ -35,13 +36,30 @@ internal static class NodeSettingsCommands
             {
                 var asked = run.Get(changes).Contains($"powerPassword={NodeSettingsEdit.Asked}") ? await PasswordAsync(run, run.Get(node), cancellationToken) : null;
                 var present = await run.Agent.GetAsync(NodeApi.SettingsOf(run.Get(node)), NodeApiJson.Default.NodeSettingsAnswer, cancellationToken);
-                run.Report.Done(await run.Agent.SetNodeAsync(run.Get(node), run.Get(changes).Aggregate(present.Settings, (settings, change) => NodeSettingsEdit.Set(settings, change, asked)), cancellationToken));
+                var wanted = run.Get(changes).Aggregate(present.Settings, (settings, change) => NodeSettingsEdit.Set(settings, change, asked));
+                run.Report.Done(await run.Agent.SetNodeAsync(run.Get(node), wanted with { Power = await AskSecretOptionsAsync(run, wanted.Power, cancellationToken) }, cancellationToken));
             });
     }
 
     private static async Task<string> PasswordAsync(Invocation run, string node, CancellationToken cancellationToken) =>
         (run.Surroundings.CanAskSecret ? await SecretPrompt.AskTextAsync(run, $"Password for the fence device of {node}: ", cancellationToken) : await run.Surroundings.In.ReadLineAsync(cancellationToken)) is { Length: > 0 } password ? password
             : throw new UsageException("setting", "No password was given for powerPassword=-.", "Enter it at the prompt, or pass it as one line on standard input.");
+
+    /// <summary>Reads the fence agent's secrets that were given as <c>token=-</c>, so that they are on no command line.</summary>
+    private static async Task<string?> AskSecretOptionsAsync(Invocation run, string? power, CancellationToken cancellationToken)
+    {
+        foreach (var (option, _) in FenceSecrets.Find(power).Where(option => option.Value == NodeSettingsEdit.Asked))
+        {
+            var secret = run.Surroundings.CanAskSecret
+                ? await SecretPrompt.AskTextAsync(run, $"Value of {option}: ", cancellationToken)
+                : await run.Surroundings.In.ReadLineAsync(cancellationToken);
+            if (string.IsNullOrEmpty(secret) || secret.Any(char.IsWhiteSpace))
+                throw new UsageException("setting", $"The value for {option}=- is empty or contains a space.", "Type it, or send it as a line to standard input.");
+            power = FenceSecrets.Replace(power!, (name, value) => name == option ? secret : value);
+        }
+
+        return power;
+    }
 
     private static void Write(NodeSettingsAnswer answer, Report report)
     {

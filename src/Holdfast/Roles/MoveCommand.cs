@@ -2,6 +2,7 @@ using Holdfast.Agent.Api;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cli.Roles;
@@ -19,7 +20,7 @@ internal static class MoveCommand
             .Does(async (run, cancellationToken) =>
             {
                 var name = run.Get(role);
-                var target = run.Get(to);
+                var target = NodeName.Normalize(run.Get(to));
                 var before = run.Get(wait) ? Epoch.Parse((await run.Agent.RoleAsync(name, cancellationToken)).Summary.Epoch) : default;
                 var done = await run.Agent.MoveAsync(name, new MoveRequest(target), cancellationToken);
                 if (run.Get(wait)) await RoleWait.UntilAsync(run, [name], done.Message, run.Get(timeout), r => HasMoved(r, before, target), before, cancellationToken, r => Missed(r, before, target));

@@ -46,6 +46,27 @@ public sealed class FenceAgentsTests : IDisposable
         Assert.Equal(new FenceAnswer(null, "fence_nowhere is not installed here (package fence-agents)"), answer);
     }
 
+    [FenceAgentFact]
+    public async Task Fabric_agents_are_told_from_power_agents_by_their_metadata()
+    {
+        static Task<bool> CutsPowerAsync(string text) => FenceAgentKind.CutsPowerAsync(PowerSwitch.Read(text, out _)!, TimeProvider.System, CancellationToken.None);
+
+        Assert.True(await CutsPowerAsync("fence_dummy"));
+        Assert.False(await CutsPowerAsync("fence_scsi"));
+        Assert.False(await CutsPowerAsync("fence_dummy network-fencing=on"));
+        Assert.False(await CutsPowerAsync("fence_nowhere"));
+    }
+
+    [FenceAgentFact]
+    public async Task A_secret_option_that_the_agent_repeats_is_hidden()
+    {
+        var power = PowerSwitch.Read($"fence_dummy status_file={_file} token=s3cret", out _)!; // It quotes unknown options.
+
+        var answer = await FenceAgents.RunAsync(power, "status", null, TimeProvider.System, CancellationToken.None);
+
+        Assert.Contains("token=…", answer.Said, StringComparison.Ordinal);
+    }
+
     private Task<FenceAnswer> AskAsync(string action) => FenceAgents.RunAsync(Power, action, null, TimeProvider.System, CancellationToken.None);
 
     private sealed class FenceAgentFactAttribute : FactAttribute

@@ -131,6 +131,19 @@ public sealed class PowerKeeperTests
         }
     });
 
+    [Fact]
+    public void A_fabric_agent_never_reconnects_the_lost_owner() => Play(async (simulation, cluster, switches) =>
+    {
+        switches.IsFabric = true;
+
+        cluster["a"].Store.Cut();
+        await simulation.Until(() => cluster.RunsOn("on-a") is { } now && now != "a", Soon, "another node runs it");
+        await simulation.Delay(Soon);
+
+        Assert.Equal(["b status a", "b off a", "b status a"], switches.Asked);
+        Assert.Contains(cluster["b"].Journal.Last(1000), item => item.Kind == "node.left-off");
+    });
+
     private static LeaseRecord LeaseOf(SimulatedCluster cluster, string node) => cluster.View().Leases[new(node)].Value;
 
     private static bool SaysWhoActs(StoreTransaction transaction) => transaction.Writes.Any(write =>

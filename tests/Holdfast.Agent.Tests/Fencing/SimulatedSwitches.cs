@@ -17,6 +17,9 @@ internal sealed class SimulatedSwitches(SimulationRun simulation, SimulatedClust
     /// <summary>Gets or sets how long any answer takes.</summary>
     public TimeSpan Takes { get; set; } = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Gets or sets whether they say that they only disconnect a machine.</summary>
+    public bool IsFabric { get; set; }
+
     /// <summary>What one node uses.</summary>
     public IPowerSwitches Of(string by) => new Hand(this, by);
 
@@ -35,5 +38,7 @@ internal sealed class SimulatedSwitches(SimulationRun simulation, SimulatedClust
     private sealed class Hand(SimulatedSwitches switches, string by) : IPowerSwitches
     {
         public Task<FenceAnswer> AskAsync(NodeName node, string action, CancellationToken cancellationToken) => switches.AskAsync(by, node, action);
+
+        public Task<bool> CutsPowerAsync(NodeName node, CancellationToken cancellationToken) => Task.FromResult(!switches.IsFabric);
     }
 }

@@ -20,7 +20,7 @@ public sealed class NodeSettingsTests
     {
         var cluster = await SimulatedCluster.StartAsync(simulation, ["a", "b"]);
         var asked = cluster["a"];
-        var operations = new NodeSettingsOperations(asked.Agent!.Operations, asked.Journal);
+        var operations = new NodeSettingsOperations(asked.Agent!.Operations, asked.Agent.Registry, asked.Journal);
 
         Assert.Equal("Node b was updated: description rack 4 (was default), jobs 2 (was default).", await operations.PutAsync(new("b"), Json("""{ "description": " rack 4 ", "jobs": 2, "bandwidth": null }"""), CancellationToken.None));
         await asked.Agent.Operations.UpdateNodeAsync(new("b"), record => record with { Intent = NodeIntent.Paused }, CancellationToken.None);
@@ -40,7 +40,7 @@ public sealed class NodeSettingsTests
     {
         var (cluster, key) = (await SimulatedCluster.StartAsync(simulation, ["a", "b"]), RandomNumberGenerator.GetBytes(32));
         var asked = cluster["a"];
-        var operations = new NodeSettingsOperations(asked.Agent!.Operations, asked.Journal, _ => Task.FromResult((key, 0L)));
+        var operations = new NodeSettingsOperations(asked.Agent!.Operations, asked.Agent.Registry, asked.Journal, _ => Task.FromResult((key, 0L)));
         async Task<string?> PasswordAsync() => await cluster.Registry.FindAsync(RegistryKeys.PowerPassword(new("b")), RegistryJson.Default.SealedSecret, CancellationToken.None) is { } secret
             ? Encoding.UTF8.GetString(NodeKeys.Open(key, secret.Value, RegistryKeys.PowerPasswordName(new("b")))) : null;
 
@@ -71,7 +71,7 @@ public sealed class NodeSettingsTests
     public void Bad_input_is_refused_whole_with_its_name(string asked, string complaint) => SimulationRun.Play(1, async simulation =>
     {
         var cluster = await SimulatedCluster.StartAsync(simulation, ["a"]);
-        var operations = new NodeSettingsOperations(cluster["a"].Agent!.Operations, cluster["a"].Journal);
+        var operations = new NodeSettingsOperations(cluster["a"].Agent!.Operations, cluster.Registry, cluster["a"].Journal);
 
         var refused = await Assert.ThrowsAsync<HoldfastException>(() => operations.PutAsync(new("a"), Json(asked), CancellationToken.None));
 
@@ -84,7 +84,7 @@ public sealed class NodeSettingsTests
     public void Nothing_can_be_set_of_a_node_that_there_is_not() => SimulationRun.Play(1, async simulation =>
     {
         var cluster = await SimulatedCluster.StartAsync(simulation, ["a"]);
-        var operations = new NodeSettingsOperations(cluster["a"].Agent!.Operations, cluster["a"].Journal);
+        var operations = new NodeSettingsOperations(cluster["a"].Agent!.Operations, cluster.Registry, cluster["a"].Journal);
 
         Assert.Equal("node.not-found", (await Assert.ThrowsAsync<HoldfastException>(() => operations.PutAsync(new("z"), Json("{}"), CancellationToken.None))).Code);
         Assert.Equal("node.not-found", Assert.Throws<HoldfastException>(() => operations.Show(new("z"))).Code);
@@ -101,7 +101,7 @@ public sealed class NodeSettingsTests
         await simulation.Delay(TimeSpan.FromSeconds(10));
         Assert.False(cluster.View().Health.ContainsKey(node.Name));
 
-        await new NodeSettingsOperations(cluster["a"].Agent!.Operations, cluster["a"].Journal).PutAsync(node.Name, Json("""{ "diskFreePercent": 10 }"""), CancellationToken.None);
+        await new NodeSettingsOperations(cluster["a"].Agent!.Operations, cluster.Registry, cluster["a"].Journal).PutAsync(node.Name, Json("""{ "diskFreePercent": 10 }"""), CancellationToken.None);
 
         await simulation.Until(() => cluster.View().Health.TryGetValue(node.Name, out var health) && !health.Value.Problems.IsEmpty, TimeSpan.FromSeconds(10), "it says that its disk runs out");
         over.Cancel();

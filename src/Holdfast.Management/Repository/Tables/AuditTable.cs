@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Dapper;
+using Holdfast.Cluster.Fencing;
 using Holdfast.Management.Repository.Queries;
 using Holdfast.Management.Repository.Rows;
 
@@ -40,6 +41,6 @@ public sealed class AuditTable
 
         public string? Outcome { get; set; }
 
-        public AuditRow Show() => new(Key, Stamp.From(At), Who, Origin, Node, What, Outcome);
+        public AuditRow Show() => new(Key, Stamp.From(At), Who, Origin, Node, FenceSecrets.MaskQuoted(What), Outcome);
     }
 }

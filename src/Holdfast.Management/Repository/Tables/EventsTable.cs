@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using Dapper;
+using Holdfast.Cluster.Fencing;
 using Holdfast.Management.Repository.Queries;
 using Holdfast.Management.Repository.Rows;
 
@@ -65,6 +66,6 @@ public sealed class EventsTable
 
         public string? Because { get; set; }
 
-        public EventRow Show() => new(Key, Stamp.From(At), Node, Kind, Role, Resource, Epoch, Message, Because);
+        public EventRow Show() => new(Key, Stamp.From(At), Node, Kind, Role, Resource, Epoch, FenceSecrets.MaskQuoted(Message), Because);
     }
 }
