@@ -96,7 +96,7 @@ public sealed class CrashTests
 
         var second = Process.Start(new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "holdfast-leash.dll"), "--run", leash.MakeFile("other-run"), "--state", leash.StateDirectory]) { RedirectStandardError = true })!;
 
-        Assert.Contains("Another leash holds", await second.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
+        Assert.Contains("Another leash has locked", await second.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
         await second.WaitForExitAsync();
         Assert.Equal(1, second.ExitCode);
     }
