@@ -34,14 +34,18 @@ public sealed partial class VaultPassword : IDisposable
     /// <summary>Gets whether it was read from a file that belongs to this account: whoever acts for the account can read it there at any time.</summary>
     internal bool IsInOwnFile { get; private init; }
 
+    /// <summary>Gets what the first release read from the same file, if that differs. It opens keys but creates none.</summary>
+    internal VaultPassword? Legacy { get; private init; }
+
     internal ReadOnlySpan<byte> Bytes => _disposed ? throw new ObjectDisposedException(nameof(VaultPassword)) : _bytes;
 
-    /// <summary>Reads it from a file as restic does: the whole file, without white space around it and without a byte order mark.</summary>
+    /// <summary>Reads it from a file as restic does: see <see cref="PasswordFileDecoder"/>.</summary>
     /// <exception cref="HoldfastException"><c>vault.password-file</c>: it cannot be read, is empty, or is longer than 64 KiB.</exception>
     public static VaultPassword FromFile(string path)
     {
         const int MaxBytes = 64 * 1024;
         var buffer = GC.AllocateUninitializedArray<byte>(MaxBytes + 1, pinned: true);
+        byte[] scratch = [];
         try
         {
             int length;
@@ -53,10 +57,16 @@ public sealed partial class VaultPassword : IDisposable
             }
 
             if (length > MaxBytes) throw Refused(path, "it is longer than 64 KiB", null);
-            ReadOnlySpan<byte> text = buffer.AsSpan(0, length);
-            if (text.StartsWith("\uFEFF"u8)) text = text[3..];
-            text = text.Trim(" \t\r\n\v\f"u8);
-            return text.IsEmpty ? throw Refused(path, "it is empty", null) : new VaultPassword(text) { IsInOwnFile = isOwn };
+            var content = buffer.AsSpan(0, length);
+            var legacy = PasswordFileDecoder.DecodeLegacy(content);
+            if (legacy.IsEmpty) throw Refused(path, "it is empty", null);
+            scratch = GC.AllocateUninitializedArray<byte>(2 * length, pinned: true);
+            var text = PasswordFileDecoder.Decode(content, scratch);
+            return new VaultPassword(text)
+            {
+                IsInOwnFile = isOwn,
+                Legacy = text.SequenceEqual(legacy) ? null : new VaultPassword(legacy) { IsInOwnFile = isOwn },
+            };
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
@@ -65,6 +75,7 @@ public sealed partial class VaultPassword : IDisposable
         finally
         {
             CryptographicOperations.ZeroMemory(buffer);
+            CryptographicOperations.ZeroMemory(scratch);
         }
     }
 
@@ -72,6 +83,7 @@ public sealed partial class VaultPassword : IDisposable
     public void Dispose()
     {
         _disposed = true;
+        Legacy?.Dispose();
         CryptographicOperations.ZeroMemory(_bytes);
     }
 

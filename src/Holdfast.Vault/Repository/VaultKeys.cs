@@ -96,7 +96,11 @@ public sealed class VaultKeys
         var entries = new List<VaultFileEntry>();
         await foreach (var entry in backend.ListAsync(VaultFileKind.Key, cancellationToken)) entries.Add(entry);
         // Before any is tried: which of them it opens is known then, and nothing is to be made for the others.
-        if (cache is not null && await FindKeptAsync(backend, config, entries, password, cache, cancellationToken) is { } kept) return kept;
+        VaultPassword[] candidates = password.Legacy is { } legacy ? [password, legacy] : [password];
+        foreach (var candidate in candidates)
+        {
+            if (cache is not null && await FindKeptAsync(backend, config, entries, candidate, cache, cancellationToken) is { } kept) return kept;
+        }
 
         var (tried, whole) = (0, 0);
         VaultFile? damaged = null;
@@ -110,18 +114,20 @@ public sealed class VaultKeys
             // Damaged ones too: what is damaged may be no more than the name of who made it.
             if (KeyFile.Read(content) is not { } key) continue;
             tried++;
-            using var derived = await KeyFile.DeriveAsync(key, password, cancellationToken);
-            if (KeyFile.Open(key, derived) is not { } master) continue;
-            if (!ConfigFile.IsSealedWith(config, master))
+            foreach (var candidate in candidates)
             {
+                using var derived = await KeyFile.DeriveAsync(key, candidate, cancellationToken);
+                if (KeyFile.Open(key, derived) is not { } master) continue;
                 other?.Master.Dispose();
-                other = (master, entry.File.Name);
-                continue;
-            }
+                if (!ConfigFile.IsSealedWith(config, master))
+                {
+                    other = (master, entry.File.Name);
+                    break;
+                }
 
-            other?.Master.Dispose();
-            if (IsWhole(entry.File, content)) cache?.Keep(entry.File.Name, password, derived);
-            return (master, entry.File.Name);
+                if (IsWhole(entry.File, content)) cache?.Keep(entry.File.Name, candidate, derived);
+                return (master, entry.File.Name);
+            }
         }
 
         if (other is { } found) return found; // Then it is the config that is damaged, and whoever reads it says so.
