@@ -3,6 +3,18 @@ namespace Holdfast.Vault.Backends;
 /// <summary>What back ends answer with, in one wording.</summary>
 internal static class BackendErrors
 {
+    /// <summary>Whether every other request would fail too, so that skipping this file and going on would be wrong.</summary>
+    public static bool AffectsWholeVault(HoldfastException error) =>
+        error.Kind is ErrorKind.Unavailable or ErrorKind.Invalid
+        || error.Code is "vault.token-expired" or "vault.clock-skew";
+
+    public static HoldfastException DirectoryMissing(IVaultBackend backend, VaultFileKind kind) =>
+        new(ErrorKind.Conflict, "vault.directory-missing",
+            $"The directory {new VaultFile(kind, "")} of the vault {backend.Location} is missing.",
+            kind == VaultFileKind.Index
+                ? "Restore it from a copy of the vault, or rebuild it: holdfast vault repair index --apply"
+                : "Restore it from a copy of the vault. Create it empty only if its files are no longer needed.");
+
     public static HoldfastException Missing(IVaultBackend backend, VaultFile file) =>
         new(ErrorKind.NotFound, "vault.file-missing", $"The vault {backend.Location} has no file {file}.", "Find out what else is missing: holdfast vault check");
 

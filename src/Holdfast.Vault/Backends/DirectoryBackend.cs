@@ -25,6 +25,7 @@ public sealed class DirectoryBackend : IVaultBackend
     /// <inheritdoc/>
     public Task CreateAsync(CancellationToken cancellationToken) => Run(() =>
     {
+        if (File.Exists(_layout.PathOf(VaultFile.Config))) return; // Recreating a lost directory would hide the loss.
         foreach (var folder in _layout.Folders)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -48,6 +49,7 @@ public sealed class DirectoryBackend : IVaultBackend
     internal Task<DirectoryUpload> BeginUploadAsync(VaultFile file, CancellationToken cancellationToken) => Run(() =>
     {
         var target = _layout.PathOf(file);
+        if (file.Kind == VaultFileKind.Pack) CreateMetadataFoldersIfEmpty();
         var partial = $"{target}-tmp-{RandomNumberGenerator.GetHexString(12, lowercase: true)}"; // restic's pattern: both tools know what to ignore.
         return new DirectoryUpload(this, file, target, partial, OpenNew(partial), FileModes);
     }, cancellationToken);
@@ -217,9 +219,23 @@ public sealed class DirectoryBackend : IVaultBackend
         catch (DirectoryNotFoundException)
         {
             DemandVault();
+            // Reported as empty, it would make prune remove every pack.
+            if (kind is VaultFileKind.Snapshot or VaultFileKind.Index && HasPacks()) throw BackendErrors.DirectoryMissing(this, kind);
         }
 
         return entries;
+    }
+
+    private bool HasPacks() =>
+        _layout.FoldersOf(VaultFileKind.Pack).Any(folder => Directory.Exists(folder) && ListFolder(VaultFileKind.Pack, folder).Count > 0);
+
+    // A copy of an empty vault may lack these directories. Once it has a pack, their absence means that they were lost.
+    private void CreateMetadataFoldersIfEmpty()
+    {
+        List<string> folders = [.. _layout.FoldersOf(VaultFileKind.Snapshot), .. _layout.FoldersOf(VaultFileKind.Index)];
+        if (folders.All(Directory.Exists) || !File.Exists(_layout.PathOf(VaultFile.Config)) || HasPacks()) return;
+        folders.ForEach(CreateFolder);
+        DurableFolder.Sync(_layout.Root);
     }
 
     // A file may be removed between the reading of its folder and the look at it.

@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
@@ -124,10 +125,23 @@ public sealed class RestBackend : IVaultBackend
 
     private async Task<(List<VaultFileEntry> Entries, List<string> Names)> ReadListAsync(VaultFileKind kind, HttpResponseMessage response, StallGuard guard)
     {
-        if (response.StatusCode == HttpStatusCode.NotFound) throw BackendErrors.Unreachable(this, "there is no vault at this address.");
+        if (response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Gone)
+        {
+            // rclone lists a missing directory as empty; its 404 stands for an internal error.
+            if (response.Headers.Server.Any(server => server.Product?.Name == "rclone"))
+                throw BackendErrors.Unreachable(this, $"rclone could not list {new VaultFile(kind, "")}.");
+            if (await LengthAsync(VaultFile.Config, guard.Token) is null)
+                throw BackendErrors.Unreachable(this, "there is no vault at this address.");
+            // Copies often drop the empty locks/. Any other directory read as empty could make prune remove data.
+            if (kind != VaultFileKind.Lock) throw BackendErrors.DirectoryMissing(this, kind);
+            return ([], []);
+        }
+
         if (response.StatusCode != HttpStatusCode.OK) throw Refused(response);
         var (entries, names) = (new List<VaultFileEntry>(), new List<string>());
-        await using var body = await response.Content.ReadAsStreamAsync(guard.Token);
+        var reader = PipeReader.Create(await response.Content.ReadAsStreamAsync(guard.Token));
+        await using var body = reader.AsStream();
+        if (await RestProtocol.IsNullListAsync(reader, guard.Token)) return (entries, names);
         try
         {
             if (response.Content.Headers.ContentType?.MediaType == RestProtocol.Version2)
@@ -172,8 +186,9 @@ public sealed class RestBackend : IVaultBackend
         HttpStatusCode.InsufficientStorage or HttpStatusCode.RequestEntityTooLarge => BackendErrors.Full(this),
         HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => BackendErrors.LoginRefused(this),
         HttpStatusCode.NotFound => BackendErrors.Unreachable(this, "there is no vault at this address."),
-        >= HttpStatusCode.InternalServerError or HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests or HttpStatusCode.BadRequest =>
-            BackendErrors.Unreachable(this, $"it answered {(int)response.StatusCode} {response.ReasonPhrase}."), // 400: what came was damaged on the way.
+        var status when status is >= HttpStatusCode.InternalServerError or HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests
+            || (status == HttpStatusCode.BadRequest && response.RequestMessage?.Method == HttpMethod.Post) => // An upload was damaged in transit.
+            BackendErrors.Unreachable(this, $"it answered {(int)response.StatusCode} {response.ReasonPhrase}."),
         _ => new(ErrorKind.Invalid, "vault.not-spoken", $"What is at {Location} does not speak the REST protocol of vaults: it answered {(int)response.StatusCode} {response.ReasonPhrase}.", "Check the address."),
     };
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
 using System.Text.Json;
@@ -35,10 +36,21 @@ internal static class RestProtocol
         await output.FlushAsync(cancellationToken);
     }
 
+    /// <summary>Whether a listing is <c>null</c>, an empty directory to rest-server 0.12.0. Consumes nothing.</summary>
+    public static async Task<bool> IsNullListAsync(PipeReader body, CancellationToken cancellationToken)
+    {
+        const int PeekBytes = 16;
+        var start = (await body.ReadAtLeastAsync(PeekBytes, cancellationToken)).Buffer;
+        var isNull = start.Length < PeekBytes && start.ToArray().AsSpan().Trim(" \t\r\n"u8).SequenceEqual("null"u8);
+        body.AdvanceTo(start.Start);
+        return isNull;
+    }
+
     /// <summary>The status that answers with an error.</summary>
     public static int StatusOf(string code) => (int)(code switch
     {
         "vault.file-missing" => HttpStatusCode.NotFound,
+        "vault.directory-missing" => HttpStatusCode.Gone, // Not 404, which restic reads as an empty directory.
         "vault.file-exists" => HttpStatusCode.Conflict,
         "vault.full" => HttpStatusCode.InsufficientStorage,
         "vault.read-only" or "vault.unreadable" => HttpStatusCode.Forbidden,

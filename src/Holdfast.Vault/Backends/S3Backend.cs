@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Xml;
 using Amazon.Runtime;
 using Amazon.S3;
@@ -18,8 +19,7 @@ public sealed class S3Backend : IVaultBackend
     private readonly VaultUrl.S3 _url;
     private readonly VaultConnectOptions _options;
     private readonly VaultLayout _layout;
-    private readonly AmazonS3Client _client;
-    private readonly HttpClient _http;
+    private readonly S3Connection _connection;
 
     /// <summary>The vault in a bucket; nothing is asked of it yet.</summary>
     /// <exception cref="HoldfastException"><c>vault.credentials-missing</c>, <c>vault.authority-invalid</c>.</exception>
@@ -33,20 +33,9 @@ public sealed class S3Backend : IVaultBackend
             throw new HoldfastException(ErrorKind.Invalid, "vault.credentials-missing", $"There are no keys for {url}.", "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; for jobs, give the login where the vault is made known.");
         }
 
-        _http = new(HttpTransport.Handler(options)) { Timeout = Timeout.InfiniteTimeSpan };
         AWSCredentials credentials = Variable("AWS_SESSION_TOKEN") is { } token ? new SessionAWSCredentials(id, secret, token) : new BasicAWSCredentials(id, secret);
-        _client = new(credentials, new AmazonS3Config
-        {
-            ServiceURL = url.Endpoint.ToString(),
-            ForcePathStyle = true,
-            AuthenticationRegion = Variable("AWS_DEFAULT_REGION") ?? Variable("AWS_REGION") ?? "us-east-1",
-            DefaultConfigurationMode = DefaultConfigurationMode.Standard, // The others ask the machine's surroundings where they are.
-            MaxErrorRetry = 0,
-            HttpClientFactory = new OneClient(_http),
-            // The checksums that the SDK adds by default are not understood by other servers; the signature has the hash of the content anyway.
-            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
-            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
-        });
+        var endpoint = S3Endpoint.Initial(url.Endpoint, Variable("AWS_DEFAULT_REGION") ?? Variable("AWS_REGION"));
+        _connection = new(endpoint, credentials, HttpTransport.Handler(options));
     }
 
     /// <inheritdoc/>
@@ -60,12 +49,12 @@ public sealed class S3Backend : IVaultBackend
     {
         var isThere = await CallAsync(async token =>
         {
-            await _client.ListObjectsV2Async(new() { BucketName = _url.Bucket, MaxKeys = 1, Prefix = KeyOf("config") }, token);
+            await _connection.Client.ListObjectsV2Async(new() { BucketName = _url.Bucket, MaxKeys = 1, Prefix = KeyOf("config") }, token);
             return true;
         }, refused => refused.ErrorCode == "NoSuchBucket" ? false : throw Refused(refused), 0, cancellationToken);
         if (!isThere)
         {
-            await CallAsync(token => _client.PutBucketAsync(_url.Bucket, token),
+            await CallAsync(token => _connection.Client.PutBucketAsync(_url.Bucket, token),
                 refused => refused.ErrorCode is "BucketAlreadyOwnedByYou" ? new PutBucketResponse() : throw Refused(refused), 0, cancellationToken);
         }
     }
@@ -83,7 +72,7 @@ public sealed class S3Backend : IVaultBackend
     /// <inheritdoc/>
     public Task<byte[]> LoadAsync(VaultFile file, CancellationToken cancellationToken) => CallGuardedAsync(async guard =>
     {
-        using var answer = await _client.GetObjectAsync(_url.Bucket, KeyOf(file), guard.Token);
+        using var answer = await _connection.Client.GetObjectAsync(_url.Bucket, KeyOf(file), guard.Token);
         if (answer.ContentLength > Array.MaxLength) throw HttpBody.TooLong(this, file, answer.ContentLength);
         var content = new byte[answer.ContentLength];
         await FillAsync(file, answer, content, guard);
@@ -95,7 +84,7 @@ public sealed class S3Backend : IVaultBackend
         ? Task.CompletedTask
         : CallGuardedAsync(async guard =>
         {
-            using var answer = await _client.GetObjectAsync(new() { BucketName = _url.Bucket, Key = KeyOf(file), ByteRange = new(offset, offset + buffer.Length - 1) }, guard.Token);
+            using var answer = await _connection.Client.GetObjectAsync(new() { BucketName = _url.Bucket, Key = KeyOf(file), ByteRange = new(offset, offset + buffer.Length - 1) }, guard.Token);
             if (answer.ContentLength < buffer.Length) throw BackendErrors.TooShort(this, file, offset + buffer.Length);
             if (answer.ContentLength > buffer.Length) throw BackendErrors.Unreachable(this, $"it answered with {answer.ContentLength} bytes of {file} where {buffer.Length} were asked for.");
             await FillAsync(file, answer, buffer, guard);
@@ -118,8 +107,10 @@ public sealed class S3Backend : IVaultBackend
         do
         {
             var after = next;
-            var page = await CallAsync<ListObjectsV2Response>(token => _client.ListObjectsV2Async(new() { BucketName = _url.Bucket, Prefix = KeyOf(new VaultFile(kind, "").ToString()), ContinuationToken = after }, token),
+            var page = await CallAsync<ListObjectsV2Response>(token => _connection.Client.ListObjectsV2Async(new() { BucketName = _url.Bucket, Prefix = KeyOf(new VaultFile(kind, "").ToString()), ContinuationToken = after }, token),
                 refused => throw Refused(refused), 0, cancellationToken);
+            // The SDK reads any XML, such as a proxy's status page, as an empty listing.
+            if (page is { IsTruncated: null, Name: null }) throw BackendErrors.Unreachable(this, "its response is not a bucket listing.");
             foreach (var found in page.S3Objects ?? [])
             {
                 if (found is not { Key: { } key, Size: >= 0 and var length }) throw BackendErrors.Unreachable(this, "its listing has an object without a name or a length.");
@@ -137,20 +128,33 @@ public sealed class S3Backend : IVaultBackend
 
     /// <inheritdoc/>
     public Task<long?> LengthAsync(VaultFile file, CancellationToken cancellationToken) => CallAsync<long?>(
-        async token => (await _client.GetObjectMetadataAsync(_url.Bucket, KeyOf(file), token)).ContentLength,
+        async token => await HeadAsync(file, token),
         refused => IsMissing(refused) ? default(long?) : throw Refused(refused), 0, cancellationToken);
 
     /// <inheritdoc/>
     public Task RemoveAsync(VaultFile file, CancellationToken cancellationToken) => CallAsync(
-        token => _client.DeleteObjectAsync(_url.Bucket, KeyOf(file), token),
-        refused => IsMissing(refused) ? new DeleteObjectResponse() : throw Refused(refused), 0, cancellationToken);
+        token => _connection.Client.DeleteObjectAsync(_url.Bucket, KeyOf(file), token),
+        refused => IsMissing(refused) ? new DeleteObjectResponse() : throw Refused(refused, isWrite: true), 0, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {
-        _client.Dispose();
-        _http.Dispose();
+        _connection.Dispose();
         return ValueTask.CompletedTask;
+    }
+
+    private async Task<long> HeadAsync(VaultFile file, CancellationToken token)
+    {
+        try
+        {
+            return (await _connection.Client.GetObjectMetadataAsync(_url.Bucket, KeyOf(file), token)).ContentLength;
+        }
+        catch (AmazonS3Exception refused) when (refused.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden)
+        {
+            // A response to HEAD has no body, so only GET reveals the cause. The content is not read.
+            using var answer = await _connection.Client.GetObjectAsync(_url.Bucket, KeyOf(file), token);
+            return answer.ContentLength;
+        }
     }
 
     private async Task FillAsync(VaultFile file, GetObjectResponse answer, Memory<byte> buffer, StallGuard guard)
@@ -162,14 +166,18 @@ public sealed class S3Backend : IVaultBackend
     // False when the server knows no conditions.
     private async Task<bool> TryPutAsync(VaultFile file, ReadOnlyMemory<byte> content, bool onlyNew, CancellationToken cancellationToken)
     {
-        using var body = new ReadOnlyMemoryStream(content);
+#pragma warning disable CA5351 // A transfer checksum that buckets with Object Lock require, not a security measure.
+        var checksum = Convert.ToBase64String(MD5.HashData(content.Span));
+#pragma warning restore CA5351
         return await CallAsync(async token =>
         {
-            await _client.PutObjectAsync(new()
+            using var body = new ReadOnlyMemoryStream(content);
+            await _connection.Client.PutObjectAsync(new()
             {
                 BucketName = _url.Bucket,
                 Key = KeyOf(file),
                 InputStream = body,
+                MD5Digest = checksum,
                 AutoCloseStream = false,
                 UseChunkEncoding = false,
                 ContentType = "application/octet-stream",
@@ -180,7 +188,7 @@ public sealed class S3Backend : IVaultBackend
         {
             HttpStatusCode.NotImplemented when onlyNew => false,
             HttpStatusCode.PreconditionFailed or HttpStatusCode.Conflict when onlyNew => throw BackendErrors.Exists(this, file),
-            _ => throw Refused(refused),
+            _ => throw Refused(refused, isWrite: true),
         }, content.Length, cancellationToken);
     }
 
@@ -203,11 +211,19 @@ public sealed class S3Backend : IVaultBackend
         using var guard = new StallGuard(_options.StallTimeout + TimeSpan.FromSeconds(bytes / SlowestBytesPerSecond), _options.Time, cancellationToken);
         try
         {
-            return await call(guard);
+            return await _connection.SendAsync(() => call(guard));
         }
         catch (AmazonS3Exception answer) when (answer.StatusCode != 0)
         {
             return refused(answer);
+        }
+        catch (AmazonServiceException answer) when (answer.StatusCode >= HttpStatusCode.MultipleChoices)
+        {
+            throw Refused(answer);
+        }
+        catch (S3Connection.WrongRegionException wrong)
+        {
+            throw S3Errors.WrongRegion(this, wrong.Message, wrong);
         }
         catch (OperationCanceledException late) when (!cancellationToken.IsCancellationRequested)
         {
@@ -231,13 +247,8 @@ public sealed class S3Backend : IVaultBackend
         : answer.ErrorCode == "InvalidObjectState" ? BackendErrors.Unreadable(this, file, "it was moved to an archive, which gives nothing out before it is asked to", answer)
         : Refused(answer);
 
-    private HoldfastException Refused(AmazonS3Exception answer) => answer.StatusCode switch
-    {
-        HttpStatusCode.InsufficientStorage or HttpStatusCode.RequestEntityTooLarge => BackendErrors.Full(this, answer),
-        HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden when answer.ErrorCode.Contains("Quota", StringComparison.Ordinal) => BackendErrors.Full(this, answer),
-        HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => BackendErrors.LoginRefused(this, answer),
-        _ => BackendErrors.Unreachable(this, $"it answered {(int)answer.StatusCode} {answer.ErrorCode}: {answer.Message}", answer),
-    };
+    private HoldfastException Refused(AmazonServiceException answer, bool isWrite = false) =>
+        S3Errors.Translate(this, answer, isWrite);
 
     private static T? Inner<T>(Exception? error)
         where T : Exception
@@ -248,14 +259,5 @@ public sealed class S3Backend : IVaultBackend
         }
 
         return null;
-    }
-
-    private sealed class OneClient(HttpClient client) : Amazon.Runtime.HttpClientFactory
-    {
-        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => client;
-
-        public override bool UseSDKHttpClientCaching(IClientConfig clientConfig) => false;
-
-        public override bool DisposeHttpClientsAfterUse(IClientConfig clientConfig) => false;
     }
 }

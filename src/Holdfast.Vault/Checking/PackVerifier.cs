@@ -55,7 +55,7 @@ internal static class PackVerifier
             foreach (var blob in blobs.AsSpan(next)) damaged.Add(Problems.BlobDamaged(blob, "the pack ends before it does"));
             if (most < length) ofHeader = await CompareHeaderAsync(pack, listed, vault.ReadPackHeaderAsync(pack, length, cancellationToken));
         }
-        catch (HoldfastException error) when (error.Kind != ErrorKind.Unavailable)
+        catch (HoldfastException error) when (!BackendErrors.AffectsWholeVault(error))
         {
             return [Problems.PackUnreadable(pack, error)];
         }

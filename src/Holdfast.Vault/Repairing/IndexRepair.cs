@@ -57,7 +57,7 @@ public sealed class IndexRepair(VaultRepository vault)
     {
         vault.Index.Clear();
         List<VaultFile> files = [], damaged = [];
-        await foreach (var entry in vault.Backend.ListAsync(VaultFileKind.Index, cancellationToken))
+        foreach (var entry in await ListIndexFilesAsync(cancellationToken))
         {
             files.Add(entry.File);
             try
@@ -71,6 +71,18 @@ public sealed class IndexRepair(VaultRepository vault)
         }
 
         return (files, damaged);
+    }
+
+    private async Task<List<VaultFileEntry>> ListIndexFilesAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await vault.Backend.ListAsync(VaultFileKind.Index, cancellationToken).ToListAsync(cancellationToken);
+        }
+        catch (HoldfastException error) when (error.Code == "vault.directory-missing")
+        {
+            return []; // Safe only here: the index is rebuilt from the packs, and nothing is removed.
+        }
     }
 
     private async Task<(IReadOnlyDictionary<BlobId, IReadOnlyList<PackedBlob>> Headers, IReadOnlyDictionary<BlobId, string> Unreadable)> ReadHeadersAsync(IEnumerable<KeyValuePair<BlobId, long>> packs, CancellationToken cancellationToken)

@@ -26,7 +26,7 @@ public static class SnapshotFiles
                 {
                     found.Enqueue(await LoadAsync(vault, entry.File.Name, token));
                 }
-                catch (HoldfastException error) when (unreadable is not null && error.Kind != ErrorKind.Unavailable)
+                catch (HoldfastException error) when (unreadable is not null && !BackendErrors.AffectsWholeVault(error))
                 {
                     // Gone between the list and the read: a change of tags, or a forget.
                     if (error.Kind != ErrorKind.NotFound) unreadable(entry.File, error);

@@ -54,6 +54,17 @@ public sealed class SwiftBackendTests(SwiftServer server) : IClassFixture<SwiftS
         Assert.Equal(content, await backend.LoadAsync(file, CancellationToken.None));
     }
 
+    [SwiftFact]
+    public async Task An_upload_signed_for_the_wrong_region_is_repeated_for_the_right_one()
+    {
+        await using var backend = new S3Backend(server.NewVault(), SwiftServer.Options(SwiftServer.Secret, "eu-west-3"));
+        var (file, content) = BackendContract.Make(VaultFileKind.Pack, 1000);
+
+        await backend.SaveAsync(file, content, CancellationToken.None);
+
+        Assert.Equal(content, await backend.LoadAsync(file, CancellationToken.None));
+    }
+
     private sealed class Contract(SwiftServer server) : BackendContract
     {
         protected override Task<IVaultBackend> OpenAsync() => Task.FromResult<IVaultBackend>(new S3Backend(server.NewVault(), SwiftServer.Options(SwiftServer.Secret)));

@@ -70,6 +70,9 @@ public sealed class SwiftServer : IAsyncLifetime
     private Process? _process;
     private int _port;
 
+    // Every S3 test takes its credentials from here. Even after a regression, the SDK must not query instance metadata.
+    static SwiftServer() => Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
+
     public static string? WhyNot => !Environment.IsPrivilegedProcess ? "needs root"
         : !File.Exists("/usr/bin/swift-proxy-server") || !File.Exists("/usr/bin/memcached") ? "needs Debian's swift-proxy, swift-account, swift-container, swift-object and memcached"
         : null;
@@ -123,12 +126,13 @@ public sealed class SwiftServer : IAsyncLifetime
         _scratch.Dispose();
     }
 
-    public static VaultConnectOptions Options(string secret) => new()
+    public static VaultConnectOptions Options(string secret, string? region = null) => new()
     {
         Environment = name => name switch
         {
             "AWS_ACCESS_KEY_ID" => KeyId,
             "AWS_SECRET_ACCESS_KEY" => secret,
+            "AWS_DEFAULT_REGION" => region,
             _ => null,
         },
     };
