@@ -86,6 +86,10 @@ public sealed class VaultLock : IAsyncDisposable
         return removed;
     }
 
+    /// <summary>Finds the lock files that cannot be read. They block exclusive locks until all locks are removed.</summary>
+    public static async Task<IReadOnlyList<VaultFile>> FindUnreadableAsync(VaultRepository vault, CancellationToken token) =>
+        (await LockFiles.ScanAsync(vault, token)).Unreadable;
+
     /// <summary>Makes sure that it is held still.</summary>
     /// <exception cref="HoldfastException"><c>lock.lost</c>.</exception>
     public async Task EnsureHeldAsync(CancellationToken cancellationToken)
@@ -93,7 +97,7 @@ public sealed class VaultLock : IAsyncDisposable
         await _gate.WaitAsync(cancellationToken);
         try
         {
-            if (!_lost.IsCancellationRequested && IsRecent && await _vault.Backend.LengthAsync(File, cancellationToken) is not null) return;
+            if (!_lost.IsCancellationRequested && IsRecent && await IsInPlaceAsync(cancellationToken)) return;
         }
         finally
         {
@@ -153,8 +157,13 @@ public sealed class VaultLock : IAsyncDisposable
     // Both clocks: the monotonic one stands still while the machine sleeps, the other can be set.
     private bool IsRecent => _time.GetElapsedTime(_refreshed) < LockRules.LostAfter && _time.GetUtcNow() - _record.Time < LockRules.LostAfter;
 
+    // A damaged exclusive lock no longer keeps backups out, so its owner must stop.
+    private async Task<bool> IsInPlaceAsync(CancellationToken cancellationToken) => _record.Exclusive
+        ? await LockFiles.TryLoadAsync(_vault, File, cancellationToken) is not null
+        : await _vault.Backend.LengthAsync(File, cancellationToken) is not null;
+
     private HoldfastException LostError() => new(ErrorKind.Conflict, "lock.lost",
-        $"The lock on the vault {_vault.Backend.Location} was lost: it was removed, or could not be refreshed for {LockRules.LostAfter.TotalMinutes:0} minutes.", "Start again; what is in the vault already is not sent again.");
+        $"The lock on the vault {_vault.Backend.Location} was lost: it was removed or damaged, or could not be refreshed for {LockRules.LostAfter.TotalMinutes:0} minutes.", "Start again; what is in the vault already is not sent again.");
 
     private static async Task<VaultLock> TakeAsync(VaultRepository vault, bool exclusive, LockParty? party, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -181,7 +190,8 @@ public sealed class VaultLock : IAsyncDisposable
 
     private static async Task RefuseConflictAsync(VaultRepository vault, bool exclusive, string? own, LockParty? party, TimeProvider time, CancellationToken cancellationToken)
     {
-        foreach (var (name, other) in await LockFiles.ListAsync(vault, cancellationToken))
+        var (locks, unreadable) = await LockFiles.ScanAsync(vault, cancellationToken);
+        foreach (var (name, other) in locks)
         {
             if (name == own || !LockRules.Conflict(exclusive, other)) continue;
             if (IsStale(other, time) || (party is not null && other.Party is { } holder && await party.IsOverAsync(holder, cancellationToken)))
@@ -194,6 +204,14 @@ public sealed class VaultLock : IAsyncDisposable
             throw new HoldfastException(ErrorKind.Conflict, "lock.held",
                 $"The vault {vault.Backend.Location} is locked{(other.Exclusive ? " exclusively" : "")} by process {other.Pid} on {other.Hostname} (user {other.Username}), last at {other.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z.",
                 "Wait until it has ended. If it has ended for sure: holdfast vault unlock");
+        }
+
+        // It may belong to a running backup. Backups and restores themselves go ahead (ADR 50).
+        if (exclusive && unreadable is [var file, ..])
+        {
+            throw new HoldfastException(ErrorKind.Conflict, "lock.unreadable",
+                $"The lock {file} of the vault {vault.Backend.Location} cannot be read and may belong to a running backup.",
+                "When nothing is using the vault, run: holdfast vault unlock --remove-all");
         }
     }
 
@@ -222,7 +240,7 @@ public sealed class VaultLock : IAsyncDisposable
         try
         {
             var asked = _time.GetTimestamp();
-            if (!IsRecent || await _vault.Backend.LengthAsync(File, _ended.Token) is null) return false;
+            if (!IsRecent || !await IsInPlaceAsync(_ended.Token)) return false;
             var before = _name;
             var record = _record with { Time = _time.GetUtcNow() };
             // Not cut short: a lock file whose name nobody knows would stand until it is stale.

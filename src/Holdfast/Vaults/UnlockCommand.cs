@@ -17,6 +17,8 @@ internal static class UnlockCommand
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 var removed = await VaultLock.UnlockAsync(vault.Repository, run.Get(all), run.Surroundings.Time, cancellationToken);
+                foreach (var file in await VaultLock.FindUnreadableAsync(vault.Repository, cancellationToken))
+                    run.Report.Warn($"{file} cannot be read and was kept. When nothing is using the vault, add --remove-all.");
                 run.Report.Result(new UnlockLine(removed), KeepingJson.Default.UnlockLine, _ => run.Report.Line($"{Phrases.Count(removed, "lock was", "locks were")} removed."));
             });
     }
