@@ -1,5 +1,6 @@
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Vault.Checking;
@@ -14,11 +15,11 @@ internal static class Problems
 
     public static VaultProblem IndexDamaged(VaultFile file, HoldfastException error) => Error("check.index-damaged", file, error.Message, "What only it lists cannot be found. " + RepairIndex);
 
-    public static VaultProblem SnapshotDamaged(VaultFile file, HoldfastException error) => Error("check.snapshot-damaged", file, error.Message, "This snapshot is lost, and prune refuses to run while it is there. Take the file from a copy of the vault, or remove it.");
+    public static VaultProblem SnapshotDamaged(VaultFile file, HoldfastException error) => Error("check.snapshot-damaged", file, error.Message, $"It blocks retention and prune. {VaultErrors.DamagedSnapshotHint(file.Name)}");
 
     public static VaultProblem KeyDamaged(VaultFile file) => Error("check.key-damaged", file, "its content is not what its name says", "Its password may no longer open the vault. Give that password anew with another one: holdfast vault key add; then remove this one.");
 
-    public static VaultProblem LockDamaged(VaultFile file, HoldfastException error) => Hint("check.lock-damaged", file.ToString(), error.Message.TrimEnd('.'), "Nothing is lost, and nobody is kept out by it. When nobody is at work: holdfast vault unlock --remove-all.");
+    public static VaultProblem LockDamaged(VaultFile file, HoldfastException error) => Hint("check.lock-damaged", file.ToString(), error.Message.TrimEnd('.'), "No data is lost, but unless it is empty it blocks retention and prune. When nothing is using the vault, run: holdfast vault unlock --remove-all.");
 
     public static VaultProblem PackMissing(BlobId pack) => Error("check.pack-missing", Pack(pack), "it is gone, though the index lists it", "Its content is lost unless other packs have it. " + RepairIndex);
 

@@ -1,3 +1,4 @@
+using Holdfast.Vault.Backends;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Vault.Keeping;
@@ -11,6 +12,9 @@ public sealed record ForgetPlan(IReadOnlyList<ForgetGroup> Groups, IReadOnlyList
 {
     /// <summary>Gets the snapshots that are gone when it is done, for the preview of what prune would free.</summary>
     public IEnumerable<Snapshot> Gone => DeleteAfter is null ? Forget.Concat(Purge) : Purge;
+
+    /// <summary>Gets the damaged snapshot files that were named by ID. They are removed at once.</summary>
+    public IReadOnlyList<VaultFile> Damaged { get; init; } = [];
 }
 
 /// <summary>The decisions on one group.</summary>

@@ -12,10 +12,12 @@ public static class ForgetPlanner
     /// <param name="rules">The rules; without any nothing is forgotten.</param>
     /// <param name="now">The time.</param>
     /// <param name="delay">How long what is forgotten stays in the trash; zero for not at all.</param>
+    /// <exception cref="HoldfastException"><c>forget.removes-all</c>: the rules keep nothing of a group.</exception>
     public static ForgetPlan ByRules(IReadOnlyCollection<Snapshot> snapshots, SnapshotFilter filter, SnapshotGrouping grouping, KeepRules rules, DateTimeOffset now, TimeSpan delay)
     {
         var subject = snapshots.Where(snapshot => snapshot.DeleteAfter() is null && filter.Matches(snapshot));
         List<ForgetGroup> groups = [.. grouping.Group(subject).Select(group => new ForgetGroup(group.Key, KeepPlanner.Decide(group.Snapshots, rules, now)))];
+        foreach (var group in groups) RequireMatch(group, rules);
         return new(groups, [.. groups.SelectMany(group => group.Decisions).Where(decision => !decision.Keep).Select(decision => decision.Snapshot)], Due(snapshots, now), Until(now, delay));
     }
 
@@ -37,6 +39,35 @@ public static class ForgetPlanner
 
     /// <summary>The form in which it comes back.</summary>
     public static Snapshot FromTrash(Snapshot snapshot) => TagChange.Rewritten(snapshot) with { Tags = [.. ReservedTags.WithoutTrash(snapshot.Tags)] };
+
+    /// <summary>Warnings about tag rules that match no snapshot of a plan that forgets some: probably typos.</summary>
+    public static IEnumerable<string> Warnings(ForgetPlan plan, KeepRules rules)
+    {
+        var decisions = plan.Groups.SelectMany(group => group.Decisions).ToList();
+        if (decisions.All(decision => decision.Keep))
+            return [];
+
+        return rules
+            .Tags.Where(tags => !decisions.Any(decision => SnapshotFilter.HasAll(decision.Snapshot, tags)))
+            .Select(tags => $"The keep rule for tag {Quote(tags)} matches no snapshot. Check its spelling.");
+    }
+
+    // Safeguards do not count as a match: one held snapshot must not let a mistyped tag remove all the others.
+    private static void RequireMatch(ForgetGroup group, KeepRules rules)
+    {
+        if (group.Decisions.Any(decision => decision.MatchesRule) || group.Decisions.All(decision => decision.Keep))
+            return;
+
+        var cause = rules.Tags.Count == 0 ? "" : $": none is tagged {string.Join(" or ", rules.Tags.Select(Quote))}";
+        throw new HoldfastException(
+            ErrorKind.Invalid,
+            "forget.removes-all",
+            $"The keep rules match no snapshot in the group ({group.Key}){cause}. Nothing was removed.",
+            "Check the tag, or add a rule that keeps the last snapshot. To remove a whole group, forget it by ID."
+        );
+    }
+
+    private static string Quote(IReadOnlyList<string> tags) => $"'{string.Join(',', tags)}'";
 
     // A hold that was put on a snapshot in the trash keeps it there.
     private static IReadOnlyList<Snapshot> Due(IEnumerable<Snapshot> snapshots, DateTimeOffset now) => [.. snapshots.Where(snapshot => snapshot.DeleteAfter() <= now && !snapshot.IsHeld())];

@@ -10,13 +10,14 @@ internal sealed class KeepBucket(string reason, int count, DateTimeOffset after,
     private int _left = count;
     private int _taken = -1;
 
-    public void Offer(DateTimeOffset time, int number, List<string> reasons)
+    /// <summary>A rule that is not used up also takes the oldest snapshot, to keep the longest history.</summary>
+    public void Offer(DateTimeOffset time, int number, bool isOldest, List<string> reasons)
     {
         if (_left == 0 || (time <= after && after != DateTimeOffset.MinValue)) return;
         var value = slot(time, number);
-        if (value == _taken) return;
+        if (value == _taken && !isOldest) return;
+        reasons.Add(value == _taken ? $"oldest {reason}" : reason);
         _taken = value;
         if (_left > 0) _left--;
-        reasons.Add(reason);
     }
 }

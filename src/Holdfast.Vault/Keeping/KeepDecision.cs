@@ -9,4 +9,7 @@ public sealed record KeepDecision(Snapshot Snapshot, IReadOnlyList<string> Reaso
 {
     /// <summary>Gets whether it stays.</summary>
     public bool Keep => Reasons.Count > 0;
+
+    /// <summary>Gets whether one of the user's rules keeps it, and not only a safeguard such as a legal hold.</summary>
+    internal bool MatchesRule { get; init; }
 }

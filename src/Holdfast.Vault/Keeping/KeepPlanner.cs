@@ -4,9 +4,9 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.Vault.Keeping;
 
 /// <summary>
-/// Decides which snapshots of one group stay: the same as restic would, and besides what a legal hold keeps, and the last one in which nothing is missing. Else a disk that begins to fail would
-/// take the place of what could still be read, backup by backup. What a wrong clock dated in the future stays, and counts for no rule: else it would be the newest for years, and every backup made
-/// since would be forgotten for it.
+/// Decides which snapshots of one group are kept: all that restic 0.18 keeps, plus three safeguards. A held snapshot is
+/// kept. An incomplete snapshot never displaces a complete one, or a failing disk would rotate out the good backups. A
+/// snapshot dated in the future is kept and counts for no rule, or it would displace every backup made until then.
 /// </summary>
 public static class KeepPlanner
 {
@@ -21,27 +21,53 @@ public static class KeepPlanner
         if (rules.IsEmpty) return [.. list.Select(snapshot => new KeepDecision(snapshot, ["policy is empty"]))];
 
         List<KeepDecision> decisions = [.. list.TakeWhile(snapshot => snapshot.Time > now).Select(snapshot => new KeepDecision(snapshot, ["its time is still to come"]))];
-        var first = decisions.Count;
-        if (first == list.Count) return decisions;
-
-        var latest = list[first].Time;
-        var counted = CountedBuckets(rules);
-        var within = WithinBuckets(rules, latest);
-        var complete = list.FindIndex(first, snapshot => !snapshot.Facts.IsIncomplete);
-        for (var number = first; number < list.Count; number++)
+        var past = list[decisions.Count..];
+        var complete = past.FindAll(IsComplete);
+        var matches = Match(past, rules);
+        var completeMatches = Match(complete, rules);
+        var completeSeen = 0;
+        foreach (var (number, snapshot) in past.Index())
         {
-            var snapshot = list[number];
-            List<string> reasons = [];
-            if (snapshot.IsHeld()) reasons.Add("legal hold");
-            if (number == complete && number > first) reasons.Add("last complete snapshot");
-            reasons.AddRange(rules.Tags.Where(tags => SnapshotFilter.HasAll(snapshot, tags)).Select(tags => $"has tags [{string.Join(", ", tags)}]"));
-            if (!rules.Within.IsZero && snapshot.Time > rules.Within.Before(latest)) reasons.Add($"within {rules.Within}");
-            foreach (var bucket in counted) bucket.Offer(snapshot.Time, number, reasons);
-            foreach (var bucket in within) bucket.Offer(snapshot.Time, number, reasons);
-            decisions.Add(new(snapshot, reasons));
+            List<string> reasons = snapshot.IsHeld() ? ["legal hold"] : [];
+            if (IsComplete(snapshot))
+            {
+                if (completeSeen == 0 && number > 0)
+                    reasons.Add("last complete snapshot");
+                else if (matches[number].Count == 0)
+                    reasons.AddRange(completeMatches[completeSeen].Select(rule => $"{rule} (among complete ones)"));
+                completeSeen++;
+            }
+
+            decisions.Add(new(snapshot, [.. reasons, .. matches[number]]) { MatchesRule = matches[number].Count > 0 });
         }
 
         return decisions;
+    }
+
+    private static bool IsComplete(Snapshot snapshot) =>
+        !snapshot.Facts.IsIncomplete && !snapshot.HasTag(ReservedTags.Repaired);
+
+    /// <summary>The rules that keep each snapshot of a list sorted newest first.</summary>
+    private static List<List<string>> Match(List<Snapshot> snapshots, KeepRules rules)
+    {
+        if (snapshots is not [{ Time: var latest }, ..])
+            return [];
+
+        List<KeepBucket> buckets = [.. CountedBuckets(rules), .. WithinBuckets(rules, latest)];
+        var withinStart = rules.Within.Before(latest, rules.Zone);
+        List<List<string>> matches = [];
+        foreach (var (number, snapshot) in snapshots.Index())
+        {
+            var tagLists = rules.Tags.Where(tags => SnapshotFilter.HasAll(snapshot, tags));
+            List<string> reasons = [.. tagLists.Select(tags => $"has tags [{string.Join(", ", tags)}]")];
+            if (!rules.Within.IsZero && snapshot.Time > withinStart)
+                reasons.Add($"within {rules.Within}");
+            foreach (var bucket in buckets)
+                bucket.Offer(snapshot.Time, number, isOldest: number == snapshots.Count - 1, reasons);
+            matches.Add(reasons);
+        }
+
+        return matches;
     }
 
     private static List<KeepBucket> CountedBuckets(KeepRules rules) =>
@@ -66,7 +92,7 @@ public static class KeepPlanner
         ];
 
         KeepBucket Bucket(string name, KeepSpan span, Func<DateTimeOffset, int, int> slot) =>
-            new($"{name} within {span}", span.IsZero ? 0 : KeepRules.Unlimited, span.Before(latest), slot);
+            new($"{name} within {span}", span.IsZero ? 0 : KeepRules.Unlimited, span.Before(latest, rules.Zone), slot);
     }
 
     private static int Hour(DateTimeOffset time, int number) => (((((time.Year * 100) + time.Month) * 100) + time.Day) * 100) + time.Hour;

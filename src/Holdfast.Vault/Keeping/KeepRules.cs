@@ -37,6 +37,9 @@ public sealed record KeepRules
     /// <summary>Gets lists of tags: a snapshot that has all of one list is kept.</summary>
     public IReadOnlyList<IReadOnlyList<string>> Tags { get; init; } = [];
 
+    /// <summary>Gets the time zone whose daylight saving changes can lengthen a span. The default is UTC.</summary>
+    public TimeZoneInfo Zone { get; init; } = TimeZoneInfo.Utc;
+
     /// <summary>Gets whether no rule is given.</summary>
     public bool IsEmpty =>
         Last == 0 && Hourly == 0 && Daily == 0 && Weekly == 0 && Monthly == 0 && Yearly == 0 && Tags.Count == 0

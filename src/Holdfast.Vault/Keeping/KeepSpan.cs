@@ -11,16 +11,16 @@ public readonly record struct KeepSpan(int Years, int Months, int Days, int Hour
     /// <summary>Gets whether it is no span at all.</summary>
     public bool IsZero => this == default;
 
-    /// <summary>Reads <c>6y5m234d37h</c>, in any order; a number may be negative. A unit given twice counts as it was given last.</summary>
+    /// <summary>Reads <c>6y5m234d37h</c>, in any order; negative numbers are refused. A unit given twice counts as it was given last.</summary>
     public static bool TryParse(string text, out KeepSpan span)
     {
         span = default;
         var rest = text.AsSpan().Trim();
         while (rest.Length > 0)
         {
-            var digits = rest[0] == '-' ? 1 : 0;
+            var digits = 0;
             while (digits < rest.Length && char.IsAsciiDigit(rest[digits])) digits++;
-            if (digits == rest.Length || !int.TryParse(rest[..digits], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) || Math.Abs((long)number) > Greatest) return false;
+            if (digits == rest.Length || !int.TryParse(rest[..digits], NumberStyles.None, CultureInfo.InvariantCulture, out var number) || number > Greatest) return false;
 
             switch (rest[digits])
             {
@@ -50,6 +50,21 @@ public readonly record struct KeepSpan(int Years, int Months, int Days, int Hour
         {
             return DateTimeOffset.MinValue; // Before any calendar: everything is within.
         }
+    }
+
+    /// <summary>As <see cref="Before(DateTimeOffset)"/>, but earlier if the zone's clocks went back since.</summary>
+    /// <remarks>restic counts days on the local wall clock, so one of its days can have 25 hours.</remarks>
+    public DateTimeOffset Before(DateTimeOffset time, TimeZoneInfo zone)
+    {
+        var start = Before(time);
+        var calendarPart = this with { Hours = 0 };
+        if (calendarPart.IsZero || start.Year == 1 || zone.GetUtcOffset(time) != time.Offset)
+            return start;
+
+        var day = calendarPart.Before(time);
+        // An hour earlier too: a wall-clock time in the repeated hour counts as its first occurrence.
+        TimeSpan[] offsets = [time.Offset, zone.GetUtcOffset(day), zone.GetUtcOffset(day.AddHours(-1))];
+        return start - (offsets.Max() - time.Offset);
     }
 
     public override string ToString()

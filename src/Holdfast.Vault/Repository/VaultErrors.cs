@@ -28,7 +28,11 @@ internal static class VaultErrors
         new(ErrorKind.Conflict, "vault.too-new", $"The vault {backend.Location} has version {version} of the format; this program knows versions 1 to {VaultConfig.NewestVersion}.", "Use a newer release of Holdfast.");
 
     public static HoldfastException Damaged(IVaultBackend backend, VaultFile file, string what, Exception? inner = null) =>
-        new(ErrorKind.Conflict, "vault.damaged", $"The file {file} of the vault {backend.Location} is damaged: {what}.", CheckHint, inner);
+        new(ErrorKind.Conflict, "vault.damaged", $"The file {file} of the vault {backend.Location} is damaged: {what}.",
+            file.Kind == VaultFileKind.Snapshot ? DamagedSnapshotHint(file.Name) : CheckHint, inner);
+
+    public static string DamagedSnapshotHint(string id) =>
+        $"Restore the file from a copy of the vault, or remove it: holdfast vault forget {id}";
 
     public static HoldfastException BlobMissing(IVaultBackend backend, BlobKind kind, BlobId id) =>
         new(ErrorKind.NotFound, "blob.missing", $"The vault {backend.Location} has no {Name(kind)} blob {id} in its index.", "Find out what else is missing: holdfast vault check");

@@ -7,6 +7,9 @@ public sealed record SnapshotChoice(string Name, string Path)
 {
     private const string Latest = "latest";
 
+    /// <summary>Gets whether it means the newest snapshot instead of an ID.</summary>
+    public bool IsLatest => Name == Latest;
+
     /// <summary>Reads <c>ID</c>, <c>ID:path</c> or <c>latest:path</c>.</summary>
     public static SnapshotChoice Parse(string text)
     {
@@ -21,7 +24,7 @@ public sealed record SnapshotChoice(string Name, string Path)
     /// <exception cref="HoldfastException"><c>snapshot.not-found</c>, <c>snapshot.ambiguous</c>.</exception>
     public Snapshot Find(IReadOnlyCollection<Snapshot> snapshots, SnapshotFilter filter)
     {
-        if (Name == Latest)
+        if (IsLatest)
         {
             return snapshots.Where(filter.Matches).OrderBy(snapshot => snapshot.Time > filter.LatestUntil).ThenByDescending(snapshot => snapshot.Time).ThenBy(snapshot => snapshot.Id, StringComparer.Ordinal).FirstOrDefault()
                 ?? throw new HoldfastException(ErrorKind.NotFound, "snapshot.not-found", "The vault has no snapshot that fits.", "See what there is: holdfast snapshots");
@@ -32,7 +35,10 @@ public sealed record SnapshotChoice(string Name, string Path)
         {
             [var one] => one,
             [] => throw new HoldfastException(ErrorKind.NotFound, "snapshot.not-found", $"The vault has no snapshot '{Name}'.", "See what there is: holdfast snapshots"),
-            _ => throw new HoldfastException(ErrorKind.Conflict, "snapshot.ambiguous", $"Several snapshots begin with '{Name}'.", "Give more digits of the id."),
+            _ => throw Ambiguous(),
         };
     }
+
+    internal HoldfastException Ambiguous() =>
+        new(ErrorKind.Conflict, "snapshot.ambiguous", $"Several snapshot IDs begin with '{Name}'.", "Give more digits.");
 }

@@ -27,44 +27,85 @@ internal static class ForgetCommand
                 if (rules.IsEmpty && chosen.Length == 0 && !run.Get(undo)) throw new UsageException("forget-nothing", "Neither a rule nor a snapshot is given.", "Give rules such as --keep-daily 7, or name snapshots.");
 
                 await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken);
-                // What cannot be read cannot be judged.
-                var all = await SnapshotFiles.ListAsync(vault.Repository, unreadable: null, cancellationToken);
                 if (run.Get(undo))
                 {
-                    await UndoAsync(run, vault, choice.Choose(run, all, chosen, trash: true), cancellationToken);
+                    var readable = await LockedVault.SnapshotsAsync(run, vault.Repository, cancellationToken);
+                    await UndoAsync(run, vault, choice.Choose(run, readable, chosen, trash: true), run.Get(dryRun), cancellationToken);
                     return;
                 }
 
-                var now = run.Surroundings.Time.GetUtcNow();
+                // Rules, "latest" and prune depend on every snapshot; only removal by ID can ignore a damaged one.
+                var inventory = chosen.Length == 0 || chosen.Any(name => SnapshotChoice.Parse(name).IsLatest) || run.Get(prune)
+                    ? new(await SnapshotFiles.ListAsync(vault.Repository, unreadable: null, cancellationToken), [])
+                    : await SnapshotInventory.ReadAsync(vault.Repository, cancellationToken);
                 var plan = chosen.Length > 0
-                    ? ForgetPlanner.ByName(all, choice.Choose(run, all, chosen), now, run.Get(delay))
-                    : DatabaseForget.ByRules(all, choice.Read(run), SnapshotGrouping.Parse(run.Get(groupBy)), rules, now, run.Get(delay));
+                    ? PlanByName(run, inventory, choice, chosen, run.Get(delay))
+                    : DatabaseForget.ByRules(inventory.Readable, choice.Read(run), SnapshotGrouping.Parse(run.Get(groupBy)), rules, run.Surroundings.Time.GetUtcNow(), run.Get(delay));
+                if (chosen.Length > 0 && !rules.IsEmpty) run.Report.Warn("Keep rules do not apply to snapshots given by name.");
+                foreach (var warning in ForgetPlanner.Warnings(plan, rules)) run.Report.Warn(warning);
                 if (!run.Get(dryRun)) await CarryOutAsync(vault, plan, cancellationToken);
                 PruneStatistics? pruned = null;
-                if (run.Get(prune)) pruned = run.Get(dryRun) ? (await new Pruner(vault.Repository, run.Surroundings.Time).PlanAsync(options, [.. plan.Gone], cancellationToken)).Plan.Statistics : await PruneCommand.RunAsync(run, vault, options, dryRun: false, cancellationToken);
-                Show(run, plan, run.Get(dryRun), pruned);
+                try
+                {
+                    // Without snapshots all data looks unused, but they may be lost or still being copied here.
+                    if (run.Get(prune) && inventory.Readable.Count == 0)
+                        run.Report.Warn("The vault has no snapshots, so it was not pruned.");
+                    else if (run.Get(prune))
+                        pruned = await PruneAsync(run, vault, plan, options, run.Get(dryRun), cancellationToken);
+                }
+                finally
+                {
+                    Show(run, plan, run.Get(dryRun), pruned); // The snapshots are gone even if prune fails.
+                }
             });
+    }
+
+    private static ForgetPlan PlanByName(
+        Invocation run, SnapshotInventory inventory, SnapshotChoiceOptions choice, string[] names, TimeSpan delay)
+    {
+        var (damaged, others) = inventory.Split(names);
+        if (damaged is [var file, ..] && delay > TimeSpan.Zero)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "vault.damaged",
+                $"Snapshot {file.Name[..8]} is damaged and cannot be moved to the trash. Nothing was removed.",
+                "To remove it permanently, forget it without a delay.");
+        }
+
+        var snapshots = others.Length == 0 ? [] : choice.Choose(run, inventory.Readable, others);
+        var now = run.Surroundings.Time.GetUtcNow();
+        return ForgetPlanner.ByName(inventory.Readable, snapshots, now, delay) with { Damaged = damaged };
+    }
+
+    private static async Task<PruneStatistics> PruneAsync(
+        Invocation run, LockedVault vault, ForgetPlan plan, PruneOptions options, bool dryRun, CancellationToken token)
+    {
+        if (!dryRun) return await PruneCommand.RunAsync(run, vault, options, dryRun: false, token);
+        var pruner = new Pruner(vault.Repository, run.Surroundings.Time);
+        return (await pruner.PlanAsync(options, [.. plan.Gone], token)).Plan.Statistics;
     }
 
     private static async Task CarryOutAsync(LockedVault vault, ForgetPlan plan, CancellationToken cancellationToken)
     {
         await vault.Lock.EnsureHeldAsync(cancellationToken);
+        foreach (var file in plan.Damaged) await vault.Repository.Backend.RemoveAsync(file, cancellationToken);
         foreach (var snapshot in plan.Gone) await SnapshotFiles.RemoveAsync(vault.Repository, snapshot, cancellationToken);
         if (plan.DeleteAfter is not { } time) return;
         foreach (var snapshot in plan.Forget) await SnapshotFiles.ReplaceAsync(vault.Repository, snapshot, ForgetPlanner.ToTrash(snapshot, time), cancellationToken);
     }
 
-    private static async Task UndoAsync(Invocation run, LockedVault vault, IReadOnlyList<Snapshot> chosen, CancellationToken cancellationToken)
+    private static async Task UndoAsync(Invocation run, LockedVault vault, IReadOnlyList<Snapshot> chosen, bool dryRun, CancellationToken cancellationToken)
     {
         List<SnapshotChange> done = [];
         foreach (var snapshot in chosen.Where(snapshot => snapshot.DeleteAfter() is not null))
         {
-            done.Add(new("restored", snapshot.Id, (await SnapshotFiles.ReplaceAsync(vault.Repository, snapshot, ForgetPlanner.FromTrash(snapshot), cancellationToken)).Id));
+            done.Add(new("restored", snapshot.Id, dryRun ? null : (await SnapshotFiles.ReplaceAsync(vault.Repository, snapshot, ForgetPlanner.FromTrash(snapshot), cancellationToken)).Id));
         }
 
         run.Report.Result([.. done], KeepingJson.Default.SnapshotChangeArray, changes =>
         {
-            foreach (var (_, before, after) in changes) run.Report.Line($"{before[..8]} is back as {after![..8]}.");
+            foreach (var (_, before, after) in changes) run.Report.Line(after is null ? $"{before[..8]} would be recovered from the trash." : $"Recovered {before[..8]} from the trash as {after[..8]}.");
             if (changes.Length == 0) run.Report.Line("None of them was forgotten.");
         });
     }
@@ -73,7 +114,7 @@ internal static class ForgetCommand
     {
         var line = new ForgetLine(dryRun,
             [.. plan.Groups.Select(group => new ForgetGroupLine(group.Key.ToString(), [.. group.Decisions.Where(decision => decision.Keep).Select(decision => new KeptLine(SnapshotLine.Of(decision.Snapshot), decision.Reasons))], [.. group.Decisions.Where(decision => !decision.Keep).Select(decision => SnapshotLine.Of(decision.Snapshot))]))],
-            [.. plan.Forget.Select(snapshot => snapshot.Id)], [.. plan.Purge.Select(snapshot => snapshot.Id)], plan.DeleteAfter, pruned);
+            [.. plan.Forget.Select(snapshot => snapshot.Id), .. plan.Damaged.Select(file => file.Name)], [.. plan.Purge.Select(snapshot => snapshot.Id)], plan.DeleteAfter, pruned);
         run.Report.Result(line, KeepingJson.Default.ForgetLine, _ =>
         {
             foreach (var group in plan.Groups)
@@ -84,8 +125,9 @@ internal static class ForgetCommand
                 run.Report.Line();
             }
 
+            foreach (var file in plan.Damaged) run.Report.Line($"Damaged file {file} {(dryRun ? "would be" : "was")} removed.");
             var until = plan.DeleteAfter is { } time ? $", and can be brought back until {time.UtcDateTime:yyyy-MM-dd HH:mm}Z" : "";
-            run.Report.Line($"{Phrases.Count(plan.Forget.Count, "snapshot", "snapshots")} {(dryRun ? "would be" : plan.Forget.Count == 1 ? "was" : "were")} forgotten{until}.");
+            run.Report.Line($"{Phrases.Count(line.Forgotten.Count, "snapshot", "snapshots")} {(dryRun ? "would be" : line.Forgotten.Count == 1 ? "was" : "were")} forgotten{until}.");
             if (plan.Purge.Count > 0) run.Report.Line($"{Phrases.Count(plan.Purge.Count, "snapshot", "snapshots")} forgotten before {(dryRun ? "would be" : "were")} removed for good.");
             if (pruned is not null) PruneCommand.Write(run.Report, pruned, dryRun);
         });

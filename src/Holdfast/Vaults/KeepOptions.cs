@@ -45,6 +45,7 @@ internal sealed class KeepOptions
         WithinMonthly = run.Get(_withinMonthly),
         WithinYearly = run.Get(_withinYearly),
         Tags = [.. run.Get(_tags).Select(SnapshotFilter.TagList)],
+        Zone = run.Surroundings.Time.LocalTimeZone,
     };
 
     private static Option<int> Count(string name, string help) => new(name)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repairing;
 using Holdfast.Vault.Snapshots;
@@ -60,27 +61,46 @@ internal static class RepairCommands
     private static Verb Snapshots()
     {
         var (access, choice, names, apply) = (new VaultAccess(), new SnapshotChoiceOptions(), SnapshotChoiceOptions.Several(), Apply());
-        var forget = new Option<bool>("--forget") { Description = "Remove each snapshot of which a repaired form was written." };
+        var forget = new Option<bool>("--forget") { Description = "Remove the original of each repaired snapshot, and damaged snapshot files given by ID." };
         return choice.AddTo(access.AddTo(new Verb("snapshots", "Write snapshots that lost data anew with what is left of them.", "holdfast vault repair snapshots --vault /srv/vault", "holdfast vault repair snapshots --apply --forget --vault /srv/vault") { names, apply, forget }))
             .Does(async (run, cancellationToken) =>
             {
-                await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken);
+                await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken, asItIs: true);
                 await vault.Repository.LoadIndexAsync(cancellationToken);
                 var repair = new SnapshotRepair(vault.Repository);
                 // Before trees are written here.
                 var unlisted = await repair.CountUnlistedPacksAsync(cancellationToken);
                 List<SnapshotChange> changes = [];
-                var there = await LockedVault.SnapshotsAsync(run, vault.Repository, cancellationToken);
-                foreach (var before in choice.Choose(run, there, run.Get(names), trash: true))
+                var inventory = await SnapshotInventory.ReadAsync(vault.Repository, cancellationToken);
+                var there = inventory.Readable;
+                var (named, others) = inventory.Split(run.Get(names));
+                foreach (var before in named.Count > 0 && others.Length == 0 ? [] : choice.Choose(run, there, others, trash: true))
                 {
                     if (await repair.RepairAsync(before, rehearse: !run.Get(apply), cancellationToken) is not { } after) continue;
                     if (unlisted > 0 && changes.Count == 0) TellUnlisted(run, unlisted, isRefused: run.Get(apply) && run.Get(forget));
                     changes.Add(new("repaired", before.Id, run.Get(apply) ? (await repair.SaveAsync(before, after, there, run.Get(forget), vault.Lock, cancellationToken)).Id : null));
                 }
 
-                Show(run, run.Get(apply), [.. repair.Changes.Select(tree => $"tree {tree.Tree}: {tree.Reason}")], changes);
+                // Only by ID: a damaged file may have been under a legal hold, and a copy of the vault may have it intact.
+                var remove = run.Get(forget) ? named : [];
+                foreach (var file in run.Get(apply) ? remove : [])
+                {
+                    await vault.Lock.EnsureHeldAsync(cancellationToken);
+                    await vault.Repository.Backend.RemoveAsync(file, cancellationToken);
+                }
+
+                List<string> found =
+                [
+                    .. repair.Changes.Select(tree => $"tree {tree.Tree}: {tree.Reason}"),
+                    .. inventory.Damaged.Select(file => DamagedSnapshot(file, remove.Contains(file), run.Get(apply))),
+                ];
+                Show(run, run.Get(apply), found, changes, damageRemains: remove.Count < inventory.Damaged.Count);
             });
     }
+
+    private static string DamagedSnapshot(VaultFile file, bool remove, bool applied) => remove
+        ? $"{file} is damaged and {(applied ? "was" : "would be")} removed"
+        : $"{file} is damaged beyond repair; restore it from a copy, or remove it: holdfast vault forget {file.Name[..8]}";
 
     // A snapshot that is forgotten cannot be had back when what it lacked is found again.
     private static void TellUnlisted(Invocation run, int packs, bool isRefused)
@@ -95,11 +115,11 @@ internal static class RepairCommands
 
     private static Option<bool> Apply() => new("--apply") { Description = "Do it, instead of only saying what would be done." };
 
-    private static void Show(Invocation run, bool applied, IReadOnlyList<string> found, IReadOnlyList<SnapshotChange> snapshots) =>
+    private static void Show(Invocation run, bool applied, IReadOnlyList<string> found, IReadOnlyList<SnapshotChange> snapshots, bool damageRemains = false) =>
         run.Report.Result(new RepairLine(applied, found, snapshots), KeepingJson.Default.RepairLine, _ =>
         {
             foreach (var sentence in found) run.Report.Line(sentence);
             foreach (var (_, before, after) in snapshots) run.Report.Line(after is null ? $"snapshot {before[..8]} would be written anew" : $"snapshot {before[..8]} is {after[..8]} now");
-            run.Report.Line(found.Count + snapshots.Count == 0 ? "There is nothing to repair." : applied ? "Repaired." : "Nothing was changed. To do it, add --apply.");
+            run.Report.Line(found.Count + snapshots.Count == 0 ? "There is nothing to repair." : applied ? (damageRemains ? "Damaged snapshot files remain." : "Repaired.") : "Nothing was changed. To do it, add --apply.");
         });
 }

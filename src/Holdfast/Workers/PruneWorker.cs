@@ -18,7 +18,7 @@ internal sealed class PruneWorker(TimeProvider time) : IWorker
 {
     public async Task<WorkerMessage.Result> RunAsync(WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
     {
-        var rules = KeepText.Read(assignment.Map("keep"));
+        var rules = KeepText.Read(assignment.Map("keep")) with { Zone = time.LocalTimeZone };
         var (options, grouping, delay) = (OptionsOf(assignment), GroupingOf(assignment), DelayOf(assignment));
         var filter = new SnapshotFilter { Hosts = assignment.Text("host") is { } host ? [host] : [] };
         var begun = time.GetTimestamp();
@@ -32,6 +32,7 @@ internal sealed class PruneWorker(TimeProvider time) : IWorker
             if (all.Count == 0) return new WorkerMessage.Result(Completed: true, "the vault has no snapshot, so nothing was removed");
 
             var plan = DatabaseForget.ByRules(all, filter, grouping, rules, time.GetUtcNow(), delay);
+            foreach (var warning in ForgetPlanner.Warnings(plan, rules)) talk.Log($"warning: {warning}");
             await opened.Lock.EnsureHeldAsync(working);
             foreach (var snapshot in plan.Gone)
             {
@@ -41,7 +42,11 @@ internal sealed class PruneWorker(TimeProvider time) : IWorker
 
             if (plan.DeleteAfter is { } after)
             {
-                foreach (var snapshot in plan.Forget) await SnapshotFiles.ReplaceAsync(vault, snapshot, ForgetPlanner.ToTrash(snapshot, after), working);
+                foreach (var snapshot in plan.Forget)
+                {
+                    await SnapshotFiles.ReplaceAsync(vault, snapshot, ForgetPlanner.ToTrash(snapshot, after), working);
+                    talk.Log($"moved snapshot {snapshot.ShortId} of {snapshot.Hostname} to the trash");
+                }
             }
 
             var pruner = new Pruner(vault, time, new Stages(talk));

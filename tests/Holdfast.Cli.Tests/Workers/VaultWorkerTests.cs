@@ -179,6 +179,23 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
     }
 
     [Fact]
+    public async Task A_prune_job_with_a_mistyped_tag_fails_permanently_and_removes_nothing()
+    {
+        await using var vault = new OwnVault();
+        await vault.InitializeAsync();
+        var own = vault.Folder;
+        var backup = new JobOfTest("typo", own.Properties(("paths", PropertyValue.Of([await SourceAsync("typo", "1")]))));
+        await RunAsync("backup", backup.Begin("a", 1).Assignment, name => new WorkerAnswer(name, Granted: true));
+        var prune = new JobOfTest("tidy", own.Properties(("keep", PropertyValue.Of([KeyValuePair.Create("tag", "montly")]))));
+
+        var result = await RunAsync("prune", prune.Begin("a", 1).Assignment);
+
+        Assert.Equal((false, ErrorClass.Permanent), (result.Completed, result.Error));
+        Assert.Contains("[forget.removes-all]", result.Reason, StringComparison.Ordinal);
+        Assert.Single(Directory.GetFiles(Path.Combine(own.Vault, "snapshots")));
+    }
+
+    [Fact]
     public async Task A_prune_job_without_a_rule_is_refused_and_nothing_is_forgotten()
     {
         var (_, prune) = new JobOfTest("bad", folder.Properties(("keep", PropertyValue.Of([KeyValuePair.Create("dayly", "7")])))).Begin("a", 1);

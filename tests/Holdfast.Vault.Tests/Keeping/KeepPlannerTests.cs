@@ -25,7 +25,8 @@ public class KeepPlannerTests
 
         Assert.Equal(["last snapshot", "daily snapshot", "monthly snapshot", "yearly snapshot"], decisions[0].Reasons);
         Assert.Equal(["daily snapshot"], decisions[1].Reasons);
-        Assert.All(decisions.Skip(2), decision => Assert.False(decision.Keep));
+        Assert.All(decisions.Take(2..5), decision => Assert.False(decision.Keep));
+        Assert.Equal(["oldest monthly snapshot"], decisions[5].Reasons);
     }
 
     [Fact]
@@ -87,7 +88,6 @@ public class KeepPlannerTests
     [InlineData("1y", "2025-03-31T12:00:00")]
     [InlineData("2y1m1d1h", "2024-03-01T11:00:00")]
     [InlineData("13m", "2025-03-03T12:00:00")]
-    [InlineData("-1d", "2026-04-01T12:00:00")]
     public void A_span_goes_back_by_the_calendar(string span, string expected)
     {
         Assert.True(KeepSpan.TryParse(span, out var parsed));
@@ -100,6 +100,8 @@ public class KeepPlannerTests
     [InlineData("5w")]
     [InlineData("d")]
     [InlineData("-")]
+    [InlineData("-1d")]
+    [InlineData("1y-13m")]
     [InlineData("9999999999y")]
     public void What_is_no_span_is_refused(string text) => Assert.False(KeepSpan.TryParse(text, out _));
 

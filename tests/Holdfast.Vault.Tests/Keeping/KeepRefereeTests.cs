@@ -7,7 +7,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Keeping;
 
-/// <summary>restic decides on the same histories by the same rules.</summary>
+/// <summary>The installed restic decides alike, apart from the oldest-snapshot rule (<see cref="RecordedResticTests"/>).</summary>
 public class KeepRefereeTests
 {
     private const int Histories = 12;
@@ -25,7 +25,7 @@ public class KeepRefereeTests
         for (var history = 0; history < Histories; history++)
         {
             foreach (var old in await SnapshotFiles.ListAsync(restic.Vault, null, default)) await SnapshotFiles.RemoveAsync(restic.Vault, old, default);
-            foreach (var snapshot in RandomHistory(random)) await SnapshotFiles.SaveAsync(restic.Vault, snapshot with { Tree = tree }, default);
+            foreach (var snapshot in RandomHistory(random, TimeProvider.System.GetUtcNow())) await SnapshotFiles.SaveAsync(restic.Vault, snapshot with { Tree = tree }, default);
             var all = await SnapshotFiles.ListAsync(restic.Vault, null, default);
             for (var number = 0; number < RulesEach; number++)
             {
@@ -34,8 +34,8 @@ public class KeepRefereeTests
 
                 var plan = ForgetPlanner.ByRules(all, SnapshotFilter.All, SnapshotGrouping.Parse("host"), rules, TimeProvider.System.GetUtcNow(), TimeSpan.Zero);
 
-                var expected = ReadKept(output);
-                var decided = plan.Groups.SelectMany(group => group.Decisions).Where(decision => decision.Keep).ToDictionary(decision => decision.Snapshot.Id, decision => string.Join(", ", decision.Reasons));
+                var expected = WithoutOldest(ReadKept(output));
+                var decided = WithoutOldest(plan.Groups.SelectMany(group => group.Decisions).Where(decision => decision.Keep).ToDictionary(decision => decision.Snapshot.Id, decision => string.Join(", ", decision.Reasons)));
                 Assert.True(expected.Count == decided.Count && expected.All(pair => decided.GetValueOrDefault(pair.Key) == pair.Value), $"{string.Join(' ', options)}\n{Difference(expected, decided, all)}");
                 kept += decided.Count;
                 gone += plan.Forget.Count;
@@ -45,10 +45,10 @@ public class KeepRefereeTests
         Assert.True(kept > 500 && gone > 500, $"{kept} kept and {gone} forgotten: the histories try too little.");
     }
 
-    private static IEnumerable<Snapshot> RandomHistory(Random random)
+    internal static IEnumerable<Snapshot> RandomHistory(Random random, DateTimeOffset now)
     {
         var spread = TimeSpan.FromHours(random.Next(1, 5) switch { 1 => 20, 2 => 24 * 20, 3 => 24 * 200, _ => 24 * 1500 });
-        var end = TimeProvider.System.GetUtcNow().AddDays(-random.Next(400)).AddMinutes(-1); // What is still to come restic counts, and we do not.
+        var end = now.AddDays(-random.Next(400)).AddMinutes(-1); // What is still to come restic counts, and we do not.
         for (var number = 0; number < 45; number++)
         {
             var offset = TimeSpan.FromMinutes(OffsetMinutes[random.Next(OffsetMinutes.Length)]);
@@ -64,7 +64,7 @@ public class KeepRefereeTests
         }
     }
 
-    private static (KeepRules Rules, string[] Options) RandomRules(Random random)
+    internal static (KeepRules Rules, string[] Options) RandomRules(Random random)
     {
         List<string> options = [];
         var rules = new KeepRules
@@ -111,7 +111,7 @@ public class KeepRefereeTests
         }
     }
 
-    private static Dictionary<string, string> ReadKept(string json)
+    internal static Dictionary<string, string> ReadKept(string json)
     {
         using var document = JsonDocument.Parse(json);
         Dictionary<string, string> kept = [];
@@ -126,6 +126,11 @@ public class KeepRefereeTests
 
         return kept;
     }
+
+    private static Dictionary<string, string> WithoutOldest(Dictionary<string, string> kept) => kept
+        .Select(pair => (pair.Key, Reasons: pair.Value.Split(", ").Where(reason => !reason.StartsWith("oldest", StringComparison.Ordinal))))
+        .Where(pair => pair.Reasons.Any())
+        .ToDictionary(pair => pair.Key, pair => string.Join(", ", pair.Reasons));
 
     private static string Difference(Dictionary<string, string> restic, Dictionary<string, string> ours, IReadOnlyList<Snapshot> all) => string.Join('\n',
         all.Where(snapshot => restic.GetValueOrDefault(snapshot.Id) != ours.GetValueOrDefault(snapshot.Id))

@@ -14,6 +14,8 @@ internal sealed class Restic : IAsyncDisposable
 
     private Restic() => Backend = new DirectoryBackend(_scratch["vault"]);
 
+    public string Program { get; set; } = "/usr/bin/restic";
+
     public DirectoryBackend Backend { get; }
 
     public VaultRepository Vault { get; private set; } = null!;
@@ -56,7 +58,7 @@ internal sealed class Restic : IAsyncDisposable
     /// <summary>Starts it with its standard input open.</summary>
     public Process Start(params string[] arguments)
     {
-        var start = new ProcessStartInfo("/usr/bin/restic", ["--no-cache", "-r", _scratch["vault"], .. arguments]) { RedirectStandardError = true, RedirectStandardOutput = true, RedirectStandardInput = true };
+        var start = new ProcessStartInfo(Program, ["--no-cache", "-r", _scratch["vault"], .. arguments]) { RedirectStandardError = true, RedirectStandardOutput = true, RedirectStandardInput = true };
         start.Environment["RESTIC_PASSWORD"] = "secret";
         start.Environment["TMPDIR"] = _scratch.Path;
         start.Environment["TZ"] = "UTC";

@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Repository;
+
+namespace Holdfast.Vault.Snapshots;
+
+/// <summary>The snapshot files of a vault, for commands that can remove a damaged one.</summary>
+/// <param name="Readable">The snapshots, oldest first.</param>
+/// <param name="Damaged">The files that were fetched but hold no valid snapshot.</param>
+public sealed record SnapshotInventory(IReadOnlyList<Snapshot> Readable, IReadOnlyList<VaultFile> Damaged)
+{
+    /// <summary>Reads every snapshot file. A file that cannot be fetched may be intact, so that is an error.</summary>
+    public static async Task<SnapshotInventory> ReadAsync(VaultRepository vault, CancellationToken cancellationToken)
+    {
+        var damaged = new ConcurrentQueue<VaultFile>();
+        var readable = await SnapshotFiles.ListAsync(
+            vault,
+            (file, error) => damaged.Enqueue(VaultErrors.IsLoss(error) ? file : throw error),
+            cancellationToken
+        );
+        return new(readable, [.. damaged.OrderBy(file => file.Name, StringComparer.Ordinal)]);
+    }
+
+    /// <summary>Separates the names that refer to damaged files from all other names.</summary>
+    /// <exception cref="HoldfastException"><c>snapshot.ambiguous</c>, <c>snapshot.path-not-allowed</c>.</exception>
+    public (IReadOnlyList<VaultFile> Damaged, string[] OtherNames) Split(IEnumerable<string> names)
+    {
+        List<VaultFile> damaged = [];
+        List<string> others = [];
+        foreach (var name in names)
+        {
+            var choice = SnapshotChoice.Parse(name);
+            if (choice.Path.Length > 0)
+            {
+                throw new HoldfastException(
+                    ErrorKind.Invalid,
+                    "snapshot.path-not-allowed",
+                    $"'{name}' names a path, but this command acts on whole snapshots. Nothing was changed.",
+                    "Give only the snapshot ID."
+                );
+            }
+
+            var files = Damaged.Where(file => choice.Names(file.Name)).ToList();
+            if (files.Count == 0)
+                others.Add(name);
+            else if (files.Count == 1 && !Readable.Any(snapshot => choice.Names(snapshot.Id)))
+                damaged.Add(files[0]);
+            else
+                throw choice.Ambiguous();
+        }
+
+        return ([.. damaged.Distinct()], [.. others]);
+    }
+}
