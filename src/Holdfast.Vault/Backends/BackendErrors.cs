@@ -16,29 +16,29 @@ internal static class BackendErrors
                 : "Restore it from a copy of the vault. Create it empty only if its files are no longer needed.");
 
     public static HoldfastException Missing(IVaultBackend backend, VaultFile file) =>
-        new(ErrorKind.NotFound, "vault.file-missing", $"The vault {backend.Location} has no file {file}.", "Find out what else is missing: holdfast vault check");
+        new(ErrorKind.NotFound, "vault.file-missing", $"The vault {backend.Location} has no file {file}.", "Check the vault: holdfast vault check");
 
     public static HoldfastException Exists(IVaultBackend backend, VaultFile file) =>
-        new(ErrorKind.Conflict, "vault.file-exists", $"The vault {backend.Location} has a file {file} already.");
+        new(ErrorKind.Conflict, "vault.file-exists", $"The vault {backend.Location} already contains {file}.");
 
     public static HoldfastException TooShort(IVaultBackend backend, VaultFile file, long wanted) =>
-        new(ErrorKind.Conflict, "vault.damaged", $"The file {file} of the vault {backend.Location} ends before byte {wanted}.", "Find out what else is damaged: holdfast vault check --read-data");
+        new(ErrorKind.Conflict, "vault.damaged", $"The file {file} of the vault {backend.Location} ends before byte {wanted}.", "Check the vault: holdfast vault check --read-data");
 
     public static HoldfastException Full(IVaultBackend backend, Exception? inner = null) =>
-        new(ErrorKind.Conflict, "vault.full", $"There is no space left for the vault {backend.Location}.", "Make space or raise the quota; holdfast vault prune frees what no snapshot needs.", inner);
+        new(ErrorKind.Conflict, "vault.full", $"There is no space left for the vault {backend.Location}.", "Free up space or raise the quota. 'holdfast vault prune' removes unused data.", inner);
 
     public static HoldfastException ReadOnly(IVaultBackend backend, string reason, Exception? inner = null) =>
-        new(ErrorKind.Forbidden, "vault.read-only", $"The vault {backend.Location} refused the change: {reason.TrimEnd('.')}.", "Check who may write there, and whether it is mounted read-only or append-only.", inner);
+        new(ErrorKind.Forbidden, "vault.read-only", $"The vault {backend.Location} refused the change: {reason.TrimEnd('.')}.", "Check the write permissions, and whether the vault is read-only or append-only.", inner);
 
     public static HoldfastException Unreadable(IVaultBackend backend, VaultFile file, string reason, Exception? inner = null) =>
-        new(ErrorKind.Forbidden, "vault.unreadable", $"The file {file} of the vault {backend.Location} may not be read: {reason.TrimEnd('.')}.", "Nothing says that it is damaged. Let this account read it, or bring it back from the archive, and start again.", inner);
+        new(ErrorKind.Forbidden, "vault.unreadable", $"Access to {file} in the vault {backend.Location} was denied: {reason.TrimEnd('.')}.", "The file may be intact. Grant read access, or restore it from archive storage, then retry.", inner);
 
     public static HoldfastException Unreachable(IVaultBackend backend, string reason, Exception? inner = null) =>
-        new(ErrorKind.Unavailable, "vault.unreachable", $"The vault {backend.Location} cannot be reached: {reason.TrimEnd('.')}.", "Check its address, the network, and that its server runs.", inner);
+        new(ErrorKind.Unavailable, "vault.unreachable", $"The vault {backend.Location} cannot be reached: {reason.TrimEnd('.')}.", "Check the address, the network and that the server is running.", inner);
 
     public static HoldfastException LoginRefused(IVaultBackend backend, Exception? inner = null) =>
-        new(ErrorKind.Forbidden, "vault.login-refused", $"The server of the vault {backend.Location} refuses this user, or their password.", "Check the user, the password, and below which path the user's vaults are.", inner);
+        new(ErrorKind.Forbidden, "vault.login-refused", $"The server of the vault {backend.Location} rejected the user name or password.", "Check the user, the password, and the path that the user may access.", inner);
 
     public static HoldfastException Untrusted(IVaultBackend backend, string reason, Exception? inner) =>
-        new(ErrorKind.Forbidden, "vault.untrusted", $"The server of the vault {backend.Location} cannot be trusted: {reason.TrimEnd('.')}.", "Name the file with its certificate authority: --cacert, or RESTIC_CACERT in the environment, a job's too. Or check the address, and that the server speaks https there.", inner);
+        new(ErrorKind.Forbidden, "vault.untrusted", $"The server of the vault {backend.Location} cannot be trusted: {reason.TrimEnd('.')}.", "Give its certificate authority with --cacert or RESTIC_CACERT (also for jobs). Check that the address serves HTTPS.", inner);
 }

@@ -182,7 +182,7 @@ public sealed class DirectoryBackend : IVaultBackend
         }
         catch (UnauthorizedAccessException refused)
         {
-            throw BackendErrors.Unreadable(this, file, "this account has no right to", refused);
+            throw BackendErrors.Unreadable(this, file, "permission denied", refused);
         }
     }
 

@@ -4,7 +4,7 @@ namespace Holdfast.Vault.Backends;
 internal static class DirectoryErrors
 {
     public static HoldfastException Gone(DirectoryBackend backend) =>
-        new(ErrorKind.Unavailable, "vault.unreachable", $"There is no directory {backend.Location}.", "Mount the disk it is on, or make a vault there: holdfast vault init");
+        new(ErrorKind.Unavailable, "vault.unreachable", $"There is no directory {backend.Location}.", "Mount its disk, or create a vault: holdfast vault init");
 
     public static HoldfastException Of(DirectoryBackend backend, Exception error) => Errno.Of(error) switch
     {

@@ -28,7 +28,7 @@ internal static class HttpBody
     {
         // A server that knows no ranges, or a proxy in between, sends the file from its beginning: then the answer has no Content-Range.
         var from = response.Content.Headers.ContentRange?.From ?? 0;
-        if (from > offset) throw BackendErrors.Unreachable(backend, $"it answered with bytes from {from} of {file}, not from {offset}.");
+        if (from > offset) throw BackendErrors.Unreachable(backend, $"the server returned bytes from {from} of {file}, not from {offset}.");
         await using var body = await response.Content.ReadAsStreamAsync(guard.Token);
         for (var skip = offset - from; skip > 0;)
         {
@@ -44,7 +44,7 @@ internal static class HttpBody
     public static RangeHeaderValue Range(long offset, int count) => new(offset, offset + count - 1);
 
     public static HoldfastException TooLong(IVaultBackend backend, VaultFile file, long length) =>
-        new(ErrorKind.Conflict, "vault.damaged", $"The file {file} of the vault {backend.Location} has {length} bytes, which no file of a vault has.", "Find out what else is damaged: holdfast vault check --read-data");
+        new(ErrorKind.Conflict, "vault.damaged", $"The file {file} of the vault {backend.Location} has {length} bytes, more than the 2 GiB limit.", "Check the vault: holdfast vault check --read-data");
 
     /// <summary>Reads until the memory is full or the body ends, and says how much came. Only standing still ends it, however long it takes.</summary>
     public static async Task<int> FillAsync(Stream body, Memory<byte> buffer, StallGuard guard)

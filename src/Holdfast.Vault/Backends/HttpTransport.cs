@@ -56,7 +56,7 @@ internal sealed class HttpTransport : IDisposable
         }
         catch (OperationCanceledException stalled) when (!cancellationToken.IsCancellationRequested)
         {
-            throw BackendErrors.Unreachable(backend, $"nothing moved for {_options.StallTimeout.TotalSeconds:0} seconds.", stalled);
+            throw BackendErrors.Unreachable(backend, $"the transfer stalled for {_options.StallTimeout.TotalSeconds:0} seconds.", stalled);
         }
         catch (HttpRequestException untrusted) when (untrusted.InnerException is AuthenticationException reason)
         {

@@ -50,7 +50,7 @@ public sealed class RestBackend : IVaultBackend
         // It may be there already: from an attempt whose answer was lost, or from another writer. rest-server says only that it is forbidden.
         var length = await LengthAsync(file, cancellationToken);
         if (length is not null && file.Kind != VaultFileKind.Config && length == content.Length) return;
-        throw length is not null || status == HttpStatusCode.Conflict ? BackendErrors.Exists(this, file) : BackendErrors.ReadOnly(this, $"it may not get {file}.");
+        throw length is not null || status == HttpStatusCode.Conflict ? BackendErrors.Exists(this, file) : BackendErrors.ReadOnly(this, $"uploading {file} is not allowed.");
     }
 
     /// <inheritdoc/>
@@ -105,7 +105,7 @@ public sealed class RestBackend : IVaultBackend
     public Task<long?> LengthAsync(VaultFile file, CancellationToken cancellationToken) =>
         AskAsync(HttpMethod.Head, file.ToString(), null, response => response.StatusCode switch
         {
-            HttpStatusCode.OK => response.Content.Headers.ContentLength ?? throw BackendErrors.Unreachable(this, $"it does not tell the length of {file}."),
+            HttpStatusCode.OK => response.Content.Headers.ContentLength ?? throw BackendErrors.Unreachable(this, $"the server sent no Content-Length for {file}."),
             HttpStatusCode.NotFound => default(long?),
             _ => throw Refused(response),
         }, cancellationToken);
@@ -113,7 +113,7 @@ public sealed class RestBackend : IVaultBackend
     /// <inheritdoc/>
     public Task RemoveAsync(VaultFile file, CancellationToken cancellationToken) =>
         AskAsync(HttpMethod.Delete, file.ToString(), null, response => response.IsSuccessStatusCode || response.StatusCode == HttpStatusCode.NotFound ? true
-            : response.StatusCode == HttpStatusCode.Forbidden ? throw BackendErrors.ReadOnly(this, $"{file} may not be removed.")
+            : response.StatusCode == HttpStatusCode.Forbidden ? throw BackendErrors.ReadOnly(this, $"deleting {file} is not allowed.")
             : throw Refused(response), cancellationToken);
 
     /// <inheritdoc/>
@@ -188,7 +188,7 @@ public sealed class RestBackend : IVaultBackend
         HttpStatusCode.NotFound => BackendErrors.Unreachable(this, "there is no vault at this address."),
         var status when status is >= HttpStatusCode.InternalServerError or HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests
             || (status == HttpStatusCode.BadRequest && response.RequestMessage?.Method == HttpMethod.Post) => // An upload was damaged in transit.
-            BackendErrors.Unreachable(this, $"it answered {(int)response.StatusCode} {response.ReasonPhrase}."),
-        _ => new(ErrorKind.Invalid, "vault.not-spoken", $"What is at {Location} does not speak the REST protocol of vaults: it answered {(int)response.StatusCode} {response.ReasonPhrase}.", "Check the address."),
+            BackendErrors.Unreachable(this, $"the server returned {(int)response.StatusCode} {response.ReasonPhrase}."),
+        _ => new(ErrorKind.Invalid, "vault.not-spoken", $"{Location} does not appear to be a restic REST server: the server returned {(int)response.StatusCode} {response.ReasonPhrase}.", "Check the address."),
     };
 }

@@ -30,7 +30,7 @@ public sealed class S3Backend : IVaultBackend
         string? Variable(string name) => options.Environment(name) is { Length: > 0 } value ? value : null;
         if (Variable("AWS_ACCESS_KEY_ID") is not { } id || Variable("AWS_SECRET_ACCESS_KEY") is not { } secret)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "vault.credentials-missing", $"There are no keys for {url}.", "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; for jobs, give the login where the vault is made known.");
+            throw new HoldfastException(ErrorKind.Invalid, "vault.credentials-missing", $"No S3 credentials are set for {url}.", "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. For jobs, add a login to the registered vault.");
         }
 
         AWSCredentials credentials = Variable("AWS_SESSION_TOKEN") is { } token ? new SessionAWSCredentials(id, secret, token) : new BasicAWSCredentials(id, secret);
@@ -86,7 +86,7 @@ public sealed class S3Backend : IVaultBackend
         {
             using var answer = await _connection.Client.GetObjectAsync(new() { BucketName = _url.Bucket, Key = KeyOf(file), ByteRange = new(offset, offset + buffer.Length - 1) }, guard.Token);
             if (answer.ContentLength < buffer.Length) throw BackendErrors.TooShort(this, file, offset + buffer.Length);
-            if (answer.ContentLength > buffer.Length) throw BackendErrors.Unreachable(this, $"it answered with {answer.ContentLength} bytes of {file} where {buffer.Length} were asked for.");
+            if (answer.ContentLength > buffer.Length) throw BackendErrors.Unreachable(this, $"the server returned {answer.ContentLength} bytes of {file} instead of {buffer.Length}.");
             await FillAsync(file, answer, buffer, guard);
             return true;
         }, refused => refused.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable ? throw BackendErrors.TooShort(this, file, offset + buffer.Length)
@@ -120,7 +120,7 @@ public sealed class S3Backend : IVaultBackend
 
             next = page.IsTruncated == true ? page.NextContinuationToken : null;
             // A listing that is taken for whole and is not would show packs as lost.
-            if (page.IsTruncated == true && (next is null || next == after)) throw BackendErrors.Unreachable(this, "its listing has a further page and does not say which.");
+            if (page.IsTruncated == true && (next is null || next == after)) throw BackendErrors.Unreachable(this, "its listing is truncated and has no valid continuation token.");
         }
         while (next is not null);
         foreach (var entry in entries) yield return entry;
@@ -160,7 +160,7 @@ public sealed class S3Backend : IVaultBackend
     private async Task FillAsync(VaultFile file, GetObjectResponse answer, Memory<byte> buffer, StallGuard guard)
     {
         guard.Progress();
-        if (await HttpBody.FillAsync(answer.ResponseStream, buffer, guard) < buffer.Length) throw BackendErrors.Unreachable(this, $"its answer with {file} broke off.");
+        if (await HttpBody.FillAsync(answer.ResponseStream, buffer, guard) < buffer.Length) throw BackendErrors.Unreachable(this, $"the download of {file} was interrupted.");
     }
 
     // False when the server knows no conditions.
@@ -227,7 +227,7 @@ public sealed class S3Backend : IVaultBackend
         }
         catch (OperationCanceledException late) when (!cancellationToken.IsCancellationRequested)
         {
-            throw BackendErrors.Unreachable(this, "nothing moved for too long.", late);
+            throw BackendErrors.Unreachable(this, "the transfer stalled.", late);
         }
         catch (Exception error) when (Inner<AuthenticationException>(error) is { } untrusted)
         {
@@ -239,12 +239,12 @@ public sealed class S3Backend : IVaultBackend
         }
         catch (Exception error) when (error is XmlException or FormatException or OverflowException)
         {
-            throw BackendErrors.Unreachable(this, $"its answer is not one of S3: {error.Message}", error); // The SDK lets through what its parser says.
+            throw BackendErrors.Unreachable(this, $"its response is not valid S3: {error.Message}", error); // The SDK lets through what its parser says.
         }
     }
 
     private HoldfastException NotGiven(VaultFile file, AmazonS3Exception answer) => IsMissing(answer) ? BackendErrors.Missing(this, file)
-        : answer.ErrorCode == "InvalidObjectState" ? BackendErrors.Unreadable(this, file, "it was moved to an archive, which gives nothing out before it is asked to", answer)
+        : answer.ErrorCode == "InvalidObjectState" ? BackendErrors.Unreadable(this, file, "it is in an archive storage class and must be restored first", answer)
         : Refused(answer);
 
     private HoldfastException Refused(AmazonServiceException answer, bool isWrite = false) =>

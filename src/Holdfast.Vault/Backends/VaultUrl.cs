@@ -41,7 +41,7 @@ public abstract record VaultUrl
     /// <exception cref="HoldfastException"><c>vault.url-invalid</c>. The message never repeats what may hold a password.</exception>
     public static VaultUrl Parse(string text)
     {
-        if (text.Length == 0) throw Invalid("The location of a vault is empty.");
+        if (text.Length == 0) throw Invalid("The vault location is empty.");
         var colon = text.IndexOf(':');
         // As restic: a scheme is what stands before the first colon, unless that is clearly a path.
         if (colon < 0 || text[0] is '/' or '.' || text.AsSpan(0, colon).Contains('/')) return new Directory(text);
@@ -51,7 +51,7 @@ public abstract record VaultUrl
             "local" => rest.Length == 0 ? throw Invalid("local: must be followed by a directory.") : new Directory(rest),
             "rest" => ParseRest(rest),
             "s3" => ParseS3(rest),
-            var scheme => throw Invalid($"'{scheme}' is not a kind of vault that Holdfast knows."),
+            var scheme => throw Invalid($"'{scheme}' is not a supported storage type."),
         };
     }
 
@@ -77,12 +77,12 @@ public abstract record VaultUrl
         var address = text.StartsWith("http://", StringComparison.Ordinal) || text.StartsWith("https://", StringComparison.Ordinal) ? text
             : "https://" + (text.StartsWith("//", StringComparison.Ordinal) ? text[2..] : text);
         if (!Uri.TryCreate(address, UriKind.Absolute, out var uri) || uri.Host.Length == 0) throw Invalid("s3: must be followed by a host and a bucket, such as s3:https://host/bucket.");
-        if (uri.UserInfo.Length > 0) throw Invalid("The keys of S3 are not part of its address.", "Put them into AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.");
+        if (uri.UserInfo.Length > 0) throw Invalid("An S3 address must not contain credentials.", "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.");
         var path = Uri.UnescapeDataString(uri.AbsolutePath).Split('/', StringSplitOptions.RemoveEmptyEntries);
         if (path.Length == 0) throw Invalid("The address after s3: has no bucket.");
         return new(new Uri(uri.GetLeftPart(UriPartial.Authority)), path[0], string.Join('/', path[1..]));
     }
 
     private static HoldfastException Invalid(string message, string? hint = null) =>
-        new(ErrorKind.Invalid, "vault.url-invalid", message, hint ?? "Write a directory, rest:https://host:8000/path/ or s3:https://host/bucket/prefix.");
+        new(ErrorKind.Invalid, "vault.url-invalid", message, hint ?? "Use a directory, rest:https://host:8000/path/ or s3:https://host/bucket/prefix.");
 }

@@ -29,5 +29,5 @@ public static class TreeDump
 
     // What follows the header must be as long as that says, whatever a node says of its size.
     private static long LengthOf(IBlobSource source, Node file) => (file.Content ?? []).Sum(blob => source.TryGetLength(BlobKind.Data, blob, out var length) ? (long)length
-        : throw new HoldfastException(ErrorKind.NotFound, "blob.missing", $"The data blob {blob} of '{ByteText.ToPrintable(file.Name)}' is in no index.", "Find out what else is missing: holdfast vault check"));
+        : throw new HoldfastException(ErrorKind.NotFound, "blob.missing", $"The data blob {blob} of '{ByteText.ToPrintable(file.Name)}' is in no index.", "Check the vault: holdfast vault check"));
 }

@@ -20,7 +20,7 @@ internal static class PackVerifier
     /// <param name="cancellationToken">Ends it.</param>
     public static async Task<IReadOnlyList<VaultProblem>> VerifyAsync(VaultRepository vault, BlobId pack, long length, IReadOnlyList<PackedBlob> listed, CancellationToken cancellationToken)
     {
-        if (length > Array.MaxLength) return [Problems.PackDamaged(pack, $"a pack of {length} bytes is longer than any program writes")];
+        if (length > Array.MaxLength) return [Problems.PackDamaged(pack, $"a pack of {length} bytes exceeds the maximum pack size")];
 
         List<VaultProblem> damaged = [];
         IReadOnlyList<VaultProblem> ofHeader = [];
@@ -52,7 +52,7 @@ internal static class PackVerifier
                 }
             }
 
-            foreach (var blob in blobs.AsSpan(next)) damaged.Add(Problems.BlobDamaged(blob, "the pack ends before it does"));
+            foreach (var blob in blobs.AsSpan(next)) damaged.Add(Problems.BlobDamaged(blob, "it extends past the end of the pack"));
             if (most < length) ofHeader = await CompareHeaderAsync(pack, listed, vault.ReadPackHeaderAsync(pack, length, cancellationToken));
         }
         catch (HoldfastException error) when (!BackendErrors.AffectsWholeVault(error))
@@ -60,7 +60,7 @@ internal static class PackVerifier
             return [Problems.PackUnreadable(pack, error)];
         }
 
-        return new BlobId(hash.GetHashAndReset()) == pack ? [.. ofHeader, .. damaged] : [Problems.PackDamaged(pack, "its content is not what its name says"), .. ofHeader, .. damaged];
+        return new BlobId(hash.GetHashAndReset()) == pack ? [.. ofHeader, .. damaged] : [Problems.PackDamaged(pack, "its SHA-256 checksum does not match its name"), .. ofHeader, .. damaged];
     }
 
     /// <summary>Where a piece ends that begins at a place: not within a blob.</summary>
@@ -90,8 +90,8 @@ internal static class PackVerifier
 
     private static string? WrongWith(VaultRepository vault, PackedBlob blob, Memory<byte> piece, int at)
     {
-        if (EndOf(blob) > at + piece.Length) return "the pack ends before it does";
-        if (blob.Offset < at) return "it begins within another";
+        if (EndOf(blob) > at + piece.Length) return "it extends past the end of the pack";
+        if (blob.Offset < at) return "it overlaps another blob";
 
         var box = piece.Slice((int)blob.Offset - at, (int)blob.Length);
         var content = BlobCodec.RoomFor(blob, box, out var lent);

@@ -101,5 +101,5 @@ public sealed class ReadHistory
     }
 
     private static HoldfastException Refused(string path, Exception refused) =>
-        new(ErrorKind.Invalid, "check.history", $"What was read when cannot be kept in '{path}': {refused.Message}", "Name a file that can be written.", refused);
+        new(ErrorKind.Invalid, "check.history", $"The check history cannot be saved to '{path}': {refused.Message}", "Choose a writable file.", refused);
 }

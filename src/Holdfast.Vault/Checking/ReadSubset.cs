@@ -28,7 +28,7 @@ public abstract record ReadSubset
 
         if (text.EndsWith('%') && double.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var percent) && percent is > 0 and <= 100) return new Share(percent);
         if (ByteSize.TryParse(text, out var bytes) && bytes > 0) return new Amount(bytes);
-        throw new HoldfastException(ErrorKind.Invalid, "check.bad-subset", $"'{text}' is no part of a vault.", "Give a part such as 1/7 (up to 256 parts), a percentage such as 10%, or a size such as 50G.");
+        throw new HoldfastException(ErrorKind.Invalid, "check.bad-subset", $"'{text}' is not a valid data subset.", "Give a part such as 1/7 (up to 256 parts), a percentage such as 10%, or a size such as 50G.");
     }
 
     /// <summary>Chooses packs. Those whose last reading is longest ago come first, among equals it is chance; so repeated checks of a share get round to all.</summary>

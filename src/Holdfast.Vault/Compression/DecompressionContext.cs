@@ -24,7 +24,7 @@ internal sealed unsafe class DecompressionContext : SafeHandle
         // 128 MiB is what the reference tool takes too: a frame that asks for a larger window is an attempt on our memory.
         if (context.IsInvalid || LibZstd.ZSTD_isError(LibZstd.ZSTD_DCtx_setParameter(context, WindowLogMax, 27)) != 0)
         {
-            throw new InvalidOperationException("libzstd offers no decompression.");
+            throw new InvalidOperationException("libzstd could not create a decompression context.");
         }
 
         return context;

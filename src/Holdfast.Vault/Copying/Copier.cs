@@ -65,5 +65,5 @@ public sealed class Copier(VaultRepository source, VaultRepository target, IProg
     }
 
     private HoldfastException Missing(BlobHandle blob) =>
-        new(ErrorKind.NotFound, "blob.missing", $"The vault {source.Backend.Location} has no {(blob.Kind == BlobKind.Tree ? "tree" : "data")} blob {blob.Id} in its index.", "Find out what else is missing: holdfast vault check");
+        new(ErrorKind.NotFound, "blob.missing", $"The vault {source.Backend.Location} has no {(blob.Kind == BlobKind.Tree ? "tree" : "data")} blob {blob.Id} in its index.", "Check the vault: holdfast vault check");
 }

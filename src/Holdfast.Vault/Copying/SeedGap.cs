@@ -14,7 +14,7 @@ public abstract record SeedGap
     /// <param name="NeverSeen">Those that were present at none.</param>
     public sealed record NoBackupWithAllVolumes(IReadOnlyList<string> NeverSeen) : SeedGap
     {
-        public override string ToString() => "no backup was made with all shared volumes present" + (NeverSeen.Count == 0 ? "" : $" ({string.Join(", ", NeverSeen)} at none)");
+        public override string ToString() => "no backup was made with all shared volumes present" + (NeverSeen.Count == 0 ? "" : $" ({string.Join(", ", NeverSeen)} never present)");
     }
 
     /// <summary>A node without a base.</summary>
@@ -32,6 +32,6 @@ public abstract record SeedGap
     }
 
     private static string Sentence(string subject, Snapshot? tooOld) => tooOld is null
-        ? $"{subject} has no complete backup"
-        : string.Create(CultureInfo.InvariantCulture, $"the last complete backup of {subject}, {tooOld.ShortId} of {tooOld.Time:yyyy-MM-dd HH:mm}, is older than the first with all shared volumes");
+        ? $"{subject} has no full backup"
+        : string.Create(CultureInfo.InvariantCulture, $"the last full backup of {subject}, {tooOld.ShortId} of {tooOld.Time:yyyy-MM-dd HH:mm}, is older than the first with all shared volumes");
 }

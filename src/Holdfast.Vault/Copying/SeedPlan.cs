@@ -16,6 +16,6 @@ public sealed record SeedPlan(IReadOnlyList<Snapshot> Snapshots, Snapshot? First
         if (Gaps.Count == 0) return;
 
         throw new HoldfastException(ErrorKind.Conflict, "seed.incomplete", "The seed would be incomplete: " + string.Join("; ", Gaps.Select(gap => gap.ToString())) + ".",
-            "Make a full backup of what is named (a backup job does with 'type: full'), then seed again.");
+            "Run a full backup of each listed item ('type: full' in a job), then seed again.");
     }
 }

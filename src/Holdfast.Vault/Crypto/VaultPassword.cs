@@ -106,5 +106,5 @@ public sealed partial class VaultPassword : IDisposable
     [LibraryImport("libc")] private static partial uint getuid();
 
     private static HoldfastException Refused(string path, string why, Exception? inner) =>
-        new(ErrorKind.Invalid, "vault.password-file", $"The password cannot be read from '{path}': {why.TrimEnd('.')}.", "Put a file with the password there, readable for this account; for a job, on every node that may run it.", inner);
+        new(ErrorKind.Invalid, "vault.password-file", $"The password cannot be read from '{path}': {why.TrimEnd('.')}.", "Create the file and make it readable by this user. A job needs it on every node that can run it.", inner);
 }

@@ -61,7 +61,7 @@ internal static class IndexJson
             }
         }
 
-        if (reader.Read()) throw Wrong(ref reader, "more after its end");
+        if (reader.Read()) throw Wrong(ref reader, "trailing data");
         return contents;
     }
 
@@ -183,14 +183,14 @@ internal static class IndexJson
         }
 
         if (id is not { } name || kind is not { } type || offset is not { } at || length is not { } size) throw Wrong(ref reader, "a blob without id, type, offset or length");
-        if (!PackHeader.IsPlausible(size, uncompressed, compressed: false)) throw Wrong(ref reader, "a blob of an impossible length");
+        if (!PackHeader.IsPlausible(size, uncompressed, compressed: false)) throw Wrong(ref reader, "an invalid blob length");
         return new(type, name, default, at, size, uncompressed);
     }
 
     private static uint ReadNumber(ref Utf8JsonReader reader)
     {
         Advance(ref reader);
-        return reader.TokenType == JsonTokenType.Number && reader.TryGetUInt32(out var number) ? number : throw Wrong(ref reader, "no number of 32 bits");
+        return reader.TokenType == JsonTokenType.Number && reader.TryGetUInt32(out var number) ? number : throw Wrong(ref reader, "an invalid 32-bit number");
     }
 
     private static BlobId ReadId(ref Utf8JsonReader reader)
@@ -216,7 +216,7 @@ internal static class IndexJson
 
     private static void Advance(ref Utf8JsonReader reader)
     {
-        if (!reader.Read()) throw Wrong(ref reader, "an early end");
+        if (!reader.Read()) throw Wrong(ref reader, "unexpected end of data");
     }
 
     private static void Expect(ref Utf8JsonReader reader, JsonTokenType type)

@@ -27,7 +27,7 @@ public static class ForgetPlanner
     {
         if (chosen.FirstOrDefault(ReservedTags.IsHeld) is { } held)
         {
-            throw new HoldfastException(ErrorKind.Conflict, "snapshot.held", $"A legal hold is on snapshot {held.ShortId}: it cannot be forgotten.", $"When the hold has ended: holdfast tag --remove {ReservedTags.Hold} {held.ShortId}");
+            throw new HoldfastException(ErrorKind.Conflict, "snapshot.held", $"Snapshot {held.ShortId} is under legal hold and cannot be forgotten.", $"To release the hold: holdfast tag --remove {ReservedTags.Hold} {held.ShortId}");
         }
 
         return new([], [.. chosen.Where(snapshot => snapshot.DeleteAfter() is null)], Due(snapshots, now), Until(now, delay));

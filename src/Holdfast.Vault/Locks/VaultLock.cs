@@ -163,7 +163,7 @@ public sealed class VaultLock : IAsyncDisposable
         : await _vault.Backend.LengthAsync(File, cancellationToken) is not null;
 
     private HoldfastException LostError() => new(ErrorKind.Conflict, "lock.lost",
-        $"The lock on the vault {_vault.Backend.Location} was lost: it was removed or damaged, or could not be refreshed for {LockRules.LostAfter.TotalMinutes:0} minutes.", "Start again; what is in the vault already is not sent again.");
+        $"The lock on the vault {_vault.Backend.Location} was lost: it was removed or damaged, or could not be refreshed for {LockRules.LostAfter.TotalMinutes:0} minutes.", "Run the command again. Data that is already in the vault is reused.");
 
     private static async Task<VaultLock> TakeAsync(VaultRepository vault, bool exclusive, LockParty? party, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -202,8 +202,8 @@ public sealed class VaultLock : IAsyncDisposable
             }
 
             throw new HoldfastException(ErrorKind.Conflict, "lock.held",
-                $"The vault {vault.Backend.Location} is locked{(other.Exclusive ? " exclusively" : "")} by process {other.Pid} on {other.Hostname} (user {other.Username}), last at {other.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z.",
-                "Wait until it has ended. If it has ended for sure: holdfast vault unlock");
+                $"The vault {vault.Backend.Location} is locked{(other.Exclusive ? " exclusively" : "")} by process {other.Pid} on {other.Hostname} (user {other.Username}), last refreshed at {other.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z.",
+                "Wait for it to finish. If it is no longer running: holdfast vault unlock");
         }
 
         // It may belong to a running backup. Backups and restores themselves go ahead (ADR 50).

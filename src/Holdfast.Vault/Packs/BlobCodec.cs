@@ -40,11 +40,11 @@ internal sealed class BlobCodec(MasterKey key, Zstd zstd, bool compressData, boo
             if (box.Length < Sealer.Overhead) return NotSealed;
             var plain = box[Sealer.NonceBytes..^Sealer.TagBytes];
             if (!key.TryOpen(box, plain)) return NotSealed;
-            if (!zstd.TryDecompress(plain, content)) return "it cannot be decompressed to the length that the index says";
+            if (!zstd.TryDecompress(plain, content)) return "it does not decompress to the length in the index";
         }
 
-        return BlobId.Of(content) == blob.Id ? null : "its content is another's";
+        return BlobId.Of(content) == blob.Id ? null : "its checksum does not match its ID";
     }
 
-    private const string NotSealed = "its seal is broken";
+    private const string NotSealed = "ciphertext authentication failed";
 }

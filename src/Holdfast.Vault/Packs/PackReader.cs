@@ -42,7 +42,7 @@ internal sealed class PackReader(IVaultBackend backend, MasterKey key, BlobCodec
         var tail = new byte[(int)Math.Min(length, EagerHeaderBytes)];
         await backend.ReadAsync(file, length - tail.Length, tail, cancellationToken);
         var boxLength = BinaryPrimitives.ReadUInt32LittleEndian(tail.AsSpan(tail.Length - PackHeader.TrailerBytes));
-        if (boxLength < Sealer.Overhead || boxLength > Math.Min(length - PackHeader.TrailerBytes, PackHeader.MaxBytes)) throw VaultErrors.Damaged(backend, file, $"its header cannot have {boxLength} bytes");
+        if (boxLength < Sealer.Overhead || boxLength > Math.Min(length - PackHeader.TrailerBytes, PackHeader.MaxBytes)) throw VaultErrors.Damaged(backend, file, $"its header length of {boxLength} bytes is invalid");
         var boxAt = length - PackHeader.TrailerBytes - boxLength;
         var box = tail.AsMemory(0, tail.Length - PackHeader.TrailerBytes);
         if (boxLength <= box.Length)
@@ -55,8 +55,8 @@ internal sealed class PackReader(IVaultBackend backend, MasterKey key, BlobCodec
             await backend.ReadAsync(file, boxAt, box, cancellationToken);
         }
 
-        var header = key.Open(box.Span) ?? throw VaultErrors.Damaged(backend, file, "the seal of its header is broken");
-        var entries = PackHeader.Read(header, boxAt) ?? throw VaultErrors.Damaged(backend, file, "its header does not describe it");
+        var header = key.Open(box.Span) ?? throw VaultErrors.Damaged(backend, file, "its header failed authentication");
+        var entries = PackHeader.Read(header, boxAt) ?? throw VaultErrors.Damaged(backend, file, "its header does not match its content");
         return [.. entries.Select(entry => entry.In(pack))];
     }
 

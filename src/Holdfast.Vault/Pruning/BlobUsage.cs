@@ -35,8 +35,8 @@ internal sealed class BlobUsage(IReadOnlySet<BlobHandle> used)
 
         var first = used.First(blob => !_copies.ContainsKey(blob));
         throw new HoldfastException(ErrorKind.Conflict, "prune.blobs-missing",
-            $"{used.Count - _copies.Count} blobs that snapshots need are in no index, or in packs that are gone; the first of them {(first.Kind == BlobKind.Tree ? "tree" : "data")} {first.Id}. Nothing was removed.",
-            "Find out what is damaged: holdfast vault check; then: holdfast vault repair");
+            $"{used.Count - _copies.Count} blobs that snapshots need are missing from the index or the packs, including {(first.Kind == BlobKind.Tree ? "tree" : "data")} {first.Id}. Nothing was removed.",
+            "Check the vault: holdfast vault check; then: holdfast vault repair");
     }
 
     /// <summary>Adds up each pack. Of a blob that is there several times one copy counts as used: one in a pack that is needed anyway, or else the last.</summary>

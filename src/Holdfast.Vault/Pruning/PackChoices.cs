@@ -56,7 +56,7 @@ internal sealed class PackChoices(PruneInput input, PruneOptions options, BlobUs
 
         if (usage.Bytes != length)
         {
-            throw new HoldfastException(ErrorKind.Conflict, "prune.pack-size", $"The pack {pack} has {length} bytes, and {usage.Bytes} by the index. Nothing was removed.", "Write the index anew: holdfast vault repair index");
+            throw new HoldfastException(ErrorKind.Conflict, "prune.pack-size", $"The pack {pack} has {length} bytes, but the index expects {usage.Bytes}. Nothing was removed.", "Rebuild the index: holdfast vault repair index");
         }
 
         // Trees are always compressed where the format can, since everybody reads them.

@@ -80,7 +80,7 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
         await writer.FlushAsync(cancellationToken);
         if (prune.Plan.Keep.FirstOrDefault(blob => !writer.Index.TryFind(blob.Kind, blob.Id, out _)) is { Id.IsNone: false } lost)
         {
-            throw new InvalidOperationException($"The blob {lost.Id} was to be written anew and was not. Nothing was removed.");
+            throw new InvalidOperationException($"The blob {lost.Id} was not repacked. Nothing was removed.");
         }
 
         prune.Glance.AddIndexes(writer.IndexFiles);

@@ -29,8 +29,8 @@ internal sealed class VaultGlance
         await foreach (var file in FilesAsync(vault, cancellationToken))
         {
             if (_known.Contains(file)) continue;
-            throw new HoldfastException(ErrorKind.Conflict, "prune.vault-changed", $"Somebody wrote {file} to the vault {vault.Backend.Location} while it was pruned. Nothing more was removed.",
-                "Find out whose lock was taken away, then prune again.");
+            throw new HoldfastException(ErrorKind.Conflict, "prune.vault-changed", $"Another process wrote {file} to the vault {vault.Backend.Location} during the prune. Nothing more was removed.",
+                "Check for a running backup whose lock was removed, then prune again.");
         }
     }
 

@@ -59,7 +59,7 @@ public sealed class SnapshotRepair(VaultRepository vault)
         {
             foreach (var subtree in tree.Nodes.Where(node => node.Type == NodeType.Directory)) await RepairAsync(subtree.Subtree ?? default, rehearse, cancellationToken);
             if (TreeRepair.Rewrite(tree, LengthOf, subtree => _repaired[subtree ?? default]) is not { } rest) return _repaired[id] = id;
-            _changes.Add(new(id, "files of it lost blobs, or directories below it did"));
+            _changes.Add(new(id, "files or subdirectories are missing data"));
             after = rest;
         }
         else

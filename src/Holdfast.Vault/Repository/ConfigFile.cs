@@ -24,10 +24,10 @@ internal static class ConfigFile
     public static VaultConfig Read(IVaultBackend backend, ReadOnlySpan<byte> file, MasterKey key)
     {
         var plain = Open(file, key);
-        if (plain is null) throw VaultErrors.Damaged(backend, VaultFile.Config, "it was not sealed with this vault's key");
+        if (plain is null) throw VaultErrors.Damaged(backend, VaultFile.Config, "it cannot be decrypted with this vault's key");
         return Parse(plain, out var version) ?? throw (version > VaultConfig.NewestVersion
             ? VaultErrors.TooNew(backend, version)
-            : VaultErrors.Damaged(backend, VaultFile.Config, "it has no version, id or polynomial that makes sense"));
+            : VaultErrors.Damaged(backend, VaultFile.Config, "its version, ID or chunker polynomial is invalid"));
     }
 
     /// <summary>Null: it makes no sense, or its version is not known.</summary>

@@ -35,12 +35,12 @@ internal sealed class UnpackedCodec(MasterKey key, Zstd zstd, int version)
             return null;
         }
 
-        if (inner.Span[0] != ZstdFormat) return $"it is compressed in an unknown way ({inner.Span[0]})";
+        if (inner.Span[0] != ZstdFormat) return $"unknown compression format ({inner.Span[0]})";
         var length = zstd.TryDecompress(inner.Span[1..], MaxBytes, out var content);
         if (length < 0) return "it cannot be decompressed";
         (plain, lent) = (content.AsMemory(0, length), content);
         return null;
     }
 
-    private const string NotSealed = "its seal is broken";
+    private const string NotSealed = "ciphertext authentication failed";
 }

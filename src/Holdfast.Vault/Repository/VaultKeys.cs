@@ -70,7 +70,7 @@ public sealed class VaultKeys
         using var proof = written is null ? null : await KeyFile.OpenAsync(written, password, cancellationToken);
         if (proof is null || !CryptographicOperations.FixedTimeEquals(proof.Encrypt, _master.Encrypt))
         {
-            throw VaultErrors.Damaged(_backend, new(VaultFileKind.Key, added), "what was read back is not what was written; the old password stays");
+            throw VaultErrors.Damaged(_backend, new(VaultFileKind.Key, added), "it failed verification after writing, so the old password remains valid");
         }
 
         var old = Current;

@@ -226,7 +226,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
 
     private ReadOnlyMemory<byte> Open(VaultFile file, byte[] box, out byte[]? lent)
     {
-        if (file.Kind != VaultFileKind.Config && Convert.ToHexStringLower(SHA256.HashData(box)) != file.Name) throw VaultErrors.Damaged(Backend, file, "its content is not what its name says");
+        if (file.Kind != VaultFileKind.Config && Convert.ToHexStringLower(SHA256.HashData(box)) != file.Name) throw VaultErrors.Damaged(Backend, file, "its SHA-256 checksum does not match its name");
         return _unpacked.Open(box, out var plain, out lent) is { } wrong ? throw VaultErrors.Damaged(Backend, file, wrong) : plain;
     }
 

@@ -94,7 +94,7 @@ internal sealed class VaultEndpoints(VaultServerOptions options, VaultQuota quot
 
             if (file.Kind != VaultFileKind.Config && Convert.ToHexStringLower(hash.GetHashAndReset()) != file.Name)
             {
-                throw new HoldfastException(ErrorKind.Invalid, "vault.damaged", $"What came for {file} is not what its name says.", "It was damaged on the way; send it again.");
+                throw new HoldfastException(ErrorKind.Invalid, "vault.damaged", $"The checksum of the upload does not match {file}.", "It was damaged in transit. Retry the upload.");
             }
 
             // From here on it goes through even when the client hangs up: there is no half way back.
@@ -123,7 +123,7 @@ internal sealed class VaultEndpoints(VaultServerOptions options, VaultQuota quot
         catch (IOException bad) when (bad is not (BadHttpRequestException or ConnectionResetException))
         {
             // The size of a chunk that is no number of bytes: the client's fault, not ours.
-            throw new HoldfastException(ErrorKind.Invalid, "vault.damaged", $"What came for {file} cannot be read: {bad.Message}", "It was damaged on the way; send it again.", bad);
+            throw new HoldfastException(ErrorKind.Invalid, "vault.damaged", $"The upload of {file} cannot be read: {bad.Message}", "It was damaged in transit. Retry the upload.", bad);
         }
     }
 

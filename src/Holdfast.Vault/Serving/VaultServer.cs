@@ -35,7 +35,7 @@ public sealed partial class VaultServer : IAsyncDisposable
     {
         if (!Directory.Exists(options.DataDirectory))
         {
-            throw new HoldfastException(ErrorKind.NotFound, "vault-server.data-missing", $"There is no directory {options.DataDirectory}.", "Mount the disk it is on, or make it.");
+            throw new HoldfastException(ErrorKind.NotFound, "vault-server.data-missing", $"There is no directory {options.DataDirectory}.", "Mount its disk, or create the directory.");
         }
 
         CheckUsers(options.UsersFile);
@@ -64,7 +64,7 @@ public sealed partial class VaultServer : IAsyncDisposable
         catch (IOException refused)
         {
             await server.DisposeAsync();
-            throw new HoldfastException(ErrorKind.Conflict, "vault-server.cannot-listen", $"The vault server cannot listen: {refused.Message}", "Stop what has the port, or choose another with --listen.", refused);
+            throw new HoldfastException(ErrorKind.Conflict, "vault-server.cannot-listen", $"The vault server cannot listen: {refused.Message}", "Stop the process that uses the port, or choose another with --listen.", refused);
         }
     }
 
@@ -128,7 +128,7 @@ public sealed partial class VaultServer : IAsyncDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "vault-server.users-invalid", $"The file of users cannot be read: {error.Message}", "Give another with --users.", error);
+            throw new HoldfastException(ErrorKind.Invalid, "vault-server.users-invalid", $"The users file cannot be read: {error.Message}", "Check the path given with --users.", error);
         }
     }
 

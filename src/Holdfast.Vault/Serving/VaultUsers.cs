@@ -32,8 +32,8 @@ public sealed class VaultUsers
         {
             number++;
             if (line.Trim() is not { Length: > 0 } entry || entry.StartsWith('#')) continue;
-            if (ParseLine(entry) is not { } user) throw Invalid($"Line {number} of the file of users is not NAME:HASH or NAME:HASH:PATH.");
-            if (!users.TryAdd(user.Name, user)) throw Invalid($"Line {number} of the file of users names '{user.Name}' again.");
+            if (ParseLine(entry) is not { } user) throw Invalid($"Line {number} of the users file is not NAME:HASH or NAME:HASH:PATH.");
+            if (!users.TryAdd(user.Name, user)) throw Invalid($"Line {number} of the users file repeats the user '{user.Name}'.");
         }
 
         return new(users);
@@ -45,8 +45,8 @@ public sealed class VaultUsers
     /// <param name="path">Where their vaults are, or null for <c>/NAME/</c>.</param>
     public static string Line(string name, string password, string? path = null)
     {
-        if (!IsVaultPath(name) || name.Contains('/')) throw Invalid($"'{name}' cannot be a user's name; use letters, digits and - _ . @ +");
-        if (path is not null && !IsVaultPath(path.Trim('/'))) throw Invalid($"'{path}' cannot be a path of vaults.");
+        if (!IsVaultPath(name) || name.Contains('/')) throw Invalid($"'{name}' is not a valid user name; use letters, digits and - _ . @ +");
+        if (path is not null && !IsVaultPath(path.Trim('/'))) throw Invalid($"'{path}' is not a valid vault path.");
         var salt = RandomNumberGenerator.GetBytes(SaltBytes);
         var key = Derive(password, salt, Iterations);
         return $"{name}:{Scheme}${Iterations}${Convert.ToBase64String(salt)}${Convert.ToBase64String(key)}{(path is null ? "" : ":" + path.Trim('/'))}";
@@ -86,7 +86,7 @@ public sealed class VaultUsers
         path.Length > 0 && VaultRequestPath.TryParse("/" + path + "/", out var parsed) && parsed.Kind is null && parsed.Vault == path;
 
     private static HoldfastException Invalid(string message) =>
-        new(ErrorKind.Invalid, "vault-server.users-invalid", message, "Make a line with: holdfast vault-server user NAME");
+        new(ErrorKind.Invalid, "vault-server.users-invalid", message, "Generate an entry: holdfast vault-server user NAME");
 
     private sealed record User(string Name, byte[] Salt, byte[] Key, int Iterations, string Path);
 }

@@ -27,14 +27,14 @@ public sealed record SnapshotChoice(string Name, string Path)
         if (IsLatest)
         {
             return snapshots.Where(filter.Matches).OrderBy(snapshot => snapshot.Time > filter.LatestUntil).ThenByDescending(snapshot => snapshot.Time).ThenBy(snapshot => snapshot.Id, StringComparer.Ordinal).FirstOrDefault()
-                ?? throw new HoldfastException(ErrorKind.NotFound, "snapshot.not-found", "The vault has no snapshot that fits.", "See what there is: holdfast snapshots");
+                ?? throw new HoldfastException(ErrorKind.NotFound, "snapshot.not-found", "The vault has no matching snapshot.", "List the snapshots: holdfast snapshots");
         }
 
         var found = snapshots.Where(snapshot => Names(snapshot.Id)).Take(2).ToList();
         return found switch
         {
             [var one] => one,
-            [] => throw new HoldfastException(ErrorKind.NotFound, "snapshot.not-found", $"The vault has no snapshot '{Name}'.", "See what there is: holdfast snapshots"),
+            [] => throw new HoldfastException(ErrorKind.NotFound, "snapshot.not-found", $"The vault has no snapshot '{Name}'.", "List the snapshots: holdfast snapshots"),
             _ => throw Ambiguous(),
         };
     }

@@ -21,7 +21,7 @@ public static class SnapshotJson
         }
         catch (JsonException wrong)
         {
-            throw Damaged(id, $"it is not the JSON of one ({wrong.Message})", wrong);
+            throw Damaged(id, $"invalid JSON ({wrong.Message})", wrong);
         }
 
         if (document?.Time is not { } text || !SnapshotTime.TryParse(text, out var time)) throw Damaged(id, "it has no time");
@@ -61,7 +61,7 @@ public static class SnapshotJson
         catch (JsonException wrong)
         {
             // What is kept unread is checked when it is written: half a character in it.
-            throw Damaged(snapshot.Id, $"it holds what cannot be written again ({wrong.Message})", wrong);
+            throw Damaged(snapshot.Id, $"it contains a value that cannot be rewritten ({wrong.Message})", wrong);
         }
     }
 
@@ -95,5 +95,5 @@ public static class SnapshotJson
     private static string? NullIfEmpty(string text) => text.Length == 0 ? null : text;
 
     private static HoldfastException Damaged(string id, string how, Exception? inner = null) =>
-        new(ErrorKind.Conflict, "snapshot.damaged", $"The snapshot {id} cannot be read: {how}.", "See what else is wrong: holdfast vault check", inner);
+        new(ErrorKind.Conflict, "snapshot.damaged", $"The snapshot {id} cannot be read: {how}.", "Check the vault: holdfast vault check", inner);
 }

@@ -15,7 +15,7 @@ public static partial class TreeJson
         {
             var reader = new Utf8JsonReader(json);
             List<Node> nodes = [];
-            Expect(reader.Read() && reader.TokenType == JsonTokenType.StartObject, "it is no object");
+            Expect(reader.Read() && reader.TokenType == JsonTokenType.StartObject, "it is not an object");
             while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
             {
                 var isNodes = reader.ValueTextEquals("nodes"u8);
@@ -29,16 +29,16 @@ public static partial class TreeJson
         }
         catch (Exception refused) when (refused is JsonException or InvalidOperationException or FormatException)
         {
-            throw new HoldfastException(ErrorKind.Conflict, "tree.damaged", $"The tree {id.ToShortString()} cannot be read: {refused.Message}", "Find out what else is damaged: holdfast vault check", refused);
+            throw new HoldfastException(ErrorKind.Conflict, "tree.damaged", $"The tree {id.ToShortString()} cannot be read: {refused.Message}", "Check the vault: holdfast vault check", refused);
         }
     }
 
     private static void ReadNodes(ref Utf8JsonReader reader, List<Node> nodes)
     {
-        Expect(reader.TokenType == JsonTokenType.StartArray, "its nodes are no array");
+        Expect(reader.TokenType == JsonTokenType.StartArray, "its nodes are not an array");
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
         {
-            Expect(reader.TokenType == JsonTokenType.StartObject, "a node is no object");
+            Expect(reader.TokenType == JsonTokenType.StartObject, "a node is not an object");
             nodes.Add(ReadNode(ref reader));
         }
     }
@@ -66,7 +66,7 @@ public static partial class TreeJson
             {
                 case Key.Name: name = ReadName(ref reader); break;
                 case Key.Type:
-                    Expect(reader.TokenType == JsonTokenType.String, "a type is no text");
+                    Expect(reader.TokenType == JsonTokenType.String, "a type is not a string");
                     type = NodeTypes.Parse(reader.ValueSpan);
                     if (type == NodeType.Unknown) unknownType = reader.GetString();
                     break;

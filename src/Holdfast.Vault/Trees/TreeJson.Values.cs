@@ -34,10 +34,10 @@ public static partial class TreeJson
 
     private static string ReadName(ref Utf8JsonReader reader)
     {
-        Expect(reader.TokenType == JsonTokenType.String && reader.ValueSpan.Length <= MaxNameBytes, "a name is no text, or too long");
+        Expect(reader.TokenType == JsonTokenType.String && reader.ValueSpan.Length <= MaxNameBytes, "a name is not a string, or too long");
         if (!reader.ValueIsEscaped)
         {
-            Expect(GoText.TryUnquote(reader.ValueSpan, out var plain), "a name is not quoted as it should be");
+            Expect(GoText.TryUnquote(reader.ValueSpan, out var plain), "a name is quoted incorrectly");
             return plain;
         }
 
@@ -45,7 +45,7 @@ public static partial class TreeJson
         try
         {
             var length = reader.CopyString(buffer);
-            Expect(GoText.TryUnquote(buffer.AsSpan(0, length), out var name), "a name is not quoted as it should be");
+            Expect(GoText.TryUnquote(buffer.AsSpan(0, length), out var name), "a name is quoted incorrectly");
             return name;
         }
         finally
@@ -56,22 +56,22 @@ public static partial class TreeJson
 
     private static NodeTime ReadTime(ref Utf8JsonReader reader)
     {
-        Expect(reader.TokenType == JsonTokenType.String && NodeTime.TryParse(reader.ValueSpan, out _), "a time is none");
+        Expect(reader.TokenType == JsonTokenType.String && NodeTime.TryParse(reader.ValueSpan, out _), "a timestamp is invalid");
         NodeTime.TryParse(reader.ValueSpan, out var time);
         return time;
     }
 
     private static BlobId ReadId(ref Utf8JsonReader reader)
     {
-        Expect(reader.TokenType == JsonTokenType.String && reader.ValueSpan.Length == 2 * BlobId.Length, "an id has not 64 digits");
+        Expect(reader.TokenType == JsonTokenType.String && reader.ValueSpan.Length == 2 * BlobId.Length, "an ID does not have 64 digits");
         Span<byte> bytes = stackalloc byte[BlobId.Length];
-        Expect(Convert.FromHexString(reader.ValueSpan, bytes, out _, out _) == OperationStatus.Done, "an id has not 64 digits");
+        Expect(Convert.FromHexString(reader.ValueSpan, bytes, out _, out _) == OperationStatus.Done, "an ID does not have 64 digits");
         return new(bytes);
     }
 
     private static BlobId[] ReadContent(ref Utf8JsonReader reader)
     {
-        Expect(reader.TokenType == JsonTokenType.StartArray, "a content is no array");
+        Expect(reader.TokenType == JsonTokenType.StartArray, "the content is not an array");
         var first = default(BlobId);
         List<BlobId>? ids = null;
         var count = 0;
@@ -87,11 +87,11 @@ public static partial class TreeJson
 
     private static List<ExtendedAttribute> ReadAttributes(ref Utf8JsonReader reader)
     {
-        Expect(reader.TokenType == JsonTokenType.StartArray, "the extended attributes are no array");
+        Expect(reader.TokenType == JsonTokenType.StartArray, "the extended attributes are not an array");
         List<ExtendedAttribute> attributes = [];
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
         {
-            Expect(reader.TokenType == JsonTokenType.StartObject, "an extended attribute is no object");
+            Expect(reader.TokenType == JsonTokenType.StartObject, "an extended attribute is not an object");
             var name = "";
             byte[] value = [];
             while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)

@@ -18,7 +18,7 @@ public sealed record TreeReferences(IReadOnlyList<BlobId> Subtrees, IReadOnlyLis
         var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = MaxDepth });
         List<BlobId> subtrees = [], content = [];
         List<string> faults = [];
-        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) throw new JsonException("a tree is an object");
+        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) throw new JsonException("a tree must be an object");
 
         var hasNodes = false;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
@@ -29,14 +29,14 @@ public sealed record TreeReferences(IReadOnlyList<BlobId> Subtrees, IReadOnlyLis
             else if (reader.TokenType == JsonTokenType.StartArray)
             {
                 while (reader.Read() && reader.TokenType == JsonTokenType.StartObject) ReadNode(ref reader, subtrees, content, faults);
-                Expect(reader.TokenType == JsonTokenType.EndArray, "each node of a tree is an object");
+                Expect(reader.TokenType == JsonTokenType.EndArray, "each node of a tree must be an object");
             }
-            else Expect(reader.TokenType == JsonTokenType.Null, "the nodes of a tree are a list");
+            else Expect(reader.TokenType == JsonTokenType.Null, "the nodes of a tree must be a list");
 
             hasNodes |= isNodes;
         }
 
-        return hasNodes ? new(subtrees, content, faults) : throw new JsonException("a tree has nodes");
+        return hasNodes ? new(subtrees, content, faults) : throw new JsonException("a tree must have nodes");
     }
 
     private static void ReadNode(ref Utf8JsonReader reader, List<BlobId> subtrees, List<BlobId> content, List<string> faults)
@@ -58,7 +58,7 @@ public sealed record TreeReferences(IReadOnlyList<BlobId> Subtrees, IReadOnlyLis
             }
         }
 
-        Expect(reader.TokenType == JsonTokenType.EndObject, "a node is an object");
+        Expect(reader.TokenType == JsonTokenType.EndObject, "a node must be an object");
         if (string.IsNullOrEmpty(name)) faults.Add("a node has no name");
         switch (type)
         {
@@ -81,10 +81,10 @@ public sealed record TreeReferences(IReadOnlyList<BlobId> Subtrees, IReadOnlyLis
         while (reader.Read() && reader.TokenType == JsonTokenType.String)
         {
             if (reader.ValueSpan.Length == 2 * BlobId.Length && Convert.FromHexString(reader.ValueSpan, bytes, out _, out _) == System.Buffers.OperationStatus.Done) content.Add(new(bytes));
-            else faults.Add("a file names a blob that is no id");
+            else faults.Add("a file has an invalid blob ID");
         }
 
-        Expect(reader.TokenType == JsonTokenType.EndArray, "the content of a file is a list of ids");
+        Expect(reader.TokenType == JsonTokenType.EndArray, "the content of a file must be a list of IDs");
         return true;
     }
 
@@ -98,14 +98,14 @@ public sealed record TreeReferences(IReadOnlyList<BlobId> Subtrees, IReadOnlyLis
     {
         reader.Read();
         if (reader.TokenType == JsonTokenType.Null) return null;
-        if (reader.TokenType != JsonTokenType.String) throw new JsonException("a name or type is text");
+        if (reader.TokenType != JsonTokenType.String) throw new JsonException("a name or type must be a string");
         try
         {
             return reader.GetString();
         }
         catch (InvalidOperationException wrong)
         {
-            throw new JsonException("a name is no Unicode text", wrong);
+            throw new JsonException("a name is not valid Unicode", wrong);
         }
     }
 

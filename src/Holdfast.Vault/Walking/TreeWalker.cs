@@ -78,7 +78,7 @@ public static class TreeWalker
         }
         catch (JsonException wrong)
         {
-            throw new HoldfastException(ErrorKind.Conflict, "tree.damaged", $"The tree {id} is not the JSON of one: {wrong.Message}", "See what is affected: holdfast vault check", wrong);
+            throw new HoldfastException(ErrorKind.Conflict, "tree.damaged", $"The tree {id} contains invalid JSON: {wrong.Message}", "Check the vault: holdfast vault check", wrong);
         }
     }
 }

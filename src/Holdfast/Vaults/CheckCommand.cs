@@ -12,10 +12,10 @@ internal static class CheckCommand
     {
         var access = new VaultAccess();
         var readData = new Option<bool>("--read-data") { Description = "Read and verify every pack." };
-        var subset = Arguments.Text("--read-data-subset", "Read a part: 1/7, 10% or 50G. Those not read for longest come first.", "PART");
-        var history = Arguments.Text("--history", "Remember in this file which packs were read when, so that a check can stop and go on.", "FILE");
-        var trust = new DurationOption("--trust", "With --history: do not read a pack again that was found whole within this time.", TimeSpan.Zero);
-        return access.AddTo(new Verb("check", "Find out whether everything that snapshots need is there and whole.",
+        var subset = Arguments.Text("--read-data-subset", "Read a subset of the packs: 1/7, 10% or 50G. With --history, the least recently read come first.", "PART");
+        var history = Arguments.Text("--history", "Record in this file when each pack was verified, so that a check can resume.", "FILE");
+        var trust = new DurationOption("--trust", "With --history: skip packs that were verified within this period.", TimeSpan.Zero);
+        return access.AddTo(new Verb("check", "Check that all data needed by the snapshots is present and intact.",
             "holdfast vault check --vault /srv/vault", "holdfast vault check --read-data --vault /srv/vault", "holdfast vault check --read-data-subset 10% --history /var/lib/vault.checked --vault /srv/vault") { readData, subset, history, trust })
             .Does(async (run, cancellationToken) =>
             {
@@ -42,7 +42,7 @@ internal static class CheckCommand
             report.Line(problem.Kind == ProblemKind.Error ? report.Palette.Removed("error: ") + text : "hint: " + text);
         }
 
-        report.Line($"{Phrases.Count(found.Snapshots, "snapshot", "snapshots")}, {Phrases.Count(found.Packs, "pack", "packs")}; {found.PacksRead} read ({SizeText.Format(found.BytesRead)}){(found.PacksTrusted > 0 ? $", {found.PacksTrusted} not again" : "")}.");
+        report.Line($"{Phrases.Count(found.Snapshots, "snapshot", "snapshots")}, {Phrases.Count(found.Packs, "pack", "packs")}; {found.PacksRead} read ({SizeText.Format(found.BytesRead)}){(found.PacksTrusted > 0 ? $", {found.PacksTrusted} skipped as recently verified" : "")}.");
         if (found.UnusedBytes > 0) report.Line($"{SizeText.Format(found.UnusedBytes.Value)} are not used by any snapshot; prune removes them.");
         report.Line(found.IsSound ? report.Palette.Added("No errors were found.") : report.Palette.Removed($"{Phrases.Count(found.Problems.Count(problem => problem.Kind == ProblemKind.Error), "error was", "errors were")} found."));
     }

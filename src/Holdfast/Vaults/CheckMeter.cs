@@ -30,7 +30,7 @@ internal sealed class CheckMeter(TimeProvider time) : IProgress<CheckProgress>
         {
             "index" => $"Reading the index: {Phrases.Count((int)at.Done, "file", "files")}",
             "packs" => "Comparing the packs with the index",
-            "trees" => $"Walking through the snapshots: {Phrases.Count((int)at.Done, "tree", "trees")}",
+            "trees" => $"Checking snapshots: {Phrases.Count((int)at.Done, "tree", "trees")}",
             _ => DataLine(at, elapsed),
         };
     }

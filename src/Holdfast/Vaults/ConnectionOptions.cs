@@ -13,12 +13,12 @@ internal sealed class ConnectionOptions
 {
     private const int BytesPerUnit = 1024;
 
-    private readonly Option<string?> _authority = Arguments.Text("--cacert", "The PEM file with the authority of the server's certificate; else $HOLDFAST_CACERT.", "FILE");
-    private readonly Option<int?> _upload = Limit("--limit-upload", "Send at most this many KiB a second.");
-    private readonly Option<int?> _download = Limit("--limit-download", "Fetch at most this many KiB a second.");
-    private readonly DurationOption _giveUpAfter = new("--give-up-after", "How long a vault on a server is tried again when it does not answer.", new RetryOptions().GiveUpAfter);
-    private readonly Option<string?> _cacheFolder = Arguments.Text("--cache-dir", "Where indexes and trees of a vault that is elsewhere are kept; else $XDG_CACHE_HOME/holdfast or ~/.cache/holdfast.", "DIR");
-    private readonly Option<bool> _noCache = new("--no-cache") { Description = "Keep nothing on this machine: neither indexes and trees of a vault that is elsewhere, nor the key in the kernel's keyring." };
+    private readonly Option<string?> _authority = Arguments.Text("--cacert", "PEM file with the server's certificate authority. Default: $HOLDFAST_CACERT.", "FILE");
+    private readonly Option<int?> _upload = Limit("--limit-upload", "Upload bandwidth limit in KiB/s.");
+    private readonly Option<int?> _download = Limit("--limit-download", "Download bandwidth limit in KiB/s.");
+    private readonly DurationOption _giveUpAfter = new("--give-up-after", "How long to retry an unreachable vault server.", new RetryOptions().GiveUpAfter);
+    private readonly Option<string?> _cacheFolder = Arguments.Text("--cache-dir", "Metadata cache for remote vaults. Default: $XDG_CACHE_HOME/holdfast or ~/.cache/holdfast.", "DIR");
+    private readonly Option<bool> _noCache = new("--no-cache") { Description = "Disable the metadata cache and the key cache in the kernel keyring." };
 
     public void AddTo(Command command)
     {

@@ -12,7 +12,7 @@ internal static class CopyCommand
     public static Verb Create()
     {
         var (access, other, choice, names) = (new VaultAccess(), new OtherVault(), new SnapshotChoiceOptions(), SnapshotChoiceOptions.Several());
-        return choice.AddTo(other.AddTo(access.AddWritingTo(new Verb("copy", "Copy snapshots from another vault into this one. What is there already is not copied again.",
+        return choice.AddTo(other.AddTo(access.AddWritingTo(new Verb("copy", "Copy snapshots from another vault, skipping those already copied.",
             "holdfast vault copy --from-vault /srv/vault --vault /mnt/second") { names })))
             .Does(async (run, cancellationToken) =>
             {
@@ -30,7 +30,7 @@ internal static class CopyCommand
         await target.Repository.LoadIndexAsync(cancellationToken);
         var (meter, display) = (new CopyMeter(snapshots.Count, run.Surroundings.Time), new RunDisplay(run, "snapshots"));
         var copier = new Copier(source.Repository, target.Repository, meter);
-        if (!copier.ShareCuts) run.Report.Warn("The two vaults cut files differently: the copies share nothing with what is backed up there. To avoid that, make the vault with: holdfast vault init --copy-chunker-params-from");
+        if (!copier.ShareCuts) run.Report.Warn("The vaults use different chunker parameters, so copies will not deduplicate against new backups. To avoid this, create the vault with: holdfast vault init --copy-chunker-params-from");
         var copied = await display.WhileAsync(async () =>
         {
             var count = 0;
@@ -48,6 +48,6 @@ internal static class CopyCommand
     private static void Tell(Invocation run, CopyOutcome outcome)
     {
         if (run.Json) run.Report.JsonLine(new CopyLine(outcome.Source.Id, outcome.Copy.Id, outcome.WasThere, outcome.Blobs, outcome.AddedBytes), KeepingJson.Default.CopyLine);
-        run.Report.Line(outcome.WasThere ? $"{outcome.Source.ShortId} is there already as {outcome.Copy.ShortId}." : $"{outcome.Source.ShortId} was copied to {outcome.Copy.ShortId}: {SizeText.Format(outcome.AddedBytes)} were added.");
+        run.Report.Line(outcome.WasThere ? $"{outcome.Source.ShortId} was already copied as {outcome.Copy.ShortId}." : $"{outcome.Source.ShortId} was copied to {outcome.Copy.ShortId}: {SizeText.Format(outcome.AddedBytes)} were added.");
     }
 }

@@ -14,17 +14,17 @@ internal static class ForgetCommand
     public static Verb Create()
     {
         var (access, choice, names, keep, settings, dryRun) = (new VaultAccess(), new SnapshotChoiceOptions(), SnapshotChoiceOptions.Several(), new KeepOptions(), new PruneSettings(), PruneCommand.DryRun());
-        var groupBy = new Option<string>("--group-by") { Description = "What the rules apply to separately: host, paths, tags, volumes, separated by commas.", HelpName = "WHAT", DefaultValueFactory = _ => "host,paths" };
+        var groupBy = new Option<string>("--group-by") { Description = "Apply the rules per group: host, paths, tags, volumes (comma-separated).", HelpName = "WHAT", DefaultValueFactory = _ => "host,paths" };
         groupBy.Aliases.Add("-g");
-        var prune = new Option<bool>("--prune") { Description = "Then remove what no snapshot needs any more." };
-        var delay = new DurationOption("--delay", "How long forgotten snapshots can still be brought back.", TimeSpan.Zero);
-        var undo = new Option<bool>("--undo") { Description = "Bring the named snapshots back, which were forgotten with --delay." };
-        return choice.AddTo(settings.AddTo(keep.AddTo(access.AddWritingTo(new Verb("forget", "Forget snapshots, by rules or by name, and show why each other one stays. One with a legal hold is never forgotten.",
+        var prune = new Option<bool>("--prune") { Description = "Prune unused data afterwards." };
+        var delay = new DurationOption("--delay", "Keep forgotten snapshots in the trash for this long.", TimeSpan.Zero);
+        var undo = new Option<bool>("--undo") { Description = "Recover snapshots from the trash (see --delay)." };
+        return choice.AddTo(settings.AddTo(keep.AddTo(access.AddWritingTo(new Verb("forget", "Remove snapshots by retention rules or by ID. Snapshots under legal hold are kept.",
             "holdfast vault forget --keep-daily 7 --keep-weekly 4 --dry-run --vault /srv/vault", "holdfast vault forget --keep-last 30 --delay 7d --prune --vault /srv/vault", "holdfast vault forget --undo 5c657874 --vault /srv/vault") { names, groupBy, prune, delay, undo, dryRun }))))
             .Does(async (run, cancellationToken) =>
             {
                 var (rules, options, chosen) = (keep.Read(run), settings.Read(run), run.Get(names));
-                if (rules.IsEmpty && chosen.Length == 0 && !run.Get(undo)) throw new UsageException("forget-nothing", "Neither a rule nor a snapshot is given.", "Give rules such as --keep-daily 7, or name snapshots.");
+                if (rules.IsEmpty && chosen.Length == 0 && !run.Get(undo)) throw new UsageException("forget-nothing", "No retention rule or snapshot was given.", "Give rules such as --keep-daily 7, or name snapshots.");
 
                 await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken);
                 if (run.Get(undo))
@@ -106,7 +106,7 @@ internal static class ForgetCommand
         run.Report.Result([.. done], KeepingJson.Default.SnapshotChangeArray, changes =>
         {
             foreach (var (_, before, after) in changes) run.Report.Line(after is null ? $"{before[..8]} would be recovered from the trash." : $"Recovered {before[..8]} from the trash as {after[..8]}.");
-            if (changes.Length == 0) run.Report.Line("None of them was forgotten.");
+            if (changes.Length == 0) run.Report.Line("No matching snapshot is in the trash.");
         });
     }
 
@@ -120,15 +120,15 @@ internal static class ForgetCommand
             foreach (var group in plan.Groups)
             {
                 run.Report.Line(run.Report.Palette.Bold(group.Key.ToString()));
-                var reasons = group.Decisions.ToDictionary(decision => decision.Snapshot.Id, decision => decision.Keep ? string.Join(", ", decision.Reasons) : "goes");
-                SnapshotTable.Write(run.Report, group.Decisions.Select(decision => decision.Snapshot), snapshot => reasons[snapshot.Id], "WHY");
+                var reasons = group.Decisions.ToDictionary(decision => decision.Snapshot.Id, decision => decision.Keep ? string.Join(", ", decision.Reasons) : "remove");
+                SnapshotTable.Write(run.Report, group.Decisions.Select(decision => decision.Snapshot), snapshot => reasons[snapshot.Id], "REASON");
                 run.Report.Line();
             }
 
             foreach (var file in plan.Damaged) run.Report.Line($"Damaged file {file} {(dryRun ? "would be" : "was")} removed.");
-            var until = plan.DeleteAfter is { } time ? $", and can be brought back until {time.UtcDateTime:yyyy-MM-dd HH:mm}Z" : "";
+            var until = plan.DeleteAfter is { } time ? $" and can be recovered until {time.UtcDateTime:yyyy-MM-dd HH:mm}Z" : "";
             run.Report.Line($"{Phrases.Count(line.Forgotten.Count, "snapshot", "snapshots")} {(dryRun ? "would be" : line.Forgotten.Count == 1 ? "was" : "were")} forgotten{until}.");
-            if (plan.Purge.Count > 0) run.Report.Line($"{Phrases.Count(plan.Purge.Count, "snapshot", "snapshots")} forgotten before {(dryRun ? "would be" : "were")} removed for good.");
+            if (plan.Purge.Count > 0) run.Report.Line($"{Phrases.Count(plan.Purge.Count, "snapshot", "snapshots")} in the trash {(dryRun ? "would be" : plan.Purge.Count == 1 ? "was" : "were")} removed permanently.");
             if (pruned is not null) PruneCommand.Write(run.Report, pruned, dryRun);
         });
     }

@@ -10,19 +10,19 @@ namespace Holdfast.Cli.Vaults;
 /// <summary>The rules of forget as options, named as restic names them.</summary>
 internal sealed class KeepOptions
 {
-    private readonly Option<int> _last = Count("--keep-last", "Keep the last so many snapshots.");
-    private readonly Option<int> _hourly = Count("--keep-hourly", "Keep the newest of each of the last so many hours that have one.");
-    private readonly Option<int> _daily = Count("--keep-daily", "Keep the newest of each of the last so many days.");
-    private readonly Option<int> _weekly = Count("--keep-weekly", "Keep the newest of each of the last so many weeks.");
-    private readonly Option<int> _monthly = Count("--keep-monthly", "Keep the newest of each of the last so many months.");
-    private readonly Option<int> _yearly = Count("--keep-yearly", "Keep the newest of each of the last so many years.");
-    private readonly Option<KeepSpan> _within = Span("--keep-within", "Keep all that are not older than the newest by more than this.");
-    private readonly Option<KeepSpan> _withinHourly = Span("--keep-within-hourly", "Keep the newest of each hour within this.");
-    private readonly Option<KeepSpan> _withinDaily = Span("--keep-within-daily", "Keep the newest of each day within this.");
-    private readonly Option<KeepSpan> _withinWeekly = Span("--keep-within-weekly", "Keep the newest of each week within this.");
-    private readonly Option<KeepSpan> _withinMonthly = Span("--keep-within-monthly", "Keep the newest of each month within this.");
-    private readonly Option<KeepSpan> _withinYearly = Span("--keep-within-yearly", "Keep the newest of each year within this.");
-    private readonly Option<string[]> _tags = Arguments.Repeated("--keep-tag", "Keep all that have these tags.", "TAG,TAG");
+    private readonly Option<int> _last = Count("--keep-last", "Keep the last N snapshots.");
+    private readonly Option<int> _hourly = Count("--keep-hourly", "Keep one snapshot for each of the last N hours that have one.");
+    private readonly Option<int> _daily = Count("--keep-daily", "Keep one snapshot for each of the last N days that have one.");
+    private readonly Option<int> _weekly = Count("--keep-weekly", "Keep one snapshot for each of the last N weeks that have one.");
+    private readonly Option<int> _monthly = Count("--keep-monthly", "Keep one snapshot for each of the last N months that have one.");
+    private readonly Option<int> _yearly = Count("--keep-yearly", "Keep one snapshot for each of the last N years that have one.");
+    private readonly Option<KeepSpan> _within = Span("--keep-within", "Keep all snapshots within this period before the newest.");
+    private readonly Option<KeepSpan> _withinHourly = Span("--keep-within-hourly", "Keep one snapshot per hour within this period.");
+    private readonly Option<KeepSpan> _withinDaily = Span("--keep-within-daily", "Keep one snapshot per day within this period.");
+    private readonly Option<KeepSpan> _withinWeekly = Span("--keep-within-weekly", "Keep one snapshot per week within this period.");
+    private readonly Option<KeepSpan> _withinMonthly = Span("--keep-within-monthly", "Keep one snapshot per month within this period.");
+    private readonly Option<KeepSpan> _withinYearly = Span("--keep-within-yearly", "Keep one snapshot per year within this period.");
+    private readonly Option<string[]> _tags = Arguments.Repeated("--keep-tag", "Keep snapshots that have all of these tags.", "TAG,TAG");
 
     public Verb AddTo(Verb command)
     {
@@ -60,7 +60,7 @@ internal sealed class KeepOptions
     {
         Description = help,
         HelpName = "2y5m7d3h",
-        CustomParser = result => Parsed<KeepSpan>(result, text => KeepSpan.TryParse(text, out var span) ? span : null, $"{name} needs a span such as 2y5m7d3h."),
+        CustomParser = result => Parsed<KeepSpan>(result, text => KeepSpan.TryParse(text, out var span) ? span : null, $"{name} needs a positive period such as 2y5m7d3h."),
     };
 
     private static T Parsed<T>(ArgumentResult result, Func<string, T?> parse, string complaint)

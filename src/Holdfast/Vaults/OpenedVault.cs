@@ -22,7 +22,7 @@ internal sealed class OpenedVault(IVaultBackend backend, VaultRepository reposit
     /// <summary>Reads the index, and returns the vault, ready to read blobs. An index file that cannot be read is named and left out: what others list can still be read.</summary>
     public async Task<VaultRepository> LoadedAsync(Invocation run, CancellationToken cancellationToken)
     {
-        await Repository.LoadIndexAsync((_, error) => run.Report.Warn($"{error.Message.TrimEnd('.')}. What only it lists is missing here; to write the index anew: holdfast vault repair index"), cancellationToken);
+        await Repository.LoadIndexAsync((_, error) => run.Report.Warn($"{error.Message.TrimEnd('.')}. Data listed only in this file is unavailable. Rebuild the index: holdfast vault repair index"), cancellationToken);
         return Repository;
     }
 

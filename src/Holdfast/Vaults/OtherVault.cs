@@ -7,11 +7,11 @@ namespace Holdfast.Cli.Vaults;
 /// <summary>The options that name a second vault: where a copy comes from.</summary>
 internal sealed class OtherVault
 {
-    public OtherVault(string name = "--from-vault", string help = "The vault that is copied from.", bool required = true) => Vault = new(name) { Description = help, HelpName = "URL", Required = required };
+    public OtherVault(string name = "--from-vault", string help = "The source vault.", bool required = true) => Vault = new(name) { Description = help, HelpName = "URL", Required = required };
 
     public Option<string> Vault { get; }
 
-    public Option<string?> PasswordFile { get; } = new("--from-password-file") { Description = "The file with that vault's password; else you are asked.", HelpName = "FILE" };
+    public Option<string?> PasswordFile { get; } = new("--from-password-file") { Description = "Password file of the source vault. Default: prompt.", HelpName = "FILE" };
 
     public Verb AddTo(Verb command)
     {
@@ -26,6 +26,6 @@ internal sealed class OtherVault
 
     private async Task<VaultPassword> PasswordAsync(Invocation run, CancellationToken cancellationToken) =>
         run.Get(PasswordFile) is { } file ? VaultPassword.FromFile(file)
-            : await SecretPrompt.AskAsync(run, "Password of the vault that is copied from: ", cancellationToken)
-                ?? throw new UsageException("password-missing", "The password of the vault that is copied from is missing.", "Name a file with --from-password-file.");
+            : await SecretPrompt.AskAsync(run, "Password of the source vault: ", cancellationToken)
+                ?? throw new UsageException("password-missing", "The password of the source vault is missing.", "Use --from-password-file.");
 }

@@ -11,7 +11,7 @@ internal static class PruneCommand
     public static Verb Create()
     {
         var (access, settings, dryRun) = (new VaultAccess(), new PruneSettings(), DryRun());
-        return settings.AddTo(access.AddWritingTo(new Verb("prune", "Remove what no snapshot needs. Can be interrupted at any time.",
+        return settings.AddTo(access.AddWritingTo(new Verb("prune", "Remove data that no snapshot uses. Safe to interrupt.",
             "holdfast vault prune --vault /srv/vault", "holdfast vault prune --dry-run --max-unused 0 --vault /srv/vault") { dryRun }))
             .Does(async (run, cancellationToken) =>
             {
@@ -24,7 +24,7 @@ internal static class PruneCommand
 
     public static Option<bool> DryRun()
     {
-        var dryRun = new Option<bool>("--dry-run") { Description = "Change nothing, only say what would be done." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would be done without changing anything." };
         dryRun.Aliases.Add("-n");
         return dryRun;
     }
@@ -46,8 +46,8 @@ internal static class PruneCommand
         report.Line($"used:     {SizeText.Format(statistics.Used.Bytes)} in {Phrases.Count((int)statistics.Used.Blobs, "blob", "blobs")}");
         report.Line($"unused:   {SizeText.Format(statistics.Unused.Bytes + statistics.Duplicate.Bytes)}, of which {SizeText.Format(statistics.UnusedAfter)} {(dryRun ? "would stay" : "stay")} within the limit");
         report.Line($"{(dryRun ? "to repack:" : "repacked:")} {Phrases.Count(statistics.PacksRepacked, "pack", "packs")}, {SizeText.Format(statistics.Repack.Bytes)}");
-        report.Line($"{(dryRun ? "to remove:" : "removed: ")} {Phrases.Count(statistics.PacksRemoved + statistics.PacksUnreferenced, "pack", "packs")} of which nothing {(dryRun ? "is" : "was")} used");
-        report.Line(dryRun ? $"This would free {SizeText.Format(statistics.Freed)}." : $"{SizeText.Format(statistics.Freed)} are free now.");
+        report.Line($"{(dryRun ? "to remove:" : "removed: ")} {Phrases.Count(statistics.PacksRemoved + statistics.PacksUnreferenced, "unused pack", "unused packs")}");
+        report.Line(dryRun ? $"This would free {SizeText.Format(statistics.Freed)}." : $"Freed {SizeText.Format(statistics.Freed)}.");
     }
 
     // Each stage once, when it is done: a line for each file would hide what matters.
@@ -60,9 +60,9 @@ internal static class PruneCommand
             {
                 say(value.Stage switch
                 {
-                    PruneStage.RemoveUnreferenced => $"{Phrases.Count(value.Total, "pack", "packs")} that no index lists: removed",
-                    PruneStage.Repack => $"{Phrases.Count(value.Total, "pack", "packs")}: what is used of {(value.Total == 1 ? "it" : "them")} is written anew",
-                    PruneStage.Index => $"index written anew, {Phrases.Count(value.Total, "old file", "old files")} removed",
+                    PruneStage.RemoveUnreferenced => $"{Phrases.Count(value.Total, "unindexed pack", "unindexed packs")} removed",
+                    PruneStage.Repack => $"{Phrases.Count(value.Total, "pack", "packs")} repacked",
+                    PruneStage.Index => $"index rewritten, {Phrases.Count(value.Total, "old file", "old files")} removed",
                     _ => $"{Phrases.Count(value.Total, "pack", "packs")} removed",
                 });
             }

@@ -8,9 +8,9 @@ namespace Holdfast.Cli.Vaults;
 /// <summary>The options of a prune, named as restic names them.</summary>
 internal sealed class PruneSettings
 {
-    private readonly Option<string?> _maxUnused = Arguments.Text("--max-unused", "How much unused data may stay: 5% (the default), 200M or unlimited.", "LIMIT");
+    private readonly Option<string?> _maxUnused = Arguments.Text("--max-unused", "Unused data to tolerate: 5% (the default), 200M or unlimited.", "LIMIT");
     private readonly Option<string?> _maxRepack = Arguments.Text("--max-repack-size", "Repack at most this much.", "SIZE");
-    private readonly Option<bool> _cacheable = new("--repack-cacheable-only") { Description = "Repack only packs of trees." };
+    private readonly Option<bool> _cacheable = new("--repack-cacheable-only") { Description = "Repack only metadata (tree) packs." };
     private readonly Option<bool> _small = new("--repack-small") { Description = "Repack packs below 80 % of the target size." };
     private readonly Option<bool> _uncompressed = new("--repack-uncompressed") { Description = "Repack data that is not compressed." };
 

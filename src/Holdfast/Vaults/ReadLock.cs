@@ -17,7 +17,7 @@ internal static class ReadLock
         }
         catch (HoldfastException refused) when (refused.Code is "vault.read-only" or "vault.full")
         {
-            run.Report.Warn($"{refused.Message.TrimEnd('.')}. It is read without a lock: a prune at the same time would disturb this.");
+            run.Report.Warn($"{refused.Message.TrimEnd('.')}. Reading without a lock; do not prune until this finishes.");
             return null;
         }
     }

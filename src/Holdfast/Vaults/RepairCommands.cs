@@ -11,7 +11,7 @@ namespace Holdfast.Cli.Vaults;
 /// <summary><c>holdfast vault repair …</c></summary>
 internal static class RepairCommands
 {
-    public static VerbGroup Create() => new("repair", "Repair a damaged vault, step by step. Each step only says what it would do, until it is told to --apply it.",
+    public static VerbGroup Create() => new("repair", "Repair a damaged vault. Each step is a dry run unless --apply is given.",
         "holdfast vault repair index --vault /srv/vault", "holdfast vault repair snapshots --apply --vault /srv/vault")
     {
         Index(),
@@ -22,8 +22,8 @@ internal static class RepairCommands
     private static Verb Index()
     {
         var (access, apply) = (new VaultAccess(), Apply());
-        var all = new Option<bool>("--read-all-packs") { Description = "Read the headers of all packs, not only of those that no index lists rightly." };
-        return access.AddTo(new Verb("index", "Make the index say what is in the packs, and forget packs that are gone.", "holdfast vault repair index --vault /srv/vault", "holdfast vault repair index --read-all-packs --apply --vault /srv/vault") { apply, all })
+        var all = new Option<bool>("--read-all-packs") { Description = "Read all pack headers, including those of packs that match the index." };
+        return access.AddTo(new Verb("index", "Rebuild the index from the pack files.", "holdfast vault repair index --vault /srv/vault", "holdfast vault repair index --read-all-packs --apply --vault /srv/vault") { apply, all })
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken, asItIs: true);
@@ -31,9 +31,9 @@ internal static class RepairCommands
                 var plan = await repair.PlanAsync(run.Get(all), cancellationToken);
                 List<string> found =
                 [
-                    .. plan.Damaged.Select(file => $"{file} cannot be read and goes"),
-                    .. plan.Lost.Select(pack => $"data/{pack} is gone and is listed no more"),
-                    .. plan.Read.Select(pack => $"data/{pack} is listed by its header"),
+                    .. plan.Damaged.Select(file => $"{file} is damaged: remove it"),
+                    .. plan.Lost.Select(pack => $"data/{pack} is missing: remove it from the index"),
+                    .. plan.Read.Select(pack => $"data/{pack} is not indexed correctly: index it from its header"),
                     .. plan.Unreadable.Select(Unreadable),
                 ];
                 if (run.Get(apply) && !plan.IsClean) await repair.RunAsync(plan, vault.Lock, cancellationToken);
@@ -44,11 +44,11 @@ internal static class RepairCommands
     private static Verb Packs()
     {
         var (access, apply) = (new VaultAccess(), Apply());
-        var packs = new Argument<string[]>("PACK") { Description = "The id of a damaged pack, as check names it.", Arity = ArgumentArity.OneOrMore };
-        return access.AddTo(new Verb("packs", "Take what can be read out of damaged packs into new ones, and remove them.", "holdfast vault repair packs 1c3ee50bd35e9e1d2bf5e5bf6a3a0d5e8ad4cba4e1ebcb8b5ba20a7ff0f4a1b2 --vault /srv/vault") { packs, apply })
+        var packs = new Argument<string[]>("PACK") { Description = "ID of a damaged pack, as reported by 'vault check'.", Arity = ArgumentArity.OneOrMore };
+        return access.AddTo(new Verb("packs", "Salvage the readable data from damaged packs, then remove them.", "holdfast vault repair packs 1c3ee50bd35e9e1d2bf5e5bf6a3a0d5e8ad4cba4e1ebcb8b5ba20a7ff0f4a1b2 --vault /srv/vault") { packs, apply })
             .Does(async (run, cancellationToken) =>
             {
-                var ids = run.Get(packs).Select(text => BlobId.TryParse(text.Replace("data/", "", StringComparison.Ordinal), out var id) ? id : throw new UsageException("pack-id", $"'{text}' is no id of a pack.", "Give all 64 digits, as check names them.")).ToHashSet();
+                var ids = run.Get(packs).Select(text => BlobId.TryParse(text.Replace("data/", "", StringComparison.Ordinal), out var id) ? id : throw new UsageException("pack-id", $"'{text}' is not a pack ID.", "Give all 64 digits, as reported by 'vault check'.")).ToHashSet();
                 await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken);
                 await vault.Repository.LoadIndexAsync(cancellationToken);
                 var salvage = new PackSalvage(vault.Repository, run.Surroundings.Time);
@@ -62,7 +62,7 @@ internal static class RepairCommands
     {
         var (access, choice, names, apply) = (new VaultAccess(), new SnapshotChoiceOptions(), SnapshotChoiceOptions.Several(), Apply());
         var forget = new Option<bool>("--forget") { Description = "Remove the original of each repaired snapshot, and damaged snapshot files given by ID." };
-        return choice.AddTo(access.AddTo(new Verb("snapshots", "Write snapshots that lost data anew with what is left of them.", "holdfast vault repair snapshots --vault /srv/vault", "holdfast vault repair snapshots --apply --forget --vault /srv/vault") { names, apply, forget }))
+        return choice.AddTo(access.AddTo(new Verb("snapshots", "Rewrite damaged snapshots without their missing data.", "holdfast vault repair snapshots --vault /srv/vault", "holdfast vault repair snapshots --apply --forget --vault /srv/vault") { names, apply, forget }))
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken, asItIs: true);
@@ -105,21 +105,21 @@ internal static class RepairCommands
     // A snapshot that is forgotten cannot be had back when what it lacked is found again.
     private static void TellUnlisted(Invocation run, int packs, bool isRefused)
     {
-        var (message, hint) = ($"{Phrases.Count(packs, "pack is", "packs are")} in no index: what seems to be lost may be in {(packs == 1 ? "it" : "them")}.", "First: holdfast vault repair index --apply");
+        var (message, hint) = ($"{Phrases.Count(packs, "pack is", "packs are")} in no index: the missing data may be in {(packs == 1 ? "it" : "them")}.", "First run: holdfast vault repair index --apply");
         if (isRefused) throw new HoldfastException(ErrorKind.Conflict, "repair.index-first", message, hint);
         run.Report.Warn($"{message} {hint}");
     }
 
     private static string Unreadable(UnreadablePack pack) =>
-        (pack.Kept == 0 ? $"data/{pack.Pack} is left out" : $"data/{pack.Pack} keeps {pack.Kept} of the {pack.Kept + pack.Forgotten} blobs that it was listed with; repair packs finds out which are whole") + $": {pack.Reason}";
+        (pack.Kept == 0 ? $"data/{pack.Pack} cannot be indexed" : $"data/{pack.Pack} keeps {pack.Kept} of the {pack.Kept + pack.Forgotten} indexed blobs; 'repair packs' verifies them") + $": {pack.Reason}";
 
-    private static Option<bool> Apply() => new("--apply") { Description = "Do it, instead of only saying what would be done." };
+    private static Option<bool> Apply() => new("--apply") { Description = "Apply the repair. Default: dry run." };
 
     private static void Show(Invocation run, bool applied, IReadOnlyList<string> found, IReadOnlyList<SnapshotChange> snapshots, bool damageRemains = false) =>
         run.Report.Result(new RepairLine(applied, found, snapshots), KeepingJson.Default.RepairLine, _ =>
         {
             foreach (var sentence in found) run.Report.Line(sentence);
-            foreach (var (_, before, after) in snapshots) run.Report.Line(after is null ? $"snapshot {before[..8]} would be written anew" : $"snapshot {before[..8]} is {after[..8]} now");
-            run.Report.Line(found.Count + snapshots.Count == 0 ? "There is nothing to repair." : applied ? (damageRemains ? "Damaged snapshot files remain." : "Repaired.") : "Nothing was changed. To do it, add --apply.");
+            foreach (var (_, before, after) in snapshots) run.Report.Line(after is null ? $"snapshot {before[..8]} would be rewritten" : $"snapshot {before[..8]} was rewritten as {after[..8]}");
+            run.Report.Line(found.Count + snapshots.Count == 0 ? "There is nothing to repair." : applied ? (damageRemains ? "Damaged snapshot files remain." : "Repaired.") : "Nothing was changed. Add --apply to repair.");
         });
 }

@@ -11,9 +11,9 @@ internal static class SeedCommand
     public static Verb Create()
     {
         var (access, other, dryRun) = (new VaultAccess(), new OtherVault(), PruneCommand.DryRun());
-        var nodes = Arguments.List("--node", "The nodes that must have a complete backup; else all that made one.", "NODE");
-        var volumes = Arguments.List("--shared-volume", "The shared volumes that must have one; else all that were present at any backup.", "ID");
-        return other.AddTo(access.AddWritingTo(new Verb("seed", "Copy what a far vault needs to begin with: onto a disk here, and from the disk there. An incomplete seed is refused, with what is missing.",
+        var nodes = Arguments.List("--node", "Nodes that must have a full backup. Default: every node with a backup.", "NODE");
+        var volumes = Arguments.List("--shared-volume", "Shared volumes that must have a full backup. Default: all seen in any backup.", "ID");
+        return other.AddTo(access.AddWritingTo(new Verb("seed", "Seed an off-site vault through a portable disk. Refuses an incomplete seed.",
             "holdfast vault seed --from-vault /srv/vault --vault /mnt/disk/vault", "holdfast vault seed --from-vault /mnt/disk/vault --vault rest:https://far.example:8000/office/") { nodes, volumes, dryRun }))
             .Does(async (run, cancellationToken) =>
             {

@@ -11,10 +11,10 @@ internal static class SnapshotsCommand
     public static Verb Create()
     {
         var (access, choice, names) = (new VaultAccess(), new SnapshotChoiceOptions(), SnapshotChoiceOptions.Several());
-        var latest = new Option<int?>("--latest") { Description = "Only the newest so many of each group.", HelpName = "N" };
-        var groupBy = new Option<string?>("--group-by") { Description = "Show them in groups: by host, paths, tags, volumes, separated by commas.", HelpName = "WHAT" };
+        var latest = new Option<int?>("--latest") { Description = "Show only the newest N snapshots of each group.", HelpName = "N" };
+        var groupBy = new Option<string?>("--group-by") { Description = "Group by host, paths, tags or volumes (comma-separated).", HelpName = "WHAT" };
         groupBy.Aliases.Add("-g");
-        var trash = new Option<bool>("--trash") { Description = "Also those that were forgotten and may still come back." };
+        var trash = new Option<bool>("--trash") { Description = "Include snapshots in the trash." };
         return choice.AddTo(access.AddTo(new Verb("snapshots", "List the snapshots of a vault.", "holdfast snapshots --vault /srv/vault", "holdfast snapshots --vault /srv/vault --host web1 --latest 3") { names, latest, groupBy, trash }))
             .Does(async (run, cancellationToken) =>
             {

@@ -11,7 +11,7 @@ internal static class StatsCommand
     public static Verb Create()
     {
         var (access, filter, names) = (new VaultAccess(), new SnapshotChoiceOptions(), SnapshotChoiceOptions.Several());
-        return filter.AddTo(access.AddTo(new Verb("stats", "Count what snapshots hold, and what they take in the vault.", "holdfast stats --vault /srv/vault", "holdfast stats latest --vault /srv/vault") { names }))
+        return filter.AddTo(access.AddTo(new Verb("stats", "Show the restore size and stored size of snapshots.", "holdfast stats --vault /srv/vault", "holdfast stats latest --vault /srv/vault") { names }))
             .Does(async (run, cancellationToken) =>
             {
                 await using var opened = await access.OpenAsync(run, cancellationToken);

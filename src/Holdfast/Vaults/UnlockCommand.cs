@@ -11,8 +11,8 @@ internal static class UnlockCommand
     public static Verb Create()
     {
         var access = new VaultAccess();
-        var all = new Option<bool>("--remove-all") { Description = "Also locks whose owner may be working: what it is writing will be given up." };
-        return access.AddTo(new Verb("unlock", "Remove locks whose owners are gone.", "holdfast vault unlock --vault /srv/vault") { all })
+        var all = new Option<bool>("--remove-all") { Description = "Also remove active and unreadable locks. Operations that hold them will fail." };
+        return access.AddTo(new Verb("unlock", "Remove stale locks.", "holdfast vault unlock --vault /srv/vault") { all })
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);

@@ -16,21 +16,21 @@ internal sealed class VaultAccess
     /// <summary>Gets <c>--vault</c>.</summary>
     public Option<string?> Vault { get; } = new("--vault")
     {
-        Description = $"The vault: a directory, rest:https://host:8000/path/ or s3:https://host/bucket; else ${VaultVariable}.",
+        Description = $"The vault: a directory, rest:https://host:8000/path/ or s3:https://host/bucket. Default: ${VaultVariable}.",
         HelpName = "URL",
     };
 
     /// <summary>Gets <c>--password-file</c>.</summary>
     public Option<string?> PasswordFile { get; } = new("--password-file")
     {
-        Description = $"The file with its password; else ${PasswordFileVariable}, else ${PasswordVariable}, else you are asked.",
+        Description = $"Vault password file. Default: ${PasswordFileVariable}, then ${PasswordVariable}, then a prompt.",
         HelpName = "FILE",
     };
 
     /// <summary>Gets <c>--compression</c>, for commands that write blobs; they add it themselves.</summary>
     public Option<CompressionMode> Compression { get; } = new("--compression")
     {
-        Description = "How hard new data is compressed: auto, off, or max, which is many times slower.",
+        Description = "Compression of new data: auto, off or max (much slower).",
         HelpName = "auto|off|max",
     };
 
@@ -78,7 +78,7 @@ internal sealed class VaultAccess
     /// <summary>Where the vault is, as the person wrote it: it may have a password in it.</summary>
     /// <exception cref="UsageException"><c>usage.vault-missing</c>.</exception>
     public string Url(Invocation run) => run.Get(Vault) ?? Variable(run, VaultVariable)
-        ?? throw new UsageException("vault-missing", "No vault is named.", $"Name it with --vault, or in {VaultVariable}.");
+        ?? throw new UsageException("vault-missing", "No vault was specified.", $"Use --vault or set {VaultVariable}.");
 
     /// <summary>Where the vault is; nothing is read there.</summary>
     public IVaultBackend OpenBackend(Invocation run) => Connection.Open(run, Url(run));
@@ -88,8 +88,8 @@ internal sealed class VaultAccess
     {
         if ((run.Get(PasswordFile) ?? Variable(run, PasswordFileVariable)) is { } file) return VaultPassword.FromFile(file);
         if (Variable(run, PasswordVariable) is { } text) return new VaultPassword(text);
-        return await SecretPrompt.AskAsync(run, "Password of the vault: ", cancellationToken)
-            ?? throw new UsageException("password-missing", "No password is given, and there is nobody to ask.", $"Name a file with --password-file or in {PasswordFileVariable}, or set {PasswordVariable}.");
+        return await SecretPrompt.AskAsync(run, "Vault password: ", cancellationToken)
+            ?? throw new UsageException("password-missing", "No password was given, and there is no terminal to prompt on.", $"Use --password-file, or set {PasswordFileVariable} or {PasswordVariable}.");
     }
 
     /// <summary>The password of something new: asked for twice, since nobody could ever find a typing error out.</summary>
@@ -97,7 +97,7 @@ internal sealed class VaultAccess
     {
         if (file is not null) return VaultPassword.FromFile(file);
         var first = await SecretPrompt.AskAsync(run, "New password: ", cancellationToken)
-            ?? throw new UsageException("password-missing", "No new password is given, and there is nobody to ask.", "Name a file with --new-password-file.");
+            ?? throw new UsageException("password-missing", "No new password was given, and there is no terminal to prompt on.", "Use --new-password-file.");
         using var second = await SecretPrompt.AskAsync(run, "New password again: ", cancellationToken);
         if (second is not null && first.Matches(second)) return first;
         first.Dispose();

@@ -15,8 +15,8 @@ internal static class VaultCatCommand
         var access = new VaultAccess();
         var kind = new Argument<string>("KIND") { Description = "config, snapshot, index or lock." };
         kind.AcceptOnlyFromAmong("config", "snapshot", "index", "lock");
-        var id = new Argument<string?>("ID") { Description = "The file's id, or its first digits; not for the config.", Arity = ArgumentArity.ZeroOrOne };
-        return access.AddTo(new Verb("cat", "Print the JSON in a file of the vault, deciphered.", "holdfast vault cat config --vault /srv/vault", "holdfast vault cat snapshot 5c657874 --vault /srv/vault") { kind, id })
+        var id = new Argument<string?>("ID") { Description = "File ID or a unique prefix. Not used for config.", Arity = ArgumentArity.ZeroOrOne };
+        return access.AddTo(new Verb("cat", "Decrypt a vault file and print its JSON.", "holdfast vault cat config --vault /srv/vault", "holdfast vault cat snapshot 5c657874 --vault /srv/vault") { kind, id })
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);

@@ -6,7 +6,7 @@ namespace Holdfast.Cli.Vaults;
 /// <summary><c>holdfast vault …</c></summary>
 internal static class VaultCommands
 {
-    public static VerbGroup Create() => new("vault", "Make vaults and look after them: where backups are kept, in restic's format.",
+    public static VerbGroup Create() => new("vault", "Create and maintain vaults (backup repositories in restic's format).",
         "holdfast vault init --vault /srv/vault --password-file /etc/vault.password", "holdfast vault key list --vault /srv/vault")
     {
         VaultInitCommand.Create(),

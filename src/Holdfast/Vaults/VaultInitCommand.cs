@@ -10,10 +10,10 @@ internal static class VaultInitCommand
     public static Verb Create()
     {
         var access = new VaultAccess();
-        var other = new OtherVault("--copy-chunker-params-from", "Cut files as this vault does, so that copies from it share content with what is backed up here.", required: false);
+        var other = new OtherVault("--copy-chunker-params-from", "Use this vault's chunker parameters, so that copies from it deduplicate.", required: false);
         var version = new Option<int>("--repository-version")
         {
-            Description = "The version of restic's format: 2, or 1 (no compression) for restic before 0.14.",
+            Description = "Repository format version: 2, or 1 (no compression) for restic before 0.14.",
             HelpName = "1|2",
             DefaultValueFactory = _ => VaultConfig.NewestVersion,
         };
@@ -21,7 +21,7 @@ internal static class VaultInitCommand
         {
             if (result.Tokens is [var token] && token.Value is not ("1" or "2")) result.AddError($"--repository-version '{token.Value}' must be 1 or 2");
         });
-        return other.AddTo(access.AddTo(new Verb("init", "Make a vault. Keep its password: without it nobody can read what is in it, ever.",
+        return other.AddTo(access.AddTo(new Verb("init", "Create a vault. Store the password safely: the data cannot be recovered without it.",
             "holdfast vault init --vault /srv/vault --password-file /etc/vault.password", "holdfast vault init --vault rest:https://backup.example:8000/office/") { version }))
             .Does(async (run, cancellationToken) =>
             {
@@ -30,7 +30,7 @@ internal static class VaultInitCommand
                 using var password = await access.FirstPasswordAsync(run, cancellationToken);
                 await using var vault = await VaultRepository.InitAsync(backend, password, new() { Version = run.Get(version), ChunkerPolynomial = polynomial }, cancellationToken);
                 run.Report.Result(new VaultInfo(vault.Config.Id, backend.Location, vault.Config.Version), VaultsJson.Default.VaultInfo, made =>
-                    run.Report.Line($"The vault {made.Id[..10]} is at {made.Location}. Keep its password: without it nobody can read what is in it, ever."));
+                    run.Report.Line($"Created vault {made.Id[..10]} at {made.Location}. Store the password safely: the data cannot be recovered without it."));
             });
     }
 

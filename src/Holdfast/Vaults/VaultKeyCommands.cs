@@ -18,7 +18,7 @@ internal static class VaultKeyCommands
     private static Verb List()
     {
         var access = new VaultAccess();
-        return access.AddTo(new Verb("list", "List the keys; each has a password of its own. The one in use has a star.", "holdfast vault key list --vault /srv/vault"))
+        return access.AddTo(new Verb("list", "List the keys, one per password. An asterisk marks the key in use.", "holdfast vault key list --vault /srv/vault"))
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);
@@ -35,40 +35,40 @@ internal static class VaultKeyCommands
     private static Verb Add()
     {
         var (access, file) = (new VaultAccess(), NewPasswordFile());
-        return access.AddTo(new Verb("add", "Add a password that opens the vault too.", "holdfast vault key add --vault /srv/vault --new-password-file /etc/second.password") { file })
+        return access.AddTo(new Verb("add", "Add a key with another password.", "holdfast vault key add --vault /srv/vault --new-password-file /etc/second.password") { file })
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 using var password = await access.NewPasswordAsync(run, run.Get(file), cancellationToken);
-                Show(run, "added", await vault.Repository.Keys.AddAsync(password, parameters: null, cancellationToken), id => $"The key {id} was added: its password opens the vault too.");
+                Show(run, "added", await vault.Repository.Keys.AddAsync(password, parameters: null, cancellationToken), id => $"Added key {id}.");
             });
     }
 
     private static Verb Remove()
     {
         var access = new VaultAccess();
-        var key = new Argument<string>("KEY") { Description = "The first digits of the key's id." };
-        return access.AddTo(new Verb("remove", "Remove a key: its password opens the vault no more. Not the one in use.", "holdfast vault key remove 5c657874 --vault /srv/vault") { key })
+        var key = new Argument<string>("KEY") { Description = "Key ID or a unique prefix." };
+        return access.AddTo(new Verb("remove", "Remove a key and revoke its password. The key in use cannot be removed.", "holdfast vault key remove 5c657874 --vault /srv/vault") { key })
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);
-                Show(run, "removed", await vault.Repository.Keys.RemoveAsync(run.Get(key), cancellationToken), id => $"The key {id} was removed: its password opens the vault no more.");
+                Show(run, "removed", await vault.Repository.Keys.RemoveAsync(run.Get(key), cancellationToken), id => $"Removed key {id}. Its password no longer opens the vault.");
             });
     }
 
     private static Verb Passwd()
     {
         var (access, file) = (new VaultAccess(), NewPasswordFile());
-        return access.AddTo(new Verb("passwd", "Replace the password in use by a new one.", "holdfast vault key passwd --vault /srv/vault --new-password-file /etc/new.password") { file })
+        return access.AddTo(new Verb("passwd", "Change the current password.", "holdfast vault key passwd --vault /srv/vault --new-password-file /etc/new.password") { file })
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 using var password = await access.NewPasswordAsync(run, run.Get(file), cancellationToken);
-                Show(run, "replaced", await vault.Repository.Keys.ChangePasswordAsync(password, parameters: null, cancellationToken), id => $"The new password opens the vault (key {id}); the old one does so no more.");
+                Show(run, "replaced", await vault.Repository.Keys.ChangePasswordAsync(password, parameters: null, cancellationToken), id => $"Changed the password. The new key is {id}.");
             });
     }
 
-    private static Option<string?> NewPasswordFile() => new("--new-password-file") { Description = "The file with the new password; else you are asked.", HelpName = "FILE" };
+    private static Option<string?> NewPasswordFile() => new("--new-password-file") { Description = "File with the new password. Default: prompt.", HelpName = "FILE" };
 
     private static void Show(Invocation run, string change, string id, Func<string, string> sentence) =>
         run.Report.Result(new VaultKeyChange(change, id), VaultsJson.Default.VaultKeyChange, done => run.Report.Line(sentence(done.Id[..10])));

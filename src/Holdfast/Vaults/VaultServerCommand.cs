@@ -18,11 +18,11 @@ internal static class VaultServerCommand
             Description = $"Where to listen: ADDRESS:PORT, or :PORT for all addresses. The default is 127.0.0.1:{DefaultPort}.",
             HelpName = "ADDRESS",
         };
-        var data = new Option<string>("--data") { Description = "The directory below which the vaults are; it must exist.", HelpName = "DIR", Required = true };
-        var appendOnly = new Option<bool>("--append-only") { Description = "Refuse to remove anything but locks, so that who breaks into a client cannot delete its backups." };
+        var data = new Option<string>("--data") { Description = "Existing directory that contains the vaults.", HelpName = "DIR", Required = true };
+        var appendOnly = new Option<bool>("--append-only") { Description = "Allow deleting only locks, so that a compromised client cannot delete backups." };
         var quota = new Option<long?>("--quota")
         {
-            Description = "How much all vaults together may take, such as 500G or 2T. Locks and indexes may exceed it by a twentieth, so that a full vault can be pruned.",
+            Description = "Total size limit, such as 500G or 2T. Locks and indexes may exceed it by 5%, so that a full vault can be pruned.",
             HelpName = "SIZE",
             CustomParser = result =>
             {
@@ -31,10 +31,10 @@ internal static class VaultServerCommand
                 return null;
             },
         };
-        var certificate = new Option<string?>("--tls-cert") { Description = "The server's certificate and those that sign it, as PEM.", HelpName = "FILE" };
+        var certificate = new Option<string?>("--tls-cert") { Description = "Server certificate chain (PEM).", HelpName = "FILE" };
         var key = new Option<string?>("--tls-key") { Description = "The certificate's key, as PEM. The default is the same file.", HelpName = "FILE" };
-        var users = new Option<string?>("--users") { Description = "The file of users, each with vaults of their own; without it everybody may use all. See 'holdfast vault-server user'.", HelpName = "FILE" };
-        return new Verb("vault-server", "Serve vaults to restic and Holdfast over the network, by restic's REST protocol.",
+        var users = new Option<string?>("--users") { Description = "Users file; see 'holdfast vault-server user'. Without it, clients are not authenticated.", HelpName = "FILE" };
+        return new Verb("vault-server", "Serve vaults to restic and Holdfast over restic's REST protocol.",
             "holdfast vault-server --data /srv/vaults --listen 10.0.0.5:8000 --tls-cert /etc/vaults.pem --users /etc/vaults.users --append-only",
             "holdfast vault-server --data /srv/vaults --quota 2T") { listen, data, appendOnly, quota, certificate, key, users, VaultServerUserCommand.Create() }
             .Does((run, cancellationToken) =>
@@ -52,11 +52,11 @@ internal static class VaultServerCommand
                 };
                 if (options.UsersFile is null && options.Listen.Any(place => !IPAddress.IsLoopback(place.Address)))
                 {
-                    run.Report.Warn($"whoever reaches this server may use all vaults{(options.AppendOnly ? "" : ", and delete them")}: give a file of users with --users.");
+                    run.Report.Warn($"unauthenticated clients can access all vaults{(options.AppendOnly ? "" : ", and delete them")}: give a users file with --users.");
                 }
                 else if (options.UsersFile is not null && options.CertificateFile is null && options.Listen.Any(place => !IPAddress.IsLoopback(place.Address)))
                 {
-                    run.Report.Warn("passwords cross the network in the clear: give a certificate with --tls-cert.");
+                    run.Report.Warn("passwords are sent unencrypted: give a certificate with --tls-cert.");
                 }
 
                 return VaultServerEntry.RunAsync(options, run, cancellationToken);
@@ -69,6 +69,6 @@ internal static class VaultServerCommand
         // Without a port the parser takes 0, which would be any free one: nobody means that.
         return IPEndPoint.TryParse(written, out var place) && written.EndsWith($":{place.Port}", StringComparison.Ordinal)
             ? place
-            : throw new UsageException("address-invalid", $"'{text}' is not an address to listen at.", $"Write 10.0.0.5:{DefaultPort}, [fd00::5]:{DefaultPort} or :{DefaultPort}.");
+            : throw new UsageException("address-invalid", $"'{text}' is not a valid listen address.", $"Write 10.0.0.5:{DefaultPort}, [fd00::5]:{DefaultPort} or :{DefaultPort}.");
     }
 }

@@ -12,9 +12,9 @@ internal static class VaultServerUserCommand
     public static Verb Create()
     {
         var name = new Argument<string>("NAME") { Description = "The user." };
-        var path = new Option<string?>("--path") { Description = "Below which path their vaults are; users with one path share its vaults. The default is their name.", HelpName = "PATH" };
-        var passwordFile = new Option<string?>("--user-password-file") { Description = $"The file with their password; else ${PasswordVariable}, else you are asked.", HelpName = "FILE" };
-        return new Verb("user", "Print a user's line; append it to the file that --users names.",
+        var path = new Option<string?>("--path") { Description = "Path of the user's vaults; users with the same path share them. Default: the user name.", HelpName = "PATH" };
+        var passwordFile = new Option<string?>("--user-password-file") { Description = $"File with the user's password. Default: ${PasswordVariable}, then a prompt.", HelpName = "FILE" };
+        return new Verb("user", "Print an entry to append to the --users file.",
             "holdfast vault-server user anna", "holdfast vault-server user node-a --path /office") { name, path, passwordFile }
             .Does(async (run, cancellationToken) => run.Report.Out.WriteLine(VaultUsers.Line(run.Get(name), await PasswordAsync(run, run.Get(passwordFile), cancellationToken), run.Get(path))));
     }
@@ -23,9 +23,9 @@ internal static class VaultServerUserCommand
     {
         if (file is not null) return Read(file);
         if (run.Surroundings.Environment(PasswordVariable) is { Length: > 0 } given) return given;
-        if (!run.Surroundings.CanAskSecret) throw new UsageException("password-missing", "No password is given, and there is nobody to ask.", $"Name a file with --user-password-file, or set {PasswordVariable}.");
+        if (!run.Surroundings.CanAskSecret) throw new UsageException("password-missing", "No password was given, and there is no terminal to prompt on.", $"Use --user-password-file, or set {PasswordVariable}.");
         return await SecretPrompt.AskTextAsync(run, "Password of the user: ", cancellationToken) is { Length: > 0 } typed ? typed
-            : throw new UsageException("password-missing", "An empty password is none.", "Try again.");
+            : throw new UsageException("password-missing", "The password must not be empty.", "Try again.");
     }
 
     private static string Read(string file)
@@ -37,7 +37,7 @@ internal static class VaultServerUserCommand
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "file.not-read", $"'{file}' cannot be read: {refused.Message}", "Name another file.", refused);
+            throw new HoldfastException(ErrorKind.Invalid, "file.not-read", $"'{file}' cannot be read: {refused.Message}", "Check the path and its permissions.", refused);
         }
     }
 }

@@ -18,7 +18,7 @@ internal sealed class WaitNotice(Invocation run)
         {
             if (_told is { } before && time.GetElapsedTime(before) < TellEvery) return;
             _told = time.GetTimestamp();
-            run.Report.Warn($"{error.Message.TrimEnd('.')}. It is tried again.");
+            run.Report.Warn($"{error.Message.TrimEnd('.')}. Retrying.");
         }
     }
 }

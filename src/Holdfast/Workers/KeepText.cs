@@ -13,7 +13,7 @@ internal static class KeepText
     {
         var rules = new KeepRules();
         foreach (var (key, text) in keep) rules = With(rules, key, text);
-        return rules.IsEmpty ? throw Bad("keep has no rule that keeps anything.") : rules;
+        return rules.IsEmpty ? throw Bad("keep needs at least one non-zero rule.") : rules;
     }
 
     /// <summary>Reads one of them.</summary>
@@ -33,13 +33,13 @@ internal static class KeepText
         "within-monthly" => rules with { WithinMonthly = Span(key, text) },
         "within-yearly" => rules with { WithinYearly = Span(key, text) },
         "tag" => rules with { Tags = [SnapshotFilter.TagList(text)] },
-        _ => throw Bad($"keep.{key} is no rule."),
+        _ => throw Bad($"keep.{key} is not a retention rule."),
     };
 
     private static int Count(string key, string text) => text == "unlimited" ? KeepRules.Unlimited
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : throw Bad($"keep.{key} is '{text}'; it must be a number, or unlimited.");
 
-    private static KeepSpan Span(string key, string text) => KeepSpan.TryParse(text, out var span) ? span : throw Bad($"keep.{key} is '{text}'; it must be a span such as 2y5m7d3h.");
+    private static KeepSpan Span(string key, string text) => KeepSpan.TryParse(text, out var span) ? span : throw Bad($"keep.{key} is '{text}'; it must be a positive period such as 2y5m7d3h.");
 
     private static HoldfastException Bad(string message) => new(ErrorKind.Invalid, "prune.bad-keep", message, "Write rules such as keep: { daily: \"7\", weekly: \"4\" }.");
 }

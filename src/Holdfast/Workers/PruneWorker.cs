@@ -66,7 +66,7 @@ internal sealed class PruneWorker(TimeProvider time) : IWorker
     internal static SnapshotGrouping GroupingOf(WorkerAssignment assignment) => SnapshotGrouping.Parse(assignment.Text("group-by") ?? "host,paths");
 
     internal static TimeSpan DelayOf(WorkerAssignment assignment) => assignment.Text("delay") is not { } text ? TimeSpan.Zero
-        : Durations.TryParse(text, out var delay) && delay >= TimeSpan.Zero ? delay : throw new HoldfastException(ErrorKind.Invalid, "prune.bad-delay", $"delay: {Durations.Complaint(text)}", "Write one such as 7d.");
+        : Durations.TryParse(text, out var delay) && delay >= TimeSpan.Zero ? delay : throw new HoldfastException(ErrorKind.Invalid, "prune.bad-delay", $"delay: {Durations.Complaint(text)}", "Use a duration such as 7d.");
 
     private sealed class Stages(WorkerTalk talk) : IProgress<PruneProgress>
     {

@@ -22,7 +22,7 @@ public sealed class JobWordsTests
     public void What_the_worker_takes_is_taken(string job) => Assert.Empty(Judge($"{Vault}, {job}"));
 
     [Theory]
-    [InlineData("vault: ftp:/x, password-file: /p, run: check", "vault", "is not a kind of vault")]
+    [InlineData("vault: ftp:/x, password-file: /p, run: check", "vault", "is not a supported storage type")]
     [InlineData("vault: srv/vault, password-file: /p, run: check", "vault", "must be an absolute path")]
     [InlineData("vault: 'rest:https://anna:secret@host/a/', password-file: /p, run: check", "vault", "has a password in it")]
     [InlineData("vault: /v, password-file: key, run: check", "password-file", "must be an absolute path")]
@@ -36,13 +36,13 @@ public sealed class JobWordsTests
     [InlineData($"{Vault}, run: database, database: o, data: /d, engine: oracle", "engine", "postgresql or mariadb")]
     [InlineData($"{Vault}, run: database, database: o, data: /d, type: whole", "type", "full or differential")]
     [InlineData($"{Vault}, run: database, database: o, data: /d, full-every: soon", "full-every", "is not a duration")]
-    [InlineData($"{Vault}, run: prune, keep: {{ dayly: '7', last: '1' }}", "keep.dayly", "is no rule")]
+    [InlineData($"{Vault}, run: prune, keep: {{ dayly: '7', last: '1' }}", "keep.dayly", "is not a retention rule")]
     [InlineData($"{Vault}, run: prune, keep: {{ daily: seven }}", "keep.daily", "must be a number")]
-    [InlineData($"{Vault}, run: prune, keep: {{ last: '0' }}", "keep", "no rule that keeps anything")]
+    [InlineData($"{Vault}, run: prune, keep: {{ last: '0' }}", "keep", "needs at least one non-zero rule")]
     [InlineData($"{Vault}, run: prune, keep: {{ last: '1' }}, group-by: name", "group-by", "cannot be grouped by 'name'")]
     [InlineData($"{Vault}, run: prune, keep: {{ last: '1' }}, delay: later", "delay", "is not a duration")]
     [InlineData($"{Vault}, run: prune, keep: {{ last: '1' }}, max-unused: some", "max-unused", "'some'")]
-    [InlineData($"{Vault}, run: check, read: half", "read", "is no part of a vault")]
+    [InlineData($"{Vault}, run: check, read: half", "read", "is not a valid data subset")]
     [InlineData($"{Vault}, run: proof, scratch: /s, sample: much", "sample", "Write a size such as 500M")]
     public void What_it_would_refuse_hours_later_is_refused_at_once_by_its_name(string job, string property, string sentence)
     {

@@ -22,7 +22,7 @@ public sealed class SeedTests : IAsyncLifetime
         await BackUpAsync("films", "node1", "films");
         var early = await SeedAsync("early", "--node", "node1", "--node", "node2", "--node", "node3");
         Assert.Equal(4, early.Exit);
-        Assert.Contains("node node2 has no complete backup; node node3 has no complete backup; shared volume music/disk has no complete backup.", early.Error, StringComparison.Ordinal);
+        Assert.Contains("node node2 has no full backup; node node3 has no full backup; shared volume music/disk has no full backup.", early.Error, StringComparison.Ordinal);
         Assert.False(Directory.EnumerateFiles(_folder.In("early") + "/snapshots").Any());
 
         await BackUpAsync("etc-2", "node2", "etc-2");

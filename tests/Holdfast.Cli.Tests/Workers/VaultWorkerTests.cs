@@ -382,7 +382,7 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
         Assert.Equal(0, again.Figures!["bytesRead"]);
         Assert.False(looked.Completed);
         Assert.Equal((0, 4), (read.Exit, checkedByHand.Exit));
-        Assert.Contains("cannot be read and goes", repaired.Out, StringComparison.Ordinal);
+        Assert.Contains("is damaged: remove it", repaired.Out, StringComparison.Ordinal);
     }
 
     /// <summary>A time at which the files of a test have been quiet for long.</summary>

@@ -113,7 +113,7 @@ public sealed class FailingVaultTests : IDisposable
 
         Assert.True(ended.Exit is 4 or 5, ended.ToString());
         Assert.Contains("cannot be reached", ended.Errors, StringComparison.Ordinal);
-        Assert.Contains("It is tried again.", ended.Errors, StringComparison.Ordinal);
+        Assert.Contains("Retrying.", ended.Errors, StringComparison.Ordinal);
         Assert.DoesNotContain("[unexpected]", ended.Errors, StringComparison.Ordinal);
         await Tools.ResticAsync(_vault.Path, "check", "--read-data");
     }

@@ -46,8 +46,8 @@ public sealed class CheckerTests : IAsyncLifetime
         foreach (var problem in report.Problems)
         {
             Assert.Contains("holdfast vault repair index", problem.ToString(), StringComparison.Ordinal);
-            Assert.DoesNotContain("can be kept", problem.ToString(), StringComparison.Ordinal);
-            Assert.DoesNotContain("a prune removes it", problem.ToString(), StringComparison.Ordinal);
+            Assert.DoesNotContain("Salvage", problem.ToString(), StringComparison.Ordinal);
+            Assert.DoesNotContain("prune removes it", problem.ToString(), StringComparison.Ordinal);
         }
     }
 

@@ -34,7 +34,7 @@ public class SeedPlannerTests
 
         var error = Assert.Throws<HoldfastException>(plan.RefuseIncomplete);
         Assert.Equal("seed.incomplete", error.Code);
-        Assert.Equal("The seed would be incomplete: node node3 has no complete backup.", error.Message);
+        Assert.Equal("The seed would be incomplete: node node3 has no full backup.", error.Message);
     }
 
     [Fact]

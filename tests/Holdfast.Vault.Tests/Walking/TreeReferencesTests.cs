@@ -31,7 +31,7 @@ public class TreeReferencesTests
     [InlineData("""{"nodes":[{"name":"d","type":"dir"}]}""", "the directory \"d\" has no tree")]
     [InlineData("""{"nodes":[{"name":"f","type":"file"}]}""", "the file \"f\" has no list of blobs")]
     [InlineData("""{"nodes":[{"name":"f","type":"file","content":null}]}""", "the file \"f\" has no list of blobs")]
-    [InlineData("""{"nodes":[{"name":"f","type":"file","content":["1"]}]}""", "a file names a blob that is no id")]
+    [InlineData("""{"nodes":[{"name":"f","type":"file","content":["1"]}]}""", "a file has an invalid blob ID")]
     [InlineData("""{"nodes":[{"name":"","type":"fifo"}]}""", "a node has no name")]
     [InlineData("""{"nodes":[{"name":"x","type":"door"}]}""", "the node \"x\" has the type \"door\", which is not known")]
     public void A_fault_of_a_node_is_told(string json, string fault) => Assert.Equal([fault], TreeReferences.Read(Encoding.UTF8.GetBytes(json)).Faults);
