@@ -9,23 +9,23 @@ namespace Holdfast.Leash;
 internal static class Program
 {
     private const string Usage = """
-        holdfast-leash: ends everything that belongs to a role when the node's lease is over.
+        holdfast-leash: stops all role resources when the node's lease expires.
 
-        Usage: holdfast-leash [options] [-- AGENT ARGUMENT...]   run; start the agent and keep it running
-               holdfast-leash --sweep [options]                  end what a leash left behind (systemd ExecStopPost)
+        Usage: holdfast-leash [options] [-- AGENT ARGUMENT...]   start and supervise the agent
+               holdfast-leash --sweep [options]                  clean up after a previous leash (systemd ExecStopPost)
 
-          --run DIR            run folder [HOLDFAST_RUN, /run/holdfast]
-          --state DIR          state folder [HOLDFAST_STATE, /var/lib/holdfast]
-          --kill-time MS       K, until the agent says its own: everything is gone this long after the deadline [120]
-          --stop-time SECONDS  how long the agent may hand over its roles at the end [30]
-          --reset-when-stuck   reset the machine when a resource can still write K after the deadline
-          --watchdog DEVICE    have this device reset the machine when the leash stands still. Only the leases of the timing profile
-                               wan are long enough for it to do so before another node takes over; with others the log says watchdog-late
-          --no-standby-agent   do not keep a second agent waiting: less memory, but when the agent is killed its lease may run out
+          --run DIR            run directory [HOLDFAST_RUN, /run/holdfast]
+          --state DIR          state directory [HOLDFAST_STATE, /var/lib/holdfast]
+          --kill-time MS       time allowed to kill resources after lease expiry, until the agent sets it [120]
+          --stop-time SECONDS  time allowed for the agent to move its roles at shutdown [30]
+          --reset-when-stuck   reset the machine when a resource can still write after the kill time
+          --watchdog DEVICE    reset the machine with this watchdog if the leash hangs. If the lease is too
+                               short for the reset to precede a failover, the leash logs watchdog-late
+          --no-standby-agent   run no standby agent: saves memory, but the lease may expire if the agent crashes
           --unprivileged       run without root: no addresses, no mounts, no other accounts, no standby agent
           --version, --help
 
-        Exit codes: 0 ended clean, 1 could not start or could not end everything, 2 wrong usage.
+        Exit codes: 0 clean exit, 1 could not start or could not stop all resources, 2 invalid usage.
         """;
 
     public static int Main(string[] arguments) => Execute(arguments, ignoreDeadline: false);
@@ -86,7 +86,7 @@ internal static class Program
             int Number(int least, int most)
             {
                 var option = arguments[i];
-                return int.TryParse(Value(), out var number) && number >= least && number <= most ? number : throw new UsageException($"{option} is a number from {least} to {most}.");
+                return int.TryParse(Value(), out var number) && number >= least && number <= most ? number : throw new UsageException($"{option} must be a number from {least} to {most}.");
             }
         }
 
@@ -97,7 +97,7 @@ internal static class Program
     private static int Sweep(LeashSettings settings)
     {
         var left = Leftovers.Sweep(settings.RunDirectory, infrastructure: true, TimeSpan.FromSeconds(30));
-        foreach (var thing in left) Console.Error.WriteLine($"error: {thing} could not be ended. [leash.not-clean]");
+        foreach (var thing in left) Console.Error.WriteLine($"error: {thing} could not be stopped. [leash.not-clean]");
         if (left.Length == 0 && Directory.Exists(settings.RunDirectory)) RevokeList.Write(settings.RunDirectory, []);
         return left.Length == 0 ? 0 : 1;
     }

@@ -74,7 +74,7 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
     public async Task OnExitAsync(int exitCode, SemaphoreSlim turn, Func<bool> isOver, CancellationToken cancellationToken)
     {
         var (pause, told) = (NextPause(), "");
-        journal.Add("etcd.exited", $"The etcd member of this node exited with {exitCode}; it is started again in {pause.TotalMilliseconds:0} ms. Its log is {stateDirectory}/log/etcd.log.");
+        journal.Add("etcd.exited", $"The local etcd member exited with code {exitCode}; restarting it in {pause.TotalMilliseconds:0} ms. Its log is {stateDirectory}/log/etcd.log.");
         for (; ; pause = NextPause())
         {
             await Task.Delay(pause, time, cancellationToken);
@@ -86,7 +86,7 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
             }
             catch (Exception exception) when (exception is LeashRefusedException or IOException or UnauthorizedAccessException or CryptographicException)
             {
-                if (told != exception.Message) journal.Add("etcd.not-started", $"The etcd member of this node could not be started again: {exception.Message.TrimEnd('.')}. It is tried until it runs.");
+                if (told != exception.Message) journal.Add("etcd.not-started", $"The local etcd member could not be restarted: {exception.Message.TrimEnd('.')}. Retrying.");
                 told = exception.Message;
             }
             finally

@@ -68,7 +68,7 @@ internal sealed class MemberStart(NodeRuntime runtime, LeftBehind leftBehind, Co
                 switch (CopyFreshness.Judge(mark.Own, runtime.Identity.Voters.Length, sightings, mark.OfThisBoot))
                 {
                     case CopyVerdict.Unproven:
-                        Waits = $"Node {runtime.Node} does not vote yet: nobody who answers can say whether its copy of the store is the one that it had last. Bring back another voter; if they are gone for good: holdfast cluster recover";
+                        Waits = $"Node {runtime.Node} does not vote yet: no reachable node can confirm that its copy of the cluster store is current. Bring another voter back online. If they are permanently lost: holdfast cluster recover";
                         if (time.GetElapsedTime(_since) > Patience) Tell("node.copy-unproven", Waits);
                         return false;
                     case CopyVerdict.Old when !await TryRejoinAsync([.. answers.OrderByDescending(answer => answer.Standing.Quorate).Select(answer => answer.Address)], Math.Max(mark.OfThisBoot ?? 0, sightings.Select(seen => seen.Mark).DefaultIfEmpty().Max()), cancellationToken):
@@ -85,7 +85,7 @@ internal sealed class MemberStart(NodeRuntime runtime, LeftBehind leftBehind, Co
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
             // Whatever it is: nobody else would start the member.
-            Tell("node.member-not-started", $"The member of etcd of node {runtime.Node} was not started: {exception.Message.TrimEnd('.')}. It is tried again.");
+            Tell("node.member-not-started", $"The etcd member of node {runtime.Node} could not be started: {exception.Message.TrimEnd('.')}. Retrying.");
             return false;
         }
         finally
@@ -100,7 +100,7 @@ internal sealed class MemberStart(NodeRuntime runtime, LeftBehind leftBehind, Co
     /// </summary>
     private async Task<bool> TryRejoinAsync(IReadOnlyList<string> others, long seen, CancellationToken cancellationToken)
     {
-        Tell("node.copy-old", $"The copy of the store on node {runtime.Node} is older than what it has acknowledged: its mark is {mark.Own}, and {seen} was seen of it. It does not vote with it; its member joins again.");
+        Tell("node.copy-old", $"The copy of the cluster store on node {runtime.Node} is stale: it is at mark {mark.Own}, but had reached {seen}. Its etcd member will rejoin before it votes.");
         using var http = PeerClient.ForNode(runtime.Keys!, Look);
         foreach (var address in others)
         {
@@ -113,12 +113,12 @@ internal sealed class MemberStart(NodeRuntime runtime, LeftBehind leftBehind, Co
                 Discard(runtime.Etcd!.DataDirectory);
                 runtime.JoinAgain(given);
                 mark.Write(seen + 1, new Dictionary<string, long>());
-                journal.Add("node.copy-discarded", $"The old copy of the store on node {runtime.Node} was discarded; its member of etcd joins again through {address}.");
+                journal.Add("node.copy-discarded", $"The stale copy of the cluster store on node {runtime.Node} was discarded; its etcd member is rejoining through {address}.");
                 return true;
             }
             catch (Exception exception) when (exception is HoldfastException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
             {
-                Waits = $"Node {runtime.Node} does not vote: its copy of the store is old, and {address} could not let its member join again: {exception.Message}";
+                Waits = $"Node {runtime.Node} does not vote: its copy of the cluster store is stale, and rejoining through {address} failed: {exception.Message}";
             }
         }
 

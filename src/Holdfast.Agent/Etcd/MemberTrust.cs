@@ -48,7 +48,7 @@ internal sealed class MemberTrust(NodeRuntime runtime)
         if (others.Count == 0) return; // The only one: its leases outlive its restart.
         var well = await CountAsync(others, cancellationToken);
         if (well <= (others.Count + 1) / 2)
-            throw new HoldfastException(ErrorKind.Unavailable, "authority.quorum", $"The member of etcd on {runtime.Node} was not restarted: only {well} of the {others.Count} others answer{(well == 1 ? "s" : "")}, and without it the store would stop.", "Look at 'holdfast doctor', then run the command again. Until then everything goes on.");
+            throw new HoldfastException(ErrorKind.Unavailable, "authority.quorum", $"The etcd member on {runtime.Node} was not restarted: only {well} of the {others.Count} other members respond{(well == 1 ? "s" : "")}, so quorum would be lost.", "Run 'holdfast doctor', fix the cause and run the command again. The cluster keeps running in the meantime.");
     }
 
     /// <summary>How many of these members answer and know a leader.</summary>

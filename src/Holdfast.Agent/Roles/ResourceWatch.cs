@@ -36,11 +36,11 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
             {
                 while (!changed.IsCancellationRequested && await AskAsync(spec, probe, cancellationToken) is not { Passed: true } and var answer)
                 {
-                    run.LastProblem = $" ({answer?.Reason ?? "nobody could look"})";
+                    run.LastProblem = $" ({answer?.Reason ?? "the probe could not run"})";
                     if (!told && context.Time.GetElapsedTime(begun) >= SlowStart)
                     {
                         told = true;
-                        context.Journal.Add("resource.slow", $"{spec.Name} was started and does not pass its probe yet{run.LastProblem}.", warrant.Role, spec.Name.Value);
+                        context.Journal.Add("resource.slow", $"{spec.Name} has started but has not passed its probe yet{run.LastProblem}.", warrant.Role, spec.Name.Value);
                     }
 
                     await context.Time.PauseUntilAsync(StartingProbePause, changed, cancellationToken);
@@ -191,7 +191,7 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
             if (_toldUnseen is not { } told || context.Time.GetElapsedTime(told) > TellPause)
             {
                 _toldUnseen = context.Time.GetTimestamp();
-                context.Journal.Add("resource.unseen", $"{resource} could not be looked at, which says nothing about it: {exception.Message.TrimEnd('.')}. It is left as it is and looked at again.", warrant.Role, resource.Value);
+                context.Journal.Add("resource.unseen", $"The health check for {resource} could not run: {exception.Message.TrimEnd('.')}. This does not count as a failure and will be retried.", warrant.Role, resource.Value);
             }
 
             return null;

@@ -160,7 +160,7 @@ internal sealed record RoleMachine
             RoleInput.WentOffline went => Cells.TryGetValue(went.Resource, out var cell) ? AfterOffline(went.Resource, cell) : this,
             RoleInput.Failed failed => AfterFailure(failed, now),
             RoleInput.NotAdopted left => Cells.TryGetValue(left.Resource, out var cell) && cell.State == OnlineState.Starting
-                ? With(left.Resource, cell with { State = OnlineState.Failed, Reason = "a new agent did not find it as it is declared, and a restart is pending", Cycle = true }) : this,
+                ? With(left.Resource, cell with { State = OnlineState.Failed, Reason = "restart pending: it did not match its configuration after the agent restarted", Cycle = true }) : this,
             RoleInput.Launched launched => AfterLaunch(launched, now),
             RoleInput.Exited exited => AfterExit(exited, now),
             RoleInput.Noticed noticed => Cells.TryGetValue(noticed.Resource, out var cell) && Observing ? With(noticed.Resource, cell with { Problem = noticed.Problem }) : this,
@@ -178,7 +178,7 @@ internal sealed record RoleMachine
     /// <summary>What the owner says of the role.</summary>
     public (OnlineState State, string Reason) Summary()
     {
-        if (Leaving) return IsOffline ? (OnlineState.Offline, "everything is offline") : (OnlineState.Stopping, Doing(OnlineState.Stopping, "stopping"));
+        if (Leaving) return IsOffline ? (OnlineState.Offline, "every resource is offline") : (OnlineState.Stopping, Doing(OnlineState.Stopping, "stopping"));
         if (GivenUp is { } reason) return (OnlineState.Failed, reason);
         var wanted = Spec.Resources.Where(r => IsWanted(r.Name)).ToList();
         if (Observing && wanted.Where(r => Cells[r.Name] is not { State: OnlineState.Online, Problem: null }).ToList() is [var first, ..] amiss) return Observed(first, amiss.Count);
@@ -202,8 +202,8 @@ internal sealed record RoleMachine
         var cell = Cells[first.Name];
         var others = count == 1 ? "" : $", and {count - 1} more";
         return cell.State == OnlineState.Offline
-            ? (OnlineState.Offline, $"{first.Name} is not running ({cell.Reason}){others}; nothing is done in maintenance")
-            : (OnlineState.Failed, $"{first.Name} failed ({cell.Problem ?? cell.Reason}){others}; nothing is done in maintenance");
+            ? (OnlineState.Offline, $"{first.Name} is not running ({cell.Reason}){others}; automatic recovery is disabled during maintenance")
+            : (OnlineState.Failed, $"{first.Name} failed ({cell.Problem ?? cell.Reason}){others}; automatic recovery is disabled during maintenance");
     }
 
     /// <summary>Begins to only observe, once nothing is under way any more; what fails meanwhile is not tried again.</summary>
@@ -242,14 +242,14 @@ internal sealed record RoleMachine
             {
                 return next.With(failed.Resource, next.Cells[failed.Resource] with
                 {
-                    Abandoned = true, Reason = $"{failed.Reason}; it is not critical, and its restart budget of {Spec.Restarts.Count} in {Durations.Format(Spec.Restarts.Period)} is spent",
+                    Abandoned = true, Reason = $"{failed.Reason}; it is not critical and has reached its restart limit of {Spec.Restarts.Count} in {Durations.Format(Spec.Restarts.Period)}",
                 }) with { Restarts = recent };
             }
 
             return next with
             {
                 Restarts = recent,
-                GivenUp = $"{failed.Resource} failed ({failed.Reason}) and the restart budget of {Spec.Restarts.Count} in {Durations.Format(Spec.Restarts.Period)} is spent",
+                GivenUp = $"{failed.Resource} failed ({failed.Reason}) and the role reached its restart limit of {Spec.Restarts.Count} in {Durations.Format(Spec.Restarts.Period)}",
             };
         }
 
@@ -290,7 +290,7 @@ internal sealed record RoleMachine
             {
                 // The order is always that of the present declaration: two orders at once could wait for each other.
                 var running = cell.Spec with { DependsOn = declared.DependsOn };
-                cells = cells.SetItem(declared.Name, cell with { Spec = running, Cycle = true, Reason = declared.RestartRequests > cell.Spec.RestartRequests ? "a restart was asked for and is pending" : "its declaration changed and a restart is pending" });
+                cells = cells.SetItem(declared.Name, cell with { Spec = running, Cycle = true, Reason = declared.RestartRequests > cell.Spec.RestartRequests ? "a restart was requested and is pending" : "its configuration changed and a restart is pending" });
             }
             else
             {
@@ -342,13 +342,13 @@ internal sealed record RoleMachine
     private (RoleMachine, ImmutableArray<RoleAction>) TakeUpHeld()
     {
         var held = Cells.Where(c => c.Value is { Held: true, State: OnlineState.Offline }).ToList();
-        return (this with { Cells = Cells.SetItems(held.Select(c => KeyValuePair.Create(c.Key, c.Value with { State = OnlineState.Starting, Reason = "taken over from the agent before", Held = false }))) },
+        return (this with { Cells = Cells.SetItems(held.Select(c => KeyValuePair.Create(c.Key, c.Value with { State = OnlineState.Starting, Reason = "adopted from the previous agent", Held = false }))) },
             [.. held.Select(c => new RoleAction.Start(c.Key))]);
     }
 
     /// <summary>What an agent before this one left running and no start will take up is online, not offline: so it is stopped like anything else, in its turn. Also when it is wanted again by then: nobody watches it.</summary>
     private RoleMachine WithHeldThatMustStop() => Cells.Where(c => c.Value is { Held: true, State: OnlineState.Offline } && (Leaving || !IsWanted(c.Key) || Beneath(c.Value).Exists(IsGoingDown)))
-        .Aggregate(this, (next, c) => next.With(c.Key, c.Value with { State = OnlineState.Online, Reason = "left by the agent before", Held = false, Cycle = true }));
+        .Aggregate(this, (next, c) => next.With(c.Key, c.Value with { State = OnlineState.Online, Reason = "left running by the previous agent", Held = false, Cycle = true }));
 
     private bool ShouldBeUp(ResourceName name, ResourceCell cell) => !Leaving && GivenUp is null && !cell.Cycle && !cell.Abandoned && IsWanted(name);
 

@@ -94,9 +94,9 @@ internal sealed class RoleRun
     {
         var resource = _machine.Spec.Resources.FirstOrDefault(r => $"{Spec.Name}/{r.Name}" == unit);
         if (resource is null) return;
-        var how = exitCode is > 128 and <= 128 + 64 ? $"its process was ended by signal {exitCode - 128}" : $"its process exited with {exitCode}";
-        if (exitCode == 0 && resource.Type == "process") how += " (a daemon that forks must be given its foreground option, or use the type service or script)";
-        _inputs.Writer.TryWrite(new RoleInput.Exited(resource.Name, processId, $"{how}; what it wrote is in {ProgramLog.Of(_context.LogDirectory, Spec.Name, resource.Name)}"));
+        var how = exitCode is > 128 and <= 128 + 64 ? $"its process was killed by signal {exitCode - 128}" : $"its process exited with code {exitCode}";
+        if (exitCode == 0 && resource.Type == "process") how += " (run a forking daemon with its foreground option, or use resource type service or script)";
+        _inputs.Writer.TryWrite(new RoleInput.Exited(resource.Name, processId, $"{how}; its output is in {ProgramLog.Of(_context.LogDirectory, Spec.Name, resource.Name)}"));
     }
 
     /// <summary>The leash ended everything: stop watching, make no more effects.</summary>
@@ -118,7 +118,7 @@ internal sealed class RoleRun
             (_machine, var actions) = before.On(input, _context.Clock.Now);
             if (input is RoleInput.Noticed noticed) Tell(noticed);
             if (input is RoleInput.Readiness ready && before.Cells.TryGetValue(ready.Resource, out var was) && _machine.Cells[ready.Resource].IsReady != was.IsReady)
-                Tell(ready.Problem is null ? "resource.ready" : "resource.not-ready", ready.Resource, ready.Problem is null ? $"{ready.Resource} is ready again." : $"{ready.Resource} runs but is not ready: {ready.Problem}.");
+                Tell(ready.Problem is null ? "resource.ready" : "resource.not-ready", ready.Resource, ready.Problem is null ? $"{ready.Resource} is ready again." : $"{ready.Resource} is running but not ready: {ready.Problem}.");
             if (FailureIn(input, before, _machine) is var (resource, reason)) Tell("resource.failed", resource, $"{resource} failed: {reason}.");
             foreach (var action in actions) Carry(action);
             if (_held.Count > 0 && _machine is { Observing: false, Leaving: false }) _ = EndUndeclaredAsync();
@@ -141,7 +141,7 @@ internal sealed class RoleRun
     }
 
     private void Tell(RoleInput.Noticed noticed) => Tell(noticed.Problem is null ? "resource.well" : "resource.problem", noticed.Resource, noticed.Problem is { } problem
-        ? $"{noticed.Resource} has a problem: {problem}. Nothing is done about it in maintenance." : $"{noticed.Resource} is well again.");
+        ? $"{noticed.Resource} has a problem: {problem}. Automatic recovery is disabled during maintenance." : $"{noticed.Resource} is healthy again.");
 
     private void Carry(RoleAction action)
     {
@@ -200,7 +200,7 @@ internal sealed class RoleRun
         }
         catch (Exception exception)
         {
-            whyNot = $"this build cannot make it: {exception.Message}"; // Whatever it is: a run that broke here could be neither moved nor stopped.
+            whyNot = $"this version cannot create the resource: {exception.Message}"; // Whatever it is: a run that broke here could be neither moved nor stopped.
             return null;
         }
     }
@@ -302,7 +302,7 @@ internal sealed class RoleRun
             }
             catch (Exception exception)
             {
-                Tell("resource.stop-failed", name, $"{name} could not be taken offline: {exception.Message} It is tried again.");
+                Tell("resource.stop-failed", name, $"{name} could not be taken offline: {exception.Message} Retrying.");
                 try
                 {
                     await Task.Delay(TimeSpan.FromSeconds(1), _context.Time, _abandoned.Token);
@@ -323,7 +323,7 @@ internal sealed class RoleRun
         _held.RemoveAll(undeclared.Contains);
         foreach (var unit in undeclared.OrderBy(unit => unit.Kind))
         {
-            _context.Journal.Add("role.stray", $"{unit.Unit} is not declared any more and is ended.", Spec.Name.Value, epoch: Epoch.ToString());
+            _context.Journal.Add("role.stray", $"Stopping {unit.Unit}, which is no longer configured.", Spec.Name.Value, epoch: Epoch.ToString());
             if (!await EndAsync(unit)) return; // A disk that is still mounted keeps its reservation.
         }
     }

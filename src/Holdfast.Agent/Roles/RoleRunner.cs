@@ -154,8 +154,8 @@ internal sealed partial class RoleRunner(
         var held = _held.Where(unit => unit.Role == spec.Name.Value && unit.Epoch == placement.Epoch.ToLeash()).ToList();
         _held = _held.RemoveRange(held);
         if (!leaving || held.Count > 0) context.Journal.Add(held.Count > 0 ? "role.adopted" : "role.starting", held.Count > 0
-            ? $"Role {spec.Name} was found running at epoch {placement.Epoch} and is taken over from the agent before."
-            : $"Role {spec.Name} is started at epoch {placement.Epoch}. {placement.History.FirstOrDefault()?.Because.Sentence}".TrimEnd(), spec.Name.Value, epoch: placement.Epoch.ToString());
+            ? $"Role {spec.Name} is already running at epoch {placement.Epoch} and was adopted from the previous agent."
+            : $"Role {spec.Name} is starting at epoch {placement.Epoch}. {placement.History.FirstOrDefault()?.Because.Sentence}".TrimEnd(), spec.Name.Value, epoch: placement.Epoch.ToString());
         // The first start only: who told something at this epoch has begun before.
         var told = view.Statuses.TryGetValue(spec.Name, out var status) ? status.Value : null;
         var isNew = held.Count == 0 && told?.Epoch != placement.Epoch;
@@ -343,14 +343,14 @@ internal sealed partial class RoleRunner(
     }
 
     private void TellStray(HeldUnit stray) =>
-        context.Journal.Add("role.stray", $"{stray.Unit} was left from epoch {stray.Epoch} and is ended.", stray.Role, epoch: stray.Epoch.ToString());
+        context.Journal.Add("role.stray", $"Stopping {stray.Unit}, left over from epoch {stray.Epoch}.", stray.Role, epoch: stray.Epoch.ToString());
 
     private static partial class Log // Event ids 2300-2399: roles.
     {
         [LoggerMessage(2300, LogLevel.Warning, "Role {Role} was not released: {Reason}")]
         public static partial void NotReleased(ILogger logger, string role, string reason);
 
-        [LoggerMessage(2301, LogLevel.Warning, "{Unit} from before the agent's restart was not ended yet: {Reason}")]
+        [LoggerMessage(2301, LogLevel.Warning, "{Unit}, left by the previous agent, could not be stopped yet: {Reason}")]
         public static partial void StrayNotEnded(ILogger logger, string unit, string reason);
     }
 }

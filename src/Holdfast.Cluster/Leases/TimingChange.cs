@@ -39,5 +39,5 @@ public static class TimingChange
         members.Select(leases.Over).SelectMany(mixed => mixed.BrokenRules()).FirstOrDefault();
 
     private static HoldfastException Impossible(TimingProfile target, string rule) =>
-        new(ErrorKind.Invalid, "profile.impossible", $"The timing {target.Name} cannot be reached from here: {rule}", "Choose another profile; 'holdfast doctor' suggests one.");
+        new(ErrorKind.Invalid, "profile.impossible", $"Cannot switch to timing profile {target.Name}: {rule}", "Choose another profile; 'holdfast doctor' suggests one.");
 }

@@ -14,12 +14,12 @@ public static class TimingFit
     {
         List<string> misfits = [];
         if (measured.SlowCommit > profile.CommitTime)
-            misfits.Add($"One commit in ten takes {Milliseconds(measured.SlowCommit)} and more; profile {profile.Name} allows {Milliseconds(profile.CommitTime)}.");
+            misfits.Add($"Commit latency is {Milliseconds(measured.SlowCommit)} (90th percentile); profile {profile.Name} allows {Milliseconds(profile.CommitTime)}.");
         if (measured.WorstSweep > profile.KillTime)
-            misfits.Add($"Ending everything at a deadline took up to {Milliseconds(measured.WorstSweep)}; profile {profile.Name} counts on {Milliseconds(profile.KillTime)}, and another node may start a role before it has ended here.");
+            misfits.Add($"Killing all resources after lease expiry took up to {Milliseconds(measured.WorstSweep)}; profile {profile.Name} assumes {Milliseconds(profile.KillTime)}, so another node could start a role before it has stopped here.");
         // A renewal that leaves a jitter late, and whose commit is slow, must still be in time.
         if (measured.Jitter > profile.LeaseDuration / 4)
-            misfits.Add($"The scheduler woke the agent up to {Milliseconds(measured.Jitter)} late; with leases of {Milliseconds(profile.LeaseDuration)} (profile {profile.Name}) at most a quarter of that is safe.");
+            misfits.Add($"The agent's scheduling delay reached {Milliseconds(measured.Jitter)}; the safe limit is a quarter of the lease duration of {Milliseconds(profile.LeaseDuration)} (profile {profile.Name}).");
         return misfits;
     }
 

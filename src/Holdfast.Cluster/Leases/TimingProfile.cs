@@ -113,7 +113,7 @@ public sealed record TimingProfile
         if (KillTime <= TimeSpan.Zero) broken.Add("KillTime must be measured and positive: without it observers would not wait for the owner's processes to end.");
         if (ClockRateError is not (> 0 and < 0.5)) broken.Add($"ClockRateError is {ClockRateError}; it must be above 0 and below 0.5.");
         if (RenewInterval <= TimeSpan.Zero) broken.Add("RenewInterval must be positive.");
-        if (RenewInterval * 3 > LeaseDuration) broken.Add($"RenewInterval is {RenewInterval.TotalMilliseconds} ms; it may be at most a third of LeaseDuration, so that a lost renewal is no failover.");
+        if (RenewInterval * 3 > LeaseDuration) broken.Add($"RenewInterval is {RenewInterval.TotalMilliseconds} ms; it may be at most a third of LeaseDuration, so that one lost renewal does not cause a failover.");
         if (CommitTime <= TimeSpan.Zero) broken.Add("CommitTime must be measured and positive.");
         if (EtcdHeartbeat <= TimeSpan.Zero) broken.Add("EtcdHeartbeat must be positive.");
         if (EtcdElection < EtcdHeartbeat * 5) broken.Add($"EtcdElection is {EtcdElection.TotalMilliseconds} ms; etcd refuses less than five heartbeats ({(EtcdHeartbeat * 5).TotalMilliseconds} ms).");

@@ -31,7 +31,7 @@ public sealed record Maintenance
     /// <exception cref="HoldfastException">Code <c>maintenance.invalid</c>: the time is not from <see cref="Shortest"/> to <see cref="Longest"/>.</exception>
     public static Maintenance Begin(DateTimeOffset now, TimeSpan time, string? reason) => time >= Shortest && time <= Longest
         ? new() { Since = now, Until = now + time, Reason = string.IsNullOrWhiteSpace(reason) ? null : reason.Trim() }
-        : throw new HoldfastException(ErrorKind.Invalid, "maintenance.invalid", $"A maintenance of {time.TotalMinutes:0.##} minutes is not possible; it takes from 1 minute to 30 days.", "Give the time with --for, such as --for 2h.");
+        : throw new HoldfastException(ErrorKind.Invalid, "maintenance.invalid", $"A maintenance duration of {time.TotalMinutes:0.##} minutes is out of range; it must be from 1 minute to 30 days.", "Set the duration with --for, such as --for 2h.");
 
     /// <summary>Whether it has not ended yet.</summary>
     public bool IsInEffect(DateTimeOffset now) => now < Until;

@@ -33,11 +33,11 @@ internal sealed unsafe class Watchdog(int device, TimeSpan timeout)
             if (Libc.ioctl(device, 0xC0045706 /* WDIOC_SETTIMEOUT */, &seconds) == 0) return new(device, TimeSpan.FromSeconds(seconds));
             if (Libc.Errno != Libc.ENOTTY) continue;
             Libc.close(device); // Nothing is written to what is none.
-            throw new IOException($"{path} is no watchdog whose time can be set.");
+            throw new IOException($"{path} is not a watchdog device with a configurable timeout.");
         }
 
         new Watchdog(device, default).Close(); // It must not reset a machine that decided against it.
-        throw new IOException($"The watchdog {path} cannot be set to any time from {ShortestTimeout} to {LongestTimeout} s.");
+        throw new IOException($"The watchdog {path} supports no timeout from {ShortestTimeout} to {LongestTimeout} s.");
     }
 
     /// <summary>Judges whether it can fire in time, under a lease that has just been renewed and is renewed again when half of it is over at the latest. When it cannot it is fed as long as the guard lives.</summary>

@@ -54,7 +54,7 @@ internal static class NodeSettingsCommands
                 ? await SecretPrompt.AskTextAsync(run, $"Value of {option}: ", cancellationToken)
                 : await run.Surroundings.In.ReadLineAsync(cancellationToken);
             if (string.IsNullOrEmpty(secret) || secret.Any(char.IsWhiteSpace))
-                throw new UsageException("setting", $"The value for {option}=- is empty or contains a space.", "Type it, or send it as a line to standard input.");
+                throw new UsageException("setting", $"The value for {option}=- is empty or contains a space.", "Enter it at the prompt, or pass it as one line on standard input.");
             power = FenceSecrets.Replace(power!, (name, value) => name == option ? secret : value);
         }
 

@@ -270,7 +270,7 @@ public sealed class ThreeNodeTests
         await cluster.DeclareAsync(role with { Resources = [new ResourceSpec { Name = new("address"), Type = "ip-address" }, .. role.Resources] });
 
         await simulation.Until(() => cluster.View().Placements[role.Name].Value.Phase == PlacementPhase.Failed, TimeSpan.FromSeconds(5), "it is left failed");
-        Assert.Contains("this build cannot make it", cluster.PlacementOf("r1").History[0].Because.Sentence, StringComparison.Ordinal);
+        Assert.Contains("this version cannot create the resource", cluster.PlacementOf("r1").History[0].Because.Sentence, StringComparison.Ordinal);
         await cluster["a"].Agent!.Operations.DeleteRoleAsync(role.Name, CancellationToken.None);
         await simulation.Until(() => !cluster.View().Roles.ContainsKey(role.Name), TimeSpan.FromSeconds(5), "it is gone");
     });

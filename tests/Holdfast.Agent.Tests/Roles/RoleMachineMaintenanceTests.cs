@@ -16,7 +16,7 @@ public sealed class RoleMachineMaintenanceTests
         Assert.Equal("", role.Failed("db").Asked);
         Assert.Equal((OnlineState.Failed, OnlineState.Online), (role.StateOf("db"), role.StateOf("app")));
         Assert.Equal(OnlineState.Failed, role.Machine.Summary().State);
-        Assert.Contains("nothing is done in maintenance", role.Machine.Summary().Reason, StringComparison.Ordinal);
+        Assert.Contains("automatic recovery is disabled during maintenance", role.Machine.Summary().Reason, StringComparison.Ordinal);
         Assert.Empty(role.Machine.Restarts);
         Assert.Null(role.Machine.GivenUp);
 

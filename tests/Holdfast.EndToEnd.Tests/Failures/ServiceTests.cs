@@ -64,7 +64,7 @@ public sealed class ServiceTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
 
         await lab.UntilAsync(async () => (await Cluster.RoleAsync(a, "moody")).Text("phase") == "failed", "the role is failed");
         var role = await Cluster.RoleAsync(a, "moody");
-        Assert.Contains("exited with 17", role.Text("reason"), StringComparison.Ordinal);
+        Assert.Contains("exited with code 17", role.Text("reason"), StringComparison.Ordinal);
         Assert.Equal("", role.Text("owner"));
         Assert.Contains((await Cluster.QueryAsync(a, "cluster", "status")).GetProperty("warnings").EnumerateArray(), warning => warning.GetString()!.Contains("holdfast role start moody", StringComparison.Ordinal));
         Assert.All(Cluster.Hosts, host => Assert.Empty(host.FindRole("moody")));

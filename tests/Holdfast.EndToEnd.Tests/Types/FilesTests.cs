@@ -53,7 +53,7 @@ public sealed class FilesTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
         await lab["a"].ShellAsync("rm /tmp/ready");
         await lab.UntilAsync(async () => (await Cluster.CommandAsync(lab["a"], "role", "show", "orders")).Contains("not ready", StringComparison.Ordinal), "it is said that it is not ready");
 
-        await lab.UntilAsync(async () => (await Cluster.CommandAsync(lab["a"], "events", "--limit", "50")).Contains("service runs but is not ready", StringComparison.Ordinal), "there is an event");
+        await lab.UntilAsync(async () => (await Cluster.CommandAsync(lab["a"], "events", "--limit", "50")).Contains("service is running but not ready", StringComparison.Ordinal), "there is an event");
         Assert.Equal("online", (await Cluster.RoleAsync(lab["a"], "orders")).Text("state"));
         Assert.Equal(running, Services(lab["a"]));
         await lab["a"].ShellAsync("touch /tmp/ready");
