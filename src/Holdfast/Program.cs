@@ -1,3 +1,3 @@
 using Holdfast.Cli.CommandLine;
 
-return await HoldfastCommandLine.RunAsync(args, Surroundings.OfProcess());
+return await HoldfastCommandLine.RunAsync(RawArguments.Recover(args), Surroundings.OfProcess());

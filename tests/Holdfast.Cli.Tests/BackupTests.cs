@@ -49,7 +49,7 @@ public sealed class BackupTests : IAsyncLifetime
         var ran = await _scratch.RunAsync("backup", path, "--dry-run");
 
         Assert.Equal(0, ran.Exit);
-        Assert.Contains("dry run", ran.Out, StringComparison.Ordinal);
+        Assert.Contains("Dry run", ran.Out, StringComparison.Ordinal);
         Assert.Empty(Directory.EnumerateFiles(_scratch.Vault + "/snapshots"));
         Assert.Empty(Directory.EnumerateFiles(_scratch.Vault + "/data", "*", SearchOption.AllDirectories));
     }

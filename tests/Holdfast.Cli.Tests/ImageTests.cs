@@ -33,7 +33,7 @@ public sealed class ImageTests : IAsyncLifetime
         await using (var file = new FileStream(image, FileMode.Open, FileAccess.Write)) file.Write("changed"u8);
         var second = await BackUpAsync();
 
-        Assert.Contains("anybody could write to it", first.Error, StringComparison.Ordinal);
+        Assert.Contains("was read live", first.Error, StringComparison.Ordinal);
         var (one, two) = (Summary(first), Summary(second));
         Assert.Equal("full", one.GetProperty("type").GetString());
         Assert.Equal(1 << 20, one.GetProperty("used").GetInt64());

@@ -22,7 +22,7 @@ internal static class JobProperties
     private static IEnumerable<string> OwnOf(JobKind kind) => kind switch
     {
         JobKind.Command => ["command"],
-        JobKind.Backup => [.. Vault, .. OfBackups, "paths", "volumes", "exclude", "tags", "host", "source", "one-file-system", "type"],
+        JobKind.Backup => [.. Vault, .. OfBackups, "paths", "volumes", "exclude", "tags", "host", "source", "one-file-system", "allow-empty", "type"],
         JobKind.Image => [.. Vault, .. OfBackups, "path", "tags", "host", "type"],
         JobKind.Database => [.. Vault, .. OfBackups, "database", "engine", "type", "data", "spool", "superuser", "socket", "programs", "tags"],
         JobKind.Prune => [.. Vault, "keep", "group-by", "delay", "max-unused", "host"],

@@ -52,6 +52,7 @@ internal sealed class JobResourceType : IResourceType
         new("socket", PropertyShape.Text, Required: false, "MariaDB's socket. The default is /run/mysqld/mysqld.sock; PostgreSQL's is found from its data directory.", InPlace: true),
         new("programs", PropertyShape.Text, Required: false, "The directory of the PostgreSQL binaries, for database and verification jobs. The default is the distribution's location for that version.", InPlace: true),
         new("source", PropertyShape.Text, Required: false, "What a backup job reads: auto (a volume snapshot if supported, otherwise live files; the default), live (live files) or snapshot (require a volume snapshot).", InPlace: true),
+        new("allow-empty", PropertyShape.Text, Required: false, "Whether a backup job accepts a path that has become empty, is fully excluded or is only a symlink: on or off (the default).", InPlace: true),
         new("one-file-system", PropertyShape.Text, Required: false, "Exclude other file systems mounted below the paths: on or off (the default). Subvolumes of the same btrfs file system are included.", InPlace: true),
         new("exclude", PropertyShape.List, Required: false, "Patterns to exclude from the backup.", InPlace: true),
         new("tags", PropertyShape.List, Required: false, "Snapshot tags.", InPlace: true),

@@ -63,7 +63,7 @@ public static class LedgerRules
             return Changed(ledger, row with { State = JobState.Waiting, Retried = row.Retried + 1, NotBefore = now + wait, Claimed = result.Snapshot is null ? row.Claimed : null });
         }
 
-        return Over(ledger, row with { State = JobState.Failed, Ended = now });
+        return Over(ledger, row with { State = JobState.Failed, Snapshot = result.Snapshot, Ended = now });
     }
 
     /// <summary>An attempt was stopped before its end; the run goes on later from its checkpoint.</summary>

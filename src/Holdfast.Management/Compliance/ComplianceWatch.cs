@@ -77,7 +77,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
                     PolicyJob? Made(string purpose) => compiled.Jobs.FirstOrDefault(job => job.Purpose == purpose && job.Thing == thing.Key && job.Vault == vault);
                     var copy = await CopyAsync(vault, Made("backup"), jobs, cancellationToken);
                     // What was written since the last backup of a database is in its log, and as safe once that is in the vault.
-                    if (Made("log") is { } logs && copy.Snapshots is { } bases && await CopyAsync(vault, logs, jobs, cancellationToken) is { Snapshots: { } more, NextDue: var due })
+                    if (Made("log") is { } logs && copy.Snapshots is { IsEmpty: false } bases && await CopyAsync(vault, logs, jobs, cancellationToken) is { Snapshots: { } more, NextDue: var due })
                         copy = copy with { Snapshots = [.. bases, .. more], NextDue = due ?? copy.NextDue };
                     copies.Add(copy);
                 }
@@ -165,7 +165,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
 
     private static partial class Log // Event ids 6200-6299: compliance.
     {
-        [LoggerMessage(6200, LogLevel.Warning, "Compliance could not be judged now: {Reason}")]
+        [LoggerMessage(6200, LogLevel.Warning, "Could not evaluate compliance: {Reason}")]
         public static partial void NotReported(ILogger logger, string reason);
     }
 }

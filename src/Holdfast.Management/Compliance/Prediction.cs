@@ -10,9 +10,9 @@ internal static class Prediction
     /// <summary>How old the newest snapshot would get before the next one can be used; null with the reason when that cannot be told.</summary>
     public static (TimeSpan? Age, string? Unknown) OfLoss(VaultCopy copy, TimeSpan age, DateTimeOffset now)
     {
-        if (!copy.CanMove) return (null, "no other node could go on with it");
-        if (copy.Takeover is not { } takeover) return (null, "no takeover of its job was measured yet");
-        if (Usual(copy.Runs) is not { } usual) return (null, "no run of its job was completed yet");
+        if (!copy.CanMove) return (null, "no other node can run the job");
+        if (copy.Takeover is not { } takeover) return (null, "no failover of the job has been measured");
+        if (Usual(copy.Runs) is not { } usual) return (null, "no job run has completed yet");
 
         // A run that is at work goes on from its checkpoint; how far it is counts only when somebody said so.
         if (copy.Runs.FirstOrDefault(run => run.IsOpen) is { Started: { } started } open)
@@ -21,7 +21,7 @@ internal static class Prediction
             return (age + takeover + rest, null);
         }
 
-        if (copy.NextDue is not { } due) return (null, "no further run of its job is due by itself");
+        if (copy.NextDue is not { } due) return (null, "no further job run is scheduled");
         return (age + Longer(takeover, due - now) + usual, null); // What is due before somebody took over is begun then.
     }
 

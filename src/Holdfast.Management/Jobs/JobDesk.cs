@@ -32,5 +32,14 @@ internal sealed class JobDesk(AgentLink agent, ClusterFollower follower)
     public static IEnumerable<string> Command(IEnumerable<string> arguments) => ["run: command", $"command: [{string.Join(", ", arguments.Prepend("holdfast").Select(Quoted))}]"];
 
     /// <summary>A text as YAML has it, whatever is in it.</summary>
-    public static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal)}\"";
+    public static string Quoted(string text) => $"\"{string.Concat(text.Select(Escaped))}\"";
+
+    // YAML folds an unescaped line break of any kind into a space, which would name another file.
+    private static string Escaped(char character) => character switch
+    {
+        '\\' or '"' => $"\\{character}",
+        '\n' => "\\n",
+        < ' ' or (>= '\u007f' and <= '\u009f') or '\u2028' or '\u2029' or '\ufeff' => $"\\u{(int)character:x4}",
+        _ => character.ToString(),
+    };
 }

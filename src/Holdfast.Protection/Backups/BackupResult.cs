@@ -1,3 +1,4 @@
+using Holdfast.Protection.Coverage;
 using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Protection.Backups;
@@ -6,4 +7,8 @@ namespace Holdfast.Protection.Backups;
 /// <param name="Tree">The root tree; it and all below it are in the vault.</param>
 /// <param name="Counts">What was counted.</param>
 /// <param name="IsComplete">Whether nothing that should be in it is missing.</param>
-public sealed record BackupResult(BlobId Tree, BackupCounts Counts, bool IsComplete);
+public sealed record BackupResult(BlobId Tree, BackupCounts Counts, bool IsComplete)
+{
+    /// <summary>Gets what was saved and skipped of each source; null for a stream.</summary>
+    internal CoverageRecorder? Coverage { get; init; }
+}

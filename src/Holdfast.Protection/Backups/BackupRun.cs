@@ -1,3 +1,4 @@
+using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
@@ -23,6 +24,7 @@ internal sealed class BackupRun
     {
         (_source, _sink, _meter, Request) = (source, sink, meter, request);
         _trees = new(source);
+        Coverage = new(request.Filter);
         Gate = request.CheckpointBytes is { } limit ? new(limit) : null;
         Chunks = new(sink, chunker, buffers, Counts, meter);
         Nodes = new(request.Zone, request.WithAccessTime);
@@ -34,6 +36,8 @@ internal sealed class BackupRun
     public BackupRequest Request { get; }
 
     public BackupCounts Counts { get; } = new();
+
+    public CoverageRecorder Coverage { get; }
 
     public BackupMeter Meter => _meter;
 
@@ -131,6 +135,7 @@ internal sealed class BackupRun
     /// <summary>An entry is saved, or cannot be; with the last one its directory is saved, and so on upwards.</summary>
     public async ValueTask CompleteAsync(OpenDirectory directory, int slot, Node? node, CancellationToken cancellationToken, long readBytes = 0)
     {
+        if (node is not null) Coverage.Saved(directory, node);
         if (State.Complete(directory, slot, node, readBytes)) await CloseAsync(directory, cancellationToken);
     }
 
@@ -150,6 +155,7 @@ internal sealed class BackupRun
 
             var node = tree is null ? null : directory.Node! with { Subtree = tree };
             if (node is not null) Counts.AddDirectory(directory.Before is null, directory.Before is { } before && !IsSame(before, node));
+            else Coverage.Failed(parent, directory.Node!.Name);
             if (!State.Complete(parent, directory.Slot, node, closed: directory)) return;
             directory = parent;
         }

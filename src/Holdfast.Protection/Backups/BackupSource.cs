@@ -1,4 +1,7 @@
+using Holdfast.Protection.Patterns;
+using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Backups;
 
@@ -13,4 +16,10 @@ public sealed record BackupSource(string Path)
     /// <summary>Gets the root tree of the snapshot that it was in last: what did not change since is not read.</summary>
     /// <value>The default is null: <see cref="BackupRequest.Parent"/>.</value>
     public BlobId? Parent { get; init; }
+
+    /// <summary>Reads a symlink written as <c>link/</c> or <c>link/.</c> from the directory it points to.</summary>
+    public BackupSource FollowTrailingSlash() =>
+        Path is [.., '/'] or [.., '/', '.'] && BytePaths.TypeOf(PathParts.Clean(Path)) == NodeType.SymbolicLink
+            ? this with { ReadFrom = BytePaths.Resolve(Path) ?? ReadFrom }
+            : this;
 }

@@ -37,7 +37,7 @@ internal sealed class ContentProgress(long offset, IReadOnlyList<BlobId> content
     {
         lock (_lock)
         {
-            if (_reserved + more > MaxBlobs) throw new LinuxError(LinuxError.TooLarge, "read", $"it is too long for a backup of files, more than {MaxBlobs} blobs; back it up as an image");
+            if (_reserved + more > MaxBlobs) throw new LinuxError(LinuxError.TooLarge, "read", $"the file exceeds the limit of {MaxBlobs} blobs; back it up with --image");
         }
     }
 

@@ -61,7 +61,7 @@ public sealed class EarlyScan(BackupRequest request, TimeProvider time) : IDispo
                 var clean = PathParts.Clean(source.Path);
                 var path = LinuxPath.Of(source.ReadFrom == source.Path ? clean : source.ReadFrom);
                 var stat = FileStat.Of(path);
-                if (stat.Type == NodeType.Directory) Look(path, Path.GetFullPath(clean), stat);
+                if (stat.Type == NodeType.Directory) Look(path, BytePaths.Absolute(clean), stat);
             }
             catch (LinuxError)
             {

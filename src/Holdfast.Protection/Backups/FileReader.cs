@@ -24,6 +24,7 @@ internal sealed class FileReader(BackupRun run)
                 cancellationToken.ThrowIfCancellationRequested();
                 _readAtOnce = 0;
                 var node = await TryReadAsync(job, cancellationToken);
+                if (node is null) run.Coverage.Failed(job.Directory, job.Name);
                 await run.CompleteAsync(job.Directory, job.Slot, node, cancellationToken, _readAtOnce);
                 if (_readAtOnce > 0) run.Gate?.AddSaved(_readAtOnce); // Not before: a checkpoint that it makes due could not tell of it yet.
             }
@@ -51,7 +52,7 @@ internal sealed class FileReader(BackupRun run)
         var stat = FileStat.Of(file);
         if (stat.Type != NodeType.File)
         {
-            run.Report(job.Path.Text, FileIssueKind.Unreadable, "It is no file any more.");
+            run.Report(job.Path.Text, FileIssueKind.Unreadable, "It is no longer a regular file.");
             return null;
         }
 

@@ -9,7 +9,7 @@ internal static class GuardedBackup
 {
     /// <summary>Runs a backup. It must ask the lock once more before it writes its snapshot: a prune that ran meanwhile may have removed what the snapshot needs.</summary>
     /// <exception cref="HoldfastException"><c>hook.failed</c>, <c>lock.*</c>, or what the vault and the backup say.</exception>
-    public static async Task<T> RunAsync<T>(VaultRepository vault, HookCommands hooks, TimeProvider time, Func<VaultLock, CancellationToken, Task<T>> backup, CancellationToken cancellationToken)
+    public static async Task<T> RunAsync<T>(VaultRepository vault, HookCommands hooks, TimeProvider time, Func<VaultLock, CancellationToken, Task<T>> backup, Func<T, bool> isSuccess, CancellationToken cancellationToken)
     {
         await hooks.BeforeAsync(cancellationToken);
         var succeeded = false;
@@ -22,7 +22,7 @@ internal static class GuardedBackup
                 await vault.LoadIndexAsync(going);
                 return await backup(held, going);
             }, cancellationToken);
-            succeeded = true;
+            succeeded = isSuccess(done);
             return done;
         }
         finally

@@ -1,3 +1,4 @@
+using Holdfast.Protection.Coverage;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 
@@ -28,6 +29,12 @@ internal sealed class OpenDirectory(OpenDirectory? parent, int slot, string path
 
     /// <summary>Gets what is known of its entries, once the walk has read that.</summary>
     public PreviousDirectory Previous { get; set; } = PreviousDirectory.None;
+
+    /// <summary>Gets or sets whether any of its entries is a source or contains one.</summary>
+    public bool LeadsToSources { get; set; }
+
+    /// <summary>Gets or sets the tallies of the sources that contain it, once they are needed.</summary>
+    public SourceTally[]? Tallies { get; set; }
 
     /// <summary>Makes a place for the next entry.</summary>
     public int AddSlot()

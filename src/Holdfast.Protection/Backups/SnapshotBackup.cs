@@ -1,9 +1,11 @@
-using Holdfast.Protection.Patterns;
+using Holdfast.Protection.Coverage;
+using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Backups;
 
@@ -20,21 +22,26 @@ public sealed class SnapshotBackup(VaultRepository vault, TimeProvider time)
     /// <summary>Backs up, and returns the snapshot (not saved with a dry run) with what was counted.</summary>
     /// <exception cref="HoldfastException"><c>backup.*</c>, <c>lock.*</c>, <c>snapshot.*</c>, <c>hook.failed</c>, or what the vault says.</exception>
     public Task<(Snapshot Snapshot, BackupResult Result)> RunAsync(SnapshotRequest request, CancellationToken cancellationToken) =>
-        GuardedBackup.RunAsync(vault, request.Hooks, time, (held, going) => RunLockedAsync(request, held, going), cancellationToken);
+        GuardedBackup.RunAsync(vault, request.Hooks, time, (held, going) => RunLockedAsync(request, held, going), static done => !done.Snapshot.Facts.IsIncomplete, cancellationToken);
 
     private async Task<(Snapshot Snapshot, BackupResult Result)> RunLockedAsync(SnapshotRequest request, VaultLock held, CancellationToken cancellationToken)
     {
         var begun = time.GetLocalNow();
         var paths = request.Stream is null
-            ? request.Trees.Sources.Select(source => AbsoluteOf(source.Path)).ToList()
+            ? request.Trees.Sources.Select(source => BytePaths.Absolute(source.Path)).ToList()
             : ["/" + request.StreamName.TrimStart('/')];
-        var parent = request.Force || request.Stream is not null ? null : await ParentAsync(request, paths, request.Time ?? begun, cancellationToken);
+        var snapshots = request.Stream is null ? await SnapshotFiles.ListAsync(vault, (_, _) => { }, cancellationToken) : [];
+        var earlier = snapshots.Where(other => other.Time <= (request.Time ?? begun) && other.Hostname == request.Host).ToList();
+        var parent = request.Force || request.Stream is not null ? null
+            : request.Parent is { } name ? SnapshotChoice.Parse(name).Find(snapshots, SnapshotFilter.All)
+            : LatestOf(earlier, paths);
+        var trees = request.Trees with { Sources = [.. request.Trees.Sources.Select(source => source.FollowTrailingSlash())] };
 
         IBlobSink sink = request.DryRun ? new RehearsalSink(vault) : vault;
         var backup = _backup = new TreeBackup(vault, sink, new Chunker(vault.Config.ChunkerPolynomial), time);
         var result = request.Stream is { } stream
             ? await backup.RunAsync(stream, request.StreamName, request.Trees, cancellationToken)
-            : await backup.RunAsync(request.Trees with { Parent = parent?.Tree, ParentBegan = parent?.Began }, cancellationToken);
+            : await backup.RunAsync(trees with { Parent = parent?.Tree, ParentBegan = parent?.Began }, cancellationToken);
 
         var snapshot = NewSnapshot.Of(request.Time ?? begun, result.Tree, parent) with
         {
@@ -45,20 +52,24 @@ public sealed class SnapshotBackup(VaultRepository vault, TimeProvider time)
             Summary = result.Counts.ToSummary(begun, time.GetLocalNow()),
             Facts = request.Facts with
             {
-                Type = parent is null ? SnapshotType.Full : SnapshotType.Incremental, IsIncomplete = !result.IsComplete, DeltaBytes = result.Counts.AddedBytes, UsedBytes = result.Counts.ProcessedBytes,
+                Type = parent is null ? SnapshotType.Full : SnapshotType.Incremental, DeltaBytes = result.Counts.AddedBytes, UsedBytes = result.Counts.ProcessedBytes,
             },
         };
+        var findings = request.Stream is not null && result.Counts.ProcessedBytes == 0 && !request.AllowEmpty
+            ? [new SourceFinding(paths[0], "is empty: the input had no data", IsMissed: true)]
+            : await SourceAudit.RunAsync(vault, result, earlier, request.AllowEmpty, cancellationToken);
+        foreach (var finding in findings) request.OnFinding?.Invoke(finding);
+        snapshot = SourceAudit.Mark(snapshot, result, findings);
         if (request.DryRun) return (snapshot, result);
         await held.EnsureHeldAsync(cancellationToken);
         return (await SnapshotFiles.SaveAsync(vault, snapshot, cancellationToken), result);
     }
 
-    private async Task<Snapshot?> ParentAsync(SnapshotRequest request, List<string> paths, DateTimeOffset notAfter, CancellationToken cancellationToken)
+    // A snapshot that missed everything would make the next backup read every file again.
+    private static Snapshot? LatestOf(List<Snapshot> snapshots, List<string> paths)
     {
-        var snapshots = await SnapshotFiles.ListAsync(vault, (_, _) => { }, cancellationToken);
-        if (request.Parent is { } name) return SnapshotChoice.Parse(name).Find(snapshots, SnapshotFilter.All);
-        return snapshots.LastOrDefault(snapshot => snapshot.Time <= notAfter && snapshot.Hostname == request.Host && snapshot.Paths.Order(StringComparer.Ordinal).SequenceEqual(paths.Order(StringComparer.Ordinal)));
+        var recorded = paths.Select(ByteText.ToRecorded).Order(StringComparer.Ordinal).ToList();
+        return snapshots.FindLast(snapshot =>
+            snapshot.Facts.MissedSources.Count < paths.Count && snapshot.Paths.Order(StringComparer.Ordinal).SequenceEqual(recorded));
     }
-
-    private static string AbsoluteOf(string path) => PathParts.Clean(path.StartsWith('/') ? path : Directory.GetCurrentDirectory() + "/" + path);
 }

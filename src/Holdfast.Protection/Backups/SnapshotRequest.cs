@@ -1,3 +1,4 @@
+using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Hooks;
 using Holdfast.Vault.Snapshots;
 
@@ -28,6 +29,12 @@ public sealed record SnapshotRequest
 
     /// <summary>Gets whether everything is read, whatever was saved before.</summary>
     public bool Force { get; init; }
+
+    /// <summary>Gets whether a source without data is intended.</summary>
+    public bool AllowEmpty { get; init; }
+
+    /// <summary>Gets the callback for each source from which no data was saved.</summary>
+    public Action<SourceFinding>? OnFinding { get; init; }
 
     /// <summary>Gets whether nothing is written.</summary>
     public bool DryRun { get; init; }

@@ -16,7 +16,7 @@ internal static class StreamNodes
     public static Nested Nest(string fileName, IReadOnlyList<BlobId> content, ulong size, DateTimeOffset at, TimeZoneInfo zone)
     {
         var names = PathParts.Clean("/" + fileName).Split('/', StringSplitOptions.RemoveEmptyEntries);
-        if (names.Length == 0) throw new HoldfastException(ErrorKind.Invalid, "backup.file-name", $"'{fileName}' is no file name.", "Name the file with --stdin-filename.");
+        if (names.Length == 0) throw new HoldfastException(ErrorKind.Invalid, "backup.file-name", $"'{fileName}' is not a valid file name.", "Name the file with --stdin-filename.");
         var modified = NodeTime.In(zone, at.ToUnixTimeSeconds(), (int)(at.Ticks % TimeSpan.TicksPerSecond) * 100);
         var basis = new Node { Name = "", Type = NodeType.File, ModifiedAt = modified, AccessedAt = modified, ChangedAt = modified, Uid = LibC.geteuid(), Gid = LibC.getegid() };
         return Wrap(names.Length - 1, basis with { Name = names[^1], Mode = NodeMode.FromLinux(0x81A4), Size = size, Content = content });

@@ -52,9 +52,9 @@ public sealed class TreeBackup(IBlobSource source, IBlobSink sink, Chunker chunk
 
         foreach (var task in beside.Where(task => task.IsFaulted)) await task;
         cancellationToken.ThrowIfCancellationRequested();
-        var tree = run.RootTree ?? throw new HoldfastException(ErrorKind.Invalid, "backup.empty", "Nothing was left to back up.", "See what is excluded, and what the issues say.");
+        var tree = run.RootTree ?? throw new HoldfastException(ErrorKind.Invalid, "backup.empty", "Every source was excluded or unreadable.", "Check the exclude options and the warnings above.");
         await sink.FlushAsync(cancellationToken);
-        return new(tree, run.Counts, run.IsComplete);
+        return new(tree, run.Counts, run.IsComplete) { Coverage = run.Coverage };
 
         // The first that fails ends the others, and its error is the one that counts.
         async Task Guard(Func<Task> part)

@@ -11,15 +11,17 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
 {
     private readonly SourceFilter _filter = run.Request.Filter;
     private readonly Dictionary<string, ulong> _devices = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, NodeType> _sourceTypes = new(StringComparer.Ordinal);
 
     public async Task RunAsync(OpenDirectory root, CancellationToken cancellationToken)
     {
         try
         {
             var sources = SourceTree.Of(run.Request.Sources.Where(IsThere));
+            run.Coverage.Begin(run.Request.Sources, _sourceTypes, sources);
             if (_filter.OneFileSystem)
             {
-                foreach (var item in run.Request.Sources.Where(source => TryStat(source.ReadFrom, out _))) _devices[AbsoluteOf(item.Path)] = FileStat.Of(LinuxPath.Of(item.ReadFrom)).Device;
+                foreach (var item in run.Request.Sources.Where(source => _sourceTypes.ContainsKey(source.Path))) _devices[AbsoluteOf(item.Path)] = FileStat.Of(LinuxPath.Of(item.ReadFrom)).Device;
             }
 
             await WalkTopAsync(sources, root, run.Request.Parent, isFinished: false, cancellationToken);
@@ -32,28 +34,21 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
 
     private bool IsThere(BackupSource source)
     {
-        if (TryStat(source.ReadFrom, out var error)) return true;
-        run.Report(source.Path, FileIssueKind.Unreadable, error!.Message);
-        return false;
-    }
-
-    private static bool TryStat(string path, out LinuxError? error)
-    {
         try
         {
-            FileStat.Of(LinuxPath.Of(path));
-            error = null;
+            _sourceTypes[source.Path] = FileStat.Of(LinuxPath.Of(source.ReadFrom)).Type;
             return true;
         }
-        catch (LinuxError refused)
+        catch (LinuxError error)
         {
-            error = refused;
+            run.Report(source.Path, FileIssueKind.Unreadable, error.Message);
             return false;
         }
     }
 
     private async ValueTask WalkTopAsync(SourceTree tree, OpenDirectory directory, BlobId? before, bool isFinished, CancellationToken cancellationToken)
     {
+        directory.LeadsToSources = true;
         run.State.Open(directory);
         var previous = directory.Previous = await run.PreviousAsync(directory.Path, before, isFinished, cancellationToken);
         foreach (var (name, entry) in tree.Entries)
@@ -62,8 +57,14 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
             if (entry.Source is { } source)
             {
                 var recorded = AbsoluteOf(source.Path);
-                if (IsInTaggedDirectory(AbsoluteOf(source.ReadFrom))) await run.CompleteAsync(directory, slot, null, cancellationToken);
-                else await VisitAsync(directory, slot, name, LinuxPath.Of(source.ReadFrom), recorded, DeviceOf(recorded), parentIsOnSource: false, await run.PreviousOfAsync(source, recorded, previous, cancellationToken), null, cancellationToken);
+                if (IsInTaggedDirectory(AbsoluteOf(source.ReadFrom)))
+                {
+                    run.Coverage.Excluded(directory, name);
+                    await run.CompleteAsync(directory, slot, null, cancellationToken);
+                    continue;
+                }
+
+                await VisitAsync(directory, slot, name, LinuxPath.Of(source.ReadFrom), recorded, DeviceOf(recorded), parentIsOnSource: false, await run.PreviousOfAsync(source, recorded, previous, cancellationToken), null, cancellationToken);
                 continue;
             }
 
@@ -94,10 +95,12 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
         Node? node = null;
         try
         {
-            if (seen is not null || !_filter.LeavesOut(recorded))
+            if (seen is null && _filter.LeavesOut(recorded)) run.Coverage.Matched(directory, name);
+            else
             {
                 var stat = seen?.Stat ?? FileStat.Of(path);
-                if (!_filter.LeavesOut(stat, device, parentIsOnSource))
+                if (_filter.LeavesOut(stat, device, parentIsOnSource)) run.Coverage.Excluded(directory, name);
+                else
                 {
                     if (stat.Type == NodeType.Directory)
                     {
@@ -126,6 +129,7 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
         catch (LinuxError error)
         {
             run.Report(recorded, error);
+            run.Coverage.Failed(directory, name);
         }
 
         await run.CompleteAsync(directory, slot, node, cancellationToken);
@@ -144,6 +148,7 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
         var previous = directory.Previous = await run.PreviousAsync(directory.Path, above.Find(name)?.Subtree, above.IsResumed(name), cancellationToken);
         run.ExpectAfter(previous, null, cancellationToken);
         var tags = TagsOf(path);
+        if (tags.Count > 0) run.Coverage.Excluded(parent, name);
         for (var at = 0; at < names.Count; at++)
         {
             var entry = names[at];
@@ -176,7 +181,7 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
         if (previous.Find(name) is not { } before || !run.IsUnchanged(stat, before, previous)) return null;
         if (!run.Has(before.Content!))
         {
-            run.Report(path.Text, FileIssueKind.ContentMissing, "Parts of its content are not in the vault any more; it is read again.");
+            run.Report(path.Text, FileIssueKind.ContentMissing, "Some of its data is missing from the vault; reading the file again.");
             return null;
         }
 
@@ -211,5 +216,5 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
         }
     }
 
-    private static string AbsoluteOf(string path) => path.StartsWith('/') ? PathParts.Clean(path) : PathParts.Clean(Directory.GetCurrentDirectory() + "/" + path);
+    private static string AbsoluteOf(string path) => BytePaths.Absolute(path);
 }

@@ -15,21 +15,21 @@ public sealed record ChangeMap(RangeSet? Changed, string? Reason)
     /// <param name="after">The copy that is backed up now.</param>
     public static ChangeMap Between(string folder, KeptState? before, KeptState after)
     {
-        if (before is null) return Unknown("the parent has no kept state");
+        if (before is null) return Unknown("the parent has no reference copy");
         try
         {
             var (one, two) = (Path.Combine(folder, before.Name), Path.Combine(folder, after.Name));
-            if (!File.Exists(one)) return Unknown($"the kept state {before.Name} is gone");
+            if (!File.Exists(one)) return Unknown($"the reference copy {before.Name} is gone");
             // Both stay open until both maps are read: an open file keeps its blocks, so none of them can be freed and used again meanwhile.
             using var first = File.OpenHandle(one, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             using var second = File.OpenHandle(two, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             var (then, now) = (LibC.Stat(first, one), LibC.Stat(second, two));
-            if (!Is(then, before)) return Unknown($"the kept state {before.Name} was written to or replaced since it was taken");
-            if (!Is(now, after)) return Unknown($"the kept state {after.Name} was written to or replaced since it was taken");
-            if ((then.DeviceMajor, then.DeviceMinor) != (now.DeviceMajor, now.DeviceMinor)) return Unknown("the two states are on different file systems");
+            if (!Is(then, before)) return Unknown($"the reference copy {before.Name} was modified or replaced");
+            if (!Is(now, after)) return Unknown($"the reference copy {after.Name} was modified or replaced");
+            if ((then.DeviceMajor, then.DeviceMinor) != (now.DeviceMajor, now.DeviceMinor)) return Unknown("the reference copies are on different file systems");
 
             var changed = ExtentComparison.Changed(ExtentMap.Read(first, one, (long)then.Size), ExtentMap.Read(second, two, (long)now.Size), (long)now.Size);
-            return Is(LibC.Stat(first, one), before) && Is(LibC.Stat(second, two), after) ? new(changed, null) : Unknown("a kept state was written to while the maps were read");
+            return Is(LibC.Stat(first, one), before) && Is(LibC.Stat(second, two), after) ? new(changed, null) : Unknown("a reference copy was modified during the comparison");
         }
         catch (Exception refused) when (refused is HoldfastException or IOException or UnauthorizedAccessException)
         {

@@ -23,13 +23,13 @@ internal static unsafe class ExtentMap
             {
                 var header = (Header*)buffer;
                 *header = new() { Start = (ulong)at, Length = (ulong)(length - at), Flags = Sync, Room = PerCall };
-                if (LibC.ioctl(file, LibC.FIEMAP, buffer) < 0) throw LibC.Failed($"The file system does not tell where '{path}' is on the disk", "map.unavailable", "Everything is read instead.");
+                if (LibC.ioctl(file, LibC.FIEMAP, buffer) < 0) throw LibC.Failed($"Cannot read the extent map of '{path}'", "map.unavailable", "Everything is read instead.");
                 if (header->Count == 0) break;
 
                 var entries = (Entry*)(buffer + sizeof(Header));
                 for (var i = 0; i < header->Count; i++) extents.Add(new((long)entries[i].Logical, (long)entries[i].Physical, (long)entries[i].Length, (ExtentFlags)entries[i].Flags));
                 var last = extents[^1];
-                if (last.End <= at) throw new HoldfastException(ErrorKind.Unavailable, "map.unavailable", $"The file system's map of '{path}' does not go on after byte {at}.", "Everything is read instead.");
+                if (last.End <= at) throw new HoldfastException(ErrorKind.Unavailable, "map.unavailable", $"The extent map of '{path}' ends early, at byte {at}.", "Everything is read instead.");
                 at = last.End;
                 if (last.Flags.HasFlag(ExtentFlags.Last)) break;
             }

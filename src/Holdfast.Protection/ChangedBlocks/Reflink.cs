@@ -29,7 +29,7 @@ internal static class Reflink
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "reflink.failed", $"'{copy}' cannot be made: {failed.Message}", "Make space, and look whether the folder may be written.", failed);
+            throw new HoldfastException(ErrorKind.Unavailable, "reflink.failed", $"Cannot create '{copy}': {failed.Message}", "Check the free space and the directory's permissions.", failed);
         }
     }
 
@@ -45,8 +45,8 @@ internal static class Reflink
         if (LibC.ioctl(to, LibC.FICLONE, from.DangerousGetHandle()) < 0)
         {
             throw Marshal.GetLastPInvokeError() is LibC.EOPNOTSUPP or LibC.ENOTTY or LibC.EINVAL or LibC.EXDEV
-                ? new HoldfastException(ErrorKind.Conflict, "reflink.unavailable", $"The file system of '{path}' cannot share blocks between files.", "XFS (made with reflink=1) and btrfs can.")
-                : LibC.Failed($"'{path}' cannot be copied by sharing its blocks", "reflink.failed");
+                ? new HoldfastException(ErrorKind.Conflict, "reflink.unavailable", $"The file system of '{path}' does not support reflinks.", "Use btrfs, or XFS with reflink=1.")
+                : LibC.Failed($"Cannot create a reflink of '{path}'", "reflink.failed");
         }
 
         RandomAccess.FlushToDisk(to);

@@ -42,13 +42,13 @@ public sealed record HookCommands
         {
             process.Kill(entireProcessTree: true);
             if (cancellationToken.IsCancellationRequested) throw;
-            throw new HoldfastException(ErrorKind.Conflict, "hook.timeout", $"The command '{command}' took longer than {Limit!.Value.TotalSeconds:0} s and was ended.", "See what it waits for, or give it more time.");
+            throw new HoldfastException(ErrorKind.Conflict, "hook.timeout", $"Command '{command}' timed out after {Limit!.Value.TotalSeconds:0} s and was killed.", "Check the command, or raise command-timeout.");
         }
 
         if (process.ExitCode == 0) return;
         // What it left running may hold its output open for ever.
         await Task.WhenAny(Task.WhenAll(error, output), Task.Delay(LastWords, TimeProvider.System, CancellationToken.None));
         var said = string.Concat(((Task<string>[])[error, output]).Where(text => text.IsCompletedSuccessfully).Select(text => text.Result)).Trim();
-        throw new HoldfastException(ErrorKind.Conflict, "hook.failed", $"The command '{command}' ended with {process.ExitCode}{(said.Length > 0 ? ": " + said : "")}", "Try it by hand.");
+        throw new HoldfastException(ErrorKind.Conflict, "hook.failed", $"Command '{command}' exited with code {process.ExitCode}{(said.Length > 0 ? ": " + said : "")}", "Run it manually to find the cause.");
     }
 }

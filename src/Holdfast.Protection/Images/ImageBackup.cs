@@ -25,7 +25,7 @@ public sealed class ImageBackup(IBlobSource source, IBlobSink sink, ImageBackupO
             if (!resume.IsOf(request.SourceState, request.Parent))
             {
                 throw new HoldfastException(ErrorKind.Conflict, "image.other-state",
-                    $"The backup was interrupted while it read '{resume.Source}' and continued {resume.Parent ?? "no image"}; this is '{request.SourceState}' and continues {request.Parent?.Tree.ToString() ?? "none"}.", "Begin anew, without the checkpoint.");
+                    $"The checkpoint is for source '{resume.Source}' with parent {resume.Parent ?? "no image"}, but this backup has source '{request.SourceState}' with parent {request.Parent?.Tree.ToString() ?? "none"}.", "Restart the backup without the checkpoint.");
             }
 
             parent = await StoredImage.OpenAsync(source, BlobId.TryParse(resume.Tree, out var tree) ? tree : default, cancellationToken);
@@ -54,7 +54,7 @@ public sealed class ImageBackup(IBlobSource source, IBlobSink sink, ImageBackupO
         var trust = request.Parent?.Info.MapTrust ?? new();
         var info = run.Info with
         {
-            MapTrust = believed is not null ? trust.Believed() : trust.ReadEverything(mismatches.IsEmpty ? null : $"the map of changed blocks missed {mismatches.TotalBytes} bytes, the first at {mismatches.Ranges[0]}"),
+            MapTrust = believed is not null ? trust.Believed() : trust.ReadEverything(mismatches.IsEmpty ? null : $"changed block tracking missed {mismatches.TotalBytes} bytes, the first at {mismatches.Ranges[0]}"),
         };
         var root = await run.SaveRootAsync(run.Segments, info, cancellationToken);
         await sink.FlushAsync(cancellationToken);

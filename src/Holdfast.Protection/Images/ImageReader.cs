@@ -53,7 +53,7 @@ public sealed class ImageReader(StoredImage image, IBlobSource source, int cache
         _segments.GetAsync(segment, token => image.LoadSegmentAsync(source, segment, token), cancellationToken);
 
     internal static HoldfastException Damaged(int segment, int blob, int expected, int actual) =>
-        new(ErrorKind.Conflict, "image.damaged", $"Blob {blob} of segment {segment} has {actual} bytes where the image has {expected}.", "Find out what else is damaged: holdfast vault check");
+        new(ErrorKind.Conflict, "image.damaged", $"Blob {blob} of segment {segment} has {actual} bytes; expected {expected}.", "Run 'holdfast vault check'.");
 
     private (int Segment, int Blob, int Within) PlaceOf(long offset)
     {

@@ -81,7 +81,7 @@ public sealed class ImageRestore(StoredImage image, IBlobSource source, int? wor
                     var id = blobs[first + i];
                     var content = there.AsSpan(at, size);
                     if (id.IsNone ? ZeroBlobs.IsZero(content) : BlobId.Of(content) == id) continue;
-                    throw new HoldfastException(ErrorKind.Conflict, "restore.differs", $"What was restored differs from the image at byte {start + at}.", "Look for errors of the disk (dmesg), and restore again.");
+                    throw new HoldfastException(ErrorKind.Conflict, "restore.differs", $"The restored data differs from the image at byte {start + at}.", "Check dmesg for disk errors, then restore again.");
                 }
             }
             finally

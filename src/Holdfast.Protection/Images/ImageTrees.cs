@@ -38,7 +38,7 @@ internal static class ImageTrees
     {
         var nodes = (await Tree.LoadAsync(source, tree, cancellationToken)).Nodes;
         var info = nodes.FirstOrDefault(node => node.Name == ImageInfo.FileName)?.Content
-            ?? throw new HoldfastException(ErrorKind.Invalid, "image.not-one", "This folder of the snapshot is not the image of a volume.", "List what is in it: holdfast ls");
+            ?? throw new HoldfastException(ErrorKind.Invalid, "image.not-one", "This snapshot directory is not a volume image.", "List the snapshot with 'holdfast ls'.");
         var segments = new List<BlobId>(nodes.Count);
         foreach (var node in nodes)
         {
@@ -56,5 +56,5 @@ internal static class ImageTrees
     private static Node Directory(string name, BlobId tree) => new() { Name = name, Type = NodeType.Directory, Mode = NodeMode.FromLinux(OwnerOnly), Subtree = tree };
 
     private static HoldfastException Damaged(string why) =>
-        new(ErrorKind.Conflict, "image.damaged", $"The image cannot be read: {why}.", "Find out what else is damaged: holdfast vault check");
+        new(ErrorKind.Conflict, "image.damaged", $"The image cannot be read: {why}.", "Run 'holdfast vault check'.");
 }

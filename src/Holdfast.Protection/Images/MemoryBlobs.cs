@@ -42,5 +42,5 @@ public sealed class MemoryBlobs : IBlobSink, IBlobSource
     /// <inheritdoc/>
     public Task<byte[]> LoadAsync(BlobKind kind, BlobId id, CancellationToken cancellationToken) =>
         _kept.TryGetValue((kind, id), out var content) || _written.TryGetValue((kind, id), out content) ? Task.FromResult(content)
-        : Task.FromException<byte[]>(new HoldfastException(ErrorKind.NotFound, "blob.missing", $"There is no blob {id}.", "Find out what else is missing: holdfast vault check"));
+        : Task.FromException<byte[]>(new HoldfastException(ErrorKind.NotFound, "blob.missing", $"There is no blob {id}.", "Run 'holdfast vault check'."));
 }

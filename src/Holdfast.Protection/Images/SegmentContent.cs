@@ -62,5 +62,5 @@ internal static class SegmentContent
     }
 
     private static HoldfastException Damaged(int segment) =>
-        new(ErrorKind.Conflict, "image.damaged", $"The content list of segment {segment} does not fit the image.", "Find out what else is damaged: holdfast vault check");
+        new(ErrorKind.Conflict, "image.damaged", $"The blob list of segment {segment} does not match the image layout.", "Run 'holdfast vault check'.");
 }

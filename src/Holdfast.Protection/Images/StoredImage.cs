@@ -35,8 +35,8 @@ public sealed class StoredImage
         foreach (var part in parts) bytes.AddRange(await source.LoadAsync(BlobKind.Data, part, cancellationToken));
         var info = Parse([.. bytes]);
         // The next backup of the chain opens this file, and removes it when it is done.
-        if (info.State is { } state && !SnapshotName.TryParse(state.Name, out _)) throw new HoldfastException(ErrorKind.Conflict, "image.damaged", $"The image's {ImageInfo.FileName} names a kept state '{ByteText.ToPrintable(state.Name)}', which none can have.", "Find out who wrote this snapshot, and back the volume up anew.");
-        if (info.Layout.Segments != segments.Length) throw new HoldfastException(ErrorKind.Conflict, "image.damaged", $"The image has {segments.Length} segments where {info.Layout.Segments} are its length.", "Find out what else is damaged: holdfast vault check");
+        if (info.State is { } state && !SnapshotName.TryParse(state.Name, out _)) throw new HoldfastException(ErrorKind.Conflict, "image.damaged", $"The image's {ImageInfo.FileName} has an invalid reference copy name, '{ByteText.ToPrintable(state.Name)}'.", "Check where this snapshot came from, and back up the volume again.");
+        if (info.Layout.Segments != segments.Length) throw new HoldfastException(ErrorKind.Conflict, "image.damaged", $"The image has {segments.Length} segments; expected {info.Layout.Segments}.", "Run 'holdfast vault check'.");
         return new(tree, info, segments);
     }
 
@@ -52,13 +52,13 @@ public sealed class StoredImage
         try
         {
             var info = JsonSerializer.Deserialize(json, ImageJson.Default.ImageInfo) ?? throw new JsonException();
-            if (info.Version > 1) throw new HoldfastException(ErrorKind.Conflict, "image.too-new", $"The image has version {info.Version}; this Holdfast knows 1.", "Update Holdfast.");
+            if (info.Version > 1) throw new HoldfastException(ErrorKind.Conflict, "image.too-new", $"The image has format version {info.Version}; only version 1 is supported.", "Update Holdfast.");
             // Lengths that no image has are refused here too.
             return info is { Layout.Segments: >= 0, MapTrust: not null, State: null or { Name: not null } } ? info : throw new JsonException();
         }
         catch (Exception malformed) when (malformed is JsonException or OverflowException or HoldfastException { Code: "image.bad-layout" })
         {
-            throw new HoldfastException(ErrorKind.Conflict, "image.damaged", $"The image's {ImageInfo.FileName} is malformed.", "Find out what else is damaged: holdfast vault check", malformed);
+            throw new HoldfastException(ErrorKind.Conflict, "image.damaged", $"The image's {ImageInfo.FileName} is malformed.", "Run 'holdfast vault check'.", malformed);
         }
     }
 }

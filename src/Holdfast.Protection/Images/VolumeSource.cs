@@ -50,12 +50,12 @@ public sealed class VolumeSource : IImageSource
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw new HoldfastException(ErrorKind.NotFound, "volume.not-found", $"There is no '{path}'.", "List what there is: holdfast volumes", missing);
+            throw new HoldfastException(ErrorKind.NotFound, "volume.not-found", $"'{path}' does not exist.", "List volumes with 'holdfast volumes'.", missing);
         }
         catch (UnauthorizedAccessException refused)
         {
             file?.Dispose();
-            throw new HoldfastException(ErrorKind.Forbidden, "volume.unreadable", $"'{path}' may not be read by this user.", "Run as root, or as a member of the group 'disk'.", refused);
+            throw new HoldfastException(ErrorKind.Forbidden, "volume.unreadable", $"Permission denied reading '{path}'.", "Run as root, or as a member of the group 'disk'.", refused);
         }
         catch
         {
@@ -93,13 +93,13 @@ public sealed class VolumeSource : IImageSource
             for (var done = 0; done < buffer.Length;)
             {
                 var read = RandomAccess.Read(_file, buffer[done..], offset + done);
-                if (read == 0) throw new EndOfStreamException("It ends there.");
+                if (read == 0) throw new EndOfStreamException("Unexpected end of file.");
                 done += read;
             }
         }
         catch (IOException failed)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "volume.unreadable", $"'{_path}' cannot be read at byte {offset}: {failed.Message}", "Look for errors of the disk: dmesg", failed);
+            throw new HoldfastException(ErrorKind.Unavailable, "volume.unreadable", $"'{_path}' cannot be read at byte {offset}: {failed.Message}", "Check dmesg for disk errors.", failed);
         }
 
         if (_hasFreeBlocks) ClearFree(place, buffer);
@@ -111,7 +111,7 @@ public sealed class VolumeSource : IImageSource
     internal static unsafe long DeviceLength(SafeFileHandle file, string path)
     {
         ulong length;
-        return LibC.ioctl(file, LibC.BLKGETSIZE64, &length) == 0 ? (long)length : throw LibC.Failed($"The length of '{path}' cannot be found out");
+        return LibC.ioctl(file, LibC.BLKGETSIZE64, &length) == 0 ? (long)length : throw LibC.Failed($"Cannot determine the size of '{path}'");
     }
 
     // What was deleted is no part of the volume: not even where it shares a blob with something that is.
@@ -138,11 +138,11 @@ public sealed class VolumeSource : IImageSource
                 var errno = Marshal.GetLastPInvokeError();
                 if (errno == LibC.ENXIO) break; // Nothing but a hole until the end.
                 if (errno == LibC.EINVAL) return RangeSet.All(length); // A file system that does not know.
-                throw LibC.Failed($"The holes of '{path}' cannot be found", "volume.unreadable");
+                throw LibC.Failed($"Cannot find the sparse regions of '{path}'", "volume.unreadable");
             }
 
             var end = LibC.lseek(file, start, LibC.SeekHole);
-            if (end < 0) throw LibC.Failed($"The holes of '{path}' cannot be found", "volume.unreadable");
+            if (end < 0) throw LibC.Failed($"Cannot find the sparse regions of '{path}'", "volume.unreadable");
             ranges.Add(ByteRange.Between(start, Math.Min(end, length)));
             at = end;
         }

@@ -44,7 +44,7 @@ public sealed class VolumeTarget : IImageTarget
         for (var done = 0; done < buffer.Length;)
         {
             var read = RandomAccess.Read(_file, buffer[done..], offset + done);
-            if (read == 0) throw new HoldfastException(ErrorKind.Conflict, "volume.unreadable", $"'{_path}' ends at byte {offset + done}.", "Somebody shortened it: restore again.");
+            if (read == 0) throw new HoldfastException(ErrorKind.Conflict, "volume.unreadable", $"'{_path}' ends at byte {offset + done}.", "It was truncated during the restore. Restore again.");
             done += read;
         }
     }
@@ -102,7 +102,7 @@ public sealed class VolumeTarget : IImageTarget
         if (descriptor < 0)
         {
             throw System.Runtime.InteropServices.Marshal.GetLastPInvokeError() == LibC.EBUSY
-                ? new HoldfastException(ErrorKind.Conflict, "volume.in-use", $"'{path}' is mounted or otherwise in use.", "Unmount it first; what is on it will be replaced.")
+                ? new HoldfastException(ErrorKind.Conflict, "volume.in-use", $"'{path}' is mounted or otherwise in use.", "Unmount it first. The restore replaces its contents.")
                 : LibC.Failed($"'{path}' cannot be written", "volume.unwritable");
         }
 
@@ -110,9 +110,9 @@ public sealed class VolumeTarget : IImageTarget
         var there = VolumeSource.DeviceLength(file, path);
         if (there >= length) return new(file, path, isEmpty: false);
         file.Dispose();
-        throw new HoldfastException(ErrorKind.Invalid, "volume.too-small", $"'{path}' has {there} bytes and the image {length}.", "Choose a larger device.");
+        throw new HoldfastException(ErrorKind.Invalid, "volume.too-small", $"'{path}' has {there} bytes, but the image needs {length}.", "Choose a larger device.");
     }
 
     private static HoldfastException Unwritable(string path, Exception why) =>
-        new(ErrorKind.Unavailable, "volume.unwritable", $"'{path}' cannot be written: {why.Message}", "Make space or choose another target, and restore again: what is there already is kept.", why);
+        new(ErrorKind.Unavailable, "volume.unwritable", $"'{path}' cannot be written: {why.Message}", "Free some space or choose another target, then run the restore again to resume it.", why);
 }

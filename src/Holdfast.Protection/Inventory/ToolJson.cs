@@ -15,7 +15,7 @@ internal static class ToolJson
         }
         catch (Exception malformed) when (malformed is JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "inventory.unreadable", $"What '{tool}' says cannot be understood: {malformed.Message}", "Update util-linux: 2.33 and later are known.", malformed);
+            throw new HoldfastException(ErrorKind.Unavailable, "inventory.unreadable", $"Cannot parse the output of '{tool}': {malformed.Message}", "Install util-linux 2.33 or later.", malformed);
         }
     }
 

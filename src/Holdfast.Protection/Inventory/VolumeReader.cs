@@ -28,7 +28,7 @@ public static class VolumeReader
         }
         catch (OperationCanceledException) when (patience.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "inventory.timeout", $"A file system of this machine did not answer within {Patience.TotalSeconds:0} s.", "Look for a network file system whose server is gone: findmnt --real");
+            throw new HoldfastException(ErrorKind.Unavailable, "inventory.timeout", $"A mounted file system did not respond within {Patience.TotalSeconds:0} s.", "Look for an unreachable network mount with 'findmnt --real'.");
         }
     }
 

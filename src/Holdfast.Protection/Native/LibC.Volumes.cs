@@ -41,20 +41,20 @@ internal static unsafe partial class LibC
     public static uint FileSystemOf(string path)
     {
         var result = stackalloc long[16]; // struct statfs has 120 bytes and begins with its type.
-        return statfs(path, result) == 0 ? (uint)result[0] : throw Failed($"'{path}' cannot be looked at");
+        return statfs(path, result) == 0 ? (uint)result[0] : throw Failed($"Cannot access '{path}'");
     }
 
     public static Statx Stat(string path)
     {
         Statx result;
-        return statx(AtCurrentDirectory, path, 0, BasicStats, &result) == 0 ? result : throw Failed($"'{path}' cannot be looked at");
+        return statx(AtCurrentDirectory, path, 0, BasicStats, &result) == 0 ? result : throw Failed($"Cannot access '{path}'");
     }
 
     public static Statx Stat(SafeFileHandle file, string path)
     {
         Statx result;
         byte none = 0;
-        return statx(file, &none, AtEmptyPath, BasicStats, &result) == 0 ? result : throw Failed($"'{path}' cannot be looked at");
+        return statx(file, &none, AtEmptyPath, BasicStats, &result) == 0 ? result : throw Failed($"Cannot access '{path}'");
     }
 
     /// <summary>What the last call that failed means, as an answer.</summary>

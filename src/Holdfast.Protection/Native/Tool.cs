@@ -58,9 +58,9 @@ internal static class Tool
         }
 
         var name = Path.GetFileName(start.FileName);
-        throw new HoldfastException(ErrorKind.Unavailable, "tool.missing", $"There is no '{name}' on this machine.", $"Install the package that has {name}.");
+        throw new HoldfastException(ErrorKind.Unavailable, "tool.missing", $"'{name}' is not installed.", $"Install the package that provides {name}.");
     }
 
     private static string LastLine(params string[] texts) =>
-        texts.SelectMany(text => text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).TakeLast(1)).FirstOrDefault() ?? "it said nothing";
+        texts.SelectMany(text => text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).TakeLast(1)).FirstOrDefault() ?? "no output";
 }

@@ -15,7 +15,7 @@ public sealed record DirectoryTag(string FileName, string Header)
         var colon = text.IndexOf(':', StringComparison.Ordinal);
         var name = colon < 0 ? text : text[..colon];
         return name.Length == 0
-            ? throw new HoldfastException(ErrorKind.Invalid, "pattern.invalid", $"'{text}' names no file.", "Write the file's name, and after a colon what it begins with.")
+            ? throw new HoldfastException(ErrorKind.Invalid, "pattern.invalid", $"'{text}' has no file name.", "Use NAME or NAME:HEADER.")
             : new(name, colon < 0 ? "" : text[(colon + 1)..]);
     }
 

@@ -6,6 +6,16 @@ public static class PathParts
     /// <summary>Whether a path is a folder or in it. Both are clean, or the folder ends in a slash.</summary>
     public static bool IsIn(string path, string folder) => path == folder || path.StartsWith(folder.TrimEnd('/') + "/", StringComparison.Ordinal);
 
+    /// <summary>The directory that contains a clean absolute path; the root for the root itself.</summary>
+    public static string Parent(string path) => path.LastIndexOf('/') is > 0 and var slash ? path[..slash] : "/";
+
+    /// <summary>A clean absolute path, followed by each directory above it.</summary>
+    public static IEnumerable<string> SelfAndAncestors(string path)
+    {
+        for (; path != "/"; path = Parent(path)) yield return path;
+        yield return "/";
+    }
+
     /// <summary>Without <c>.</c>, <c>..</c> and doubled slashes, as far as that can be said from the text alone.</summary>
     public static string Clean(string path)
     {

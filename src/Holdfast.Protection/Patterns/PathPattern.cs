@@ -32,7 +32,7 @@ public sealed class PathPattern
         foreach (var part in parts)
         {
             if (!part.IsAnyDepth && !part.IsPlain && !Wildcard.IsValid(part.Text))
-                throw new HoldfastException(ErrorKind.Invalid, "pattern.invalid", $"'{text}' is no pattern.", "Close the bracket, or write a backslash before what is meant as it is.");
+                throw new HoldfastException(ErrorKind.Invalid, "pattern.invalid", $"'{text}' is not a valid pattern.", "Close the bracket, or escape special characters with a backslash.");
         }
 
         return new(text, parts, isNegated);

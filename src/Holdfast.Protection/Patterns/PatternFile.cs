@@ -1,4 +1,6 @@
 using System.Text;
+using Holdfast.Protection.Scanning;
+using Holdfast.Protection.Sources;
 
 namespace Holdfast.Protection.Patterns;
 
@@ -8,15 +10,31 @@ public static class PatternFile
 {
     /// <summary>Reads a file.</summary>
     /// <exception cref="HoldfastException"><c>pattern.file</c>: it cannot be read.</exception>
-    public static IReadOnlyList<string> Read(string path)
+    public static IReadOnlyList<string> Read(string path, Action<string> warn)
     {
         try
         {
-            return Parse(File.ReadAllText(path), Environment.GetEnvironmentVariable);
+            var text = ListEncoding.Decode(BytePaths.ReadAllBytes(path));
+            if (text.Contains('\0')) throw new IOException("it contains zero bytes.");
+            return [.. Parse(text, Variable).SelectMany(Readings)];
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "pattern.file", $"The patterns in '{path}' cannot be read: {refused.Message}", "Name a text file with a pattern in each line.", refused);
+            throw new HoldfastException(ErrorKind.Invalid, "pattern.file", $"Cannot read exclude file '{path}': {refused.Message}", "Use a UTF-8 text file with one pattern per line.", refused);
+        }
+
+        string? Variable(string name)
+        {
+            var value = Environment.GetEnvironmentVariable(name);
+            if (value is null) warn($"{path}: ${name} is not set and expands to nothing. Write $$ for a dollar sign.");
+            return value;
+        }
+
+        string[] Readings(string pattern)
+        {
+            if (ListEncoding.AsWindows1252(pattern) is not { } legacy) return [pattern];
+            warn($"{path}: a pattern is not UTF-8. It is applied both as raw bytes and as Windows-1252 ('{legacy}').");
+            return [pattern, legacy];
         }
     }
 

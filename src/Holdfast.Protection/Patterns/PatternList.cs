@@ -19,6 +19,9 @@ public sealed class PatternList
     /// <summary>Gets whether there are none.</summary>
     public bool IsEmpty => _patterns.Length == 0;
 
+    /// <summary>Gets the patterns as text, in lower case if case is ignored.</summary>
+    public IEnumerable<string> Texts => _patterns.Select(pattern => pattern.Original);
+
     /// <summary>Whether an absolute path is matched in the end, and whether something below it may be.</summary>
     public (bool Matches, bool MayMatchBelow) Match(string path)
     {

@@ -61,7 +61,7 @@ public sealed class SnapshotProof(VaultRepository vault, TimeProvider time)
                 case null: changed++; break;
                 case false:
                     differs++;
-                    request.OnFinding?.Invoke($"{file.Path}: it says that it did not change since the backup, and has another content: it or the vault is damaged.");
+                    request.OnFinding?.Invoke($"{file.Path}: the content differs from the backup although the metadata is unchanged. The file or the vault is damaged.");
                     break;
             }
         }
@@ -73,7 +73,7 @@ public sealed class SnapshotProof(VaultRepository vault, TimeProvider time)
     {
         Directory.CreateDirectory(scratch, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute); // It holds what the snapshot holds.
         if (new DriveInfo(scratch).AvailableFreeSpace is var free && free < bytes)
-            throw new HoldfastException(ErrorKind.Unavailable, "proof.no-room", $"{bytes} bytes are to be restored to '{scratch}', where {free} are free.", "Make room, name another scratch folder, or prove a sample.");
+            throw new HoldfastException(ErrorKind.Unavailable, "proof.no-room", $"Verification needs {bytes} bytes in '{scratch}', but only {free} are free.", "Free some space, choose another scratch directory, or set sample.");
     }
 
     // Not by .NET's own means, which do not find a file whose name is no Unicode text.

@@ -58,6 +58,7 @@ internal sealed class RestoreBatch(VaultRepository vault, TargetRoot target, Res
             var places = file.Existed ? Differing(file, cancellationToken) : All(file);
             if (places is null) return null;
             var kind = !file.Existed ? RestoreActionKind.Create : places.Count == 0 && !WasLonger(file) ? RestoreActionKind.Keep : RestoreActionKind.Update;
+            if (file.Found == FoundFile.Replaced) kind = RestoreActionKind.Update;
             if (file.Found == FoundFile.Shared)
             {
                 if (kind == RestoreActionKind.Keep && !HasMetadata(file)) kind = RestoreActionKind.Update;
@@ -114,7 +115,7 @@ internal sealed class RestoreBatch(VaultRepository vault, TargetRoot target, Res
         }
 
         if ((ulong)offset == file.Node.Size) return places;
-        Fail(file, $"Its blobs have {offset} bytes, its size is {file.Node.Size}.");
+        Fail(file, $"Its blobs total {offset} bytes, but its recorded size is {file.Node.Size}.");
         return null;
     }
 
@@ -141,7 +142,7 @@ internal sealed class RestoreBatch(VaultRepository vault, TargetRoot target, Res
     private bool TryFind(RestoredFile file, BlobId id, out PackedBlob blob)
     {
         if (vault.Index.TryFind(BlobKind.Data, id, out blob)) return true;
-        Fail(file, $"The vault does not have its blob {id.ToShortString()}.");
+        Fail(file, $"Blob {id.ToShortString()} is missing from the vault.");
         return false;
     }
 

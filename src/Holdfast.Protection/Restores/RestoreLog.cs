@@ -5,12 +5,24 @@ namespace Holdfast.Protection.Restores;
 /// <summary>Counts what a restore does, and tells of it.</summary>
 internal sealed class RestoreLog(RestoreRequest request, BackupMeter meter)
 {
-    private long _files, _bytes, _written, _deleted, _verified, _failures;
+    private long _files, _bytes, _written, _deleted, _verified, _failures, _overwritten, _preserved;
+
+    public IncludeMatches Matches { get; } = new(request.Selection);
 
     public RestoreResult Result => new(
-        Interlocked.Read(ref _files), Interlocked.Read(ref _bytes), Interlocked.Read(ref _written), Interlocked.Read(ref _deleted), Interlocked.Read(ref _verified), Interlocked.Read(ref _failures));
+        Interlocked.Read(ref _files), Interlocked.Read(ref _bytes), Interlocked.Read(ref _written), Interlocked.Read(ref _deleted), Interlocked.Read(ref _verified), Interlocked.Read(ref _failures))
+    {
+        Overwritten = Interlocked.Read(ref _overwritten), Preserved = Interlocked.Read(ref _preserved),
+        MatchedAny = Matches.Any, Unmatched = Matches.Unmatched,
+    };
 
-    public void Tell(string path, RestoreActionKind kind, long bytes) => request.OnAction?.Invoke(new(path, kind, bytes));
+    public void Tell(string path, RestoreActionKind kind, long bytes)
+    {
+        if (kind == RestoreActionKind.Update) Interlocked.Increment(ref _overwritten);
+        request.OnAction?.Invoke(new(path, kind, bytes));
+    }
+
+    public void AddPreserved() => Interlocked.Increment(ref _preserved);
 
     public void AddFile(long bytes)
     {

@@ -20,7 +20,7 @@ public sealed record RestoreRequest
 
     /// <summary>Gets where things are removed that are not in the snapshot.</summary>
     /// <value>The default is null: nowhere.</value>
-    public HeldDirectories? DeleteIn { get; init; }
+    public DeleteScope? DeleteIn { get; init; }
 
     /// <summary>Gets whether the files are read back and compared.</summary>
     public bool Verify { get; init; }

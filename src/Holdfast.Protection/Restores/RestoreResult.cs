@@ -7,4 +7,17 @@ namespace Holdfast.Protection.Restores;
 /// <param name="Deleted">The things removed.</param>
 /// <param name="VerifiedFiles">The files read back and found right.</param>
 /// <param name="Failures">The things that are not as they should be.</param>
-public sealed record RestoreResult(long Files, long Bytes, long WrittenBytes, long Deleted, long VerifiedFiles, long Failures);
+public sealed record RestoreResult(long Files, long Bytes, long WrittenBytes, long Deleted, long VerifiedFiles, long Failures)
+{
+    /// <summary>Gets how many existing files were changed or replaced.</summary>
+    public long Overwritten { get; init; }
+
+    /// <summary>Gets how many entries were not deleted because the backup had skipped them.</summary>
+    public long Preserved { get; init; }
+
+    /// <summary>Gets whether the selection matched any path.</summary>
+    public bool MatchedAny { get; init; }
+
+    /// <summary>Gets the include patterns that matched nothing.</summary>
+    public IReadOnlyList<string> Unmatched { get; init; } = [];
+}

@@ -1,4 +1,5 @@
 using Holdfast.Protection.Patterns;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Restores;
 
@@ -39,6 +40,16 @@ public sealed record RestoreSelection
         }
 
         if (!HasIncludes) return (true, true);
+        var exact = Include(path);
+        if (!ByteText.HasEscapes(path)) return exact;
+
+        // JSON cannot carry bytes that are not UTF-8, so the API names such a file as listings show it.
+        var listed = Include(ByteText.ToPrintable(path));
+        return (exact.IsSelected || listed.IsSelected, exact.Below || listed.Below);
+    }
+
+    private (bool IsSelected, bool Below) Include(string path)
+    {
         var plain = Includes.Match(path);
         var ignoring = IncludesIgnoringCase.Match(path);
         return (plain.Matches || ignoring.Matches, plain.MayMatchBelow || ignoring.MayMatchBelow);

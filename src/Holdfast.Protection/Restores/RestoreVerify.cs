@@ -39,15 +39,15 @@ internal sealed class RestoreVerify(VaultRepository vault, TargetRoot target, Re
         {
             using var file = target.Open(path, LibC.ReadOnly | LibC.NonBlocking);
             var stat = FileStat.Of(file);
-            if (stat.Type != NodeType.File || stat.Size != node.Size) return $"It should be a file of {node.Size} bytes.";
+            if (stat.Type != NodeType.File || stat.Size != node.Size) return $"Verification failed: expected a file of {node.Size} bytes.";
             var offset = 0L;
             foreach (var id in node.Content!)
             {
-                if (!vault.Index.TryFind(BlobKind.Data, id, out var blob)) return $"The vault does not have its blob {id.ToShortString()}.";
+                if (!vault.Index.TryFind(BlobKind.Data, id, out var blob)) return $"Blob {id.ToShortString()} is missing from the vault.";
                 var buffer = BlobMemory.Rent(blob.ContentLength);
                 try
                 {
-                    if (!ContentCheck.Has(file, offset, blob, buffer)) return $"What was written at byte {offset} reads back as something else.";
+                    if (!ContentCheck.Has(file, offset, blob, buffer)) return $"Verification failed: the content differs at byte {offset}.";
                 }
                 finally
                 {

@@ -15,6 +15,7 @@ internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, Res
     private readonly Dictionary<(ulong Device, ulong Inode, int Content), FirstName> _hardLinks = [];
     private readonly List<(LinuxPath Directory, string SnapshotPath, Node Node)> _laterLinks = [];
     private readonly HashSet<(ulong Device, ulong Inode)> _keptLinks = [];
+    private readonly ExtraFileRemover? _remover = target is null ? null : new(target, request, log);
     private RestoreBatch? _batch;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -23,7 +24,7 @@ internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, Res
         await EndBatchAsync(cancellationToken);
         foreach (var (directory, snapshotPath, node) in _laterLinks) Try(snapshotPath, () => Link(directory, snapshotPath, node));
         for (var at = _directories.Count - 1; at >= 0; at--) Finish(_directories[at]);
-        if (!request.DryRun && request.Sync && target!.Sync() is { } wrong) log.Report("/", FileIssueKind.Unreadable, $"Not all that was restored is on the disk: {wrong}");
+        if (!request.DryRun && request.Sync && target!.Sync() is { } wrong) log.Report("/", FileIssueKind.Unreadable, $"Could not flush the restored data to disk: {wrong}");
     }
 
     private async ValueTask WalkAsync(Frame frame, BlobId id, bool isWhole, CancellationToken cancellationToken)
@@ -46,15 +47,16 @@ internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, Res
             var snapshotPath = SnapshotPaths.Join(frame.SnapshotPath, node.Name);
             if (!NodeNames.IsSafe(node.Name) || !names.Add(node.Name))
             {
-                log.Report(frame.SnapshotPath, FileIssueKind.Unreadable, $"It has an entry with a name that none can have, or twice: '{ByteText.ToPrintable(node.Name)}'.");
+                log.Report(frame.SnapshotPath, FileIssueKind.Unreadable, $"Skipped an invalid or duplicate name: '{ByteText.ToPrintable(node.Name)}'.");
                 continue;
             }
 
             var (isSelected, below) = request.Selection.Select(snapshotPath);
+            if (isSelected) log.Matches.Add(snapshotPath);
             if (node.Type == NodeType.Directory)
             {
                 if (node.Subtree is not { } subtree || (!isSelected && !below)) continue;
-                var child = Held(new(frame.Path.Child(node.Name), snapshotPath, node, frame, IsMade: false));
+                var child = Held(new(frame.Path.Child(node.Name), snapshotPath, node, frame, IsMade: false) { IsSelected = isSelected });
                 if (isSelected && !Try(snapshotPath, () => Make(child))) continue;
                 if (below) await WalkAsync(child, subtree, isSelected, cancellationToken);
             }
@@ -65,12 +67,12 @@ internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, Res
             }
         }
 
-        if (frame.Held is not null && (isWhole || frame.Parent is null)) Delete(frame, frame.Held, names);
+        if (frame.Held is not null && (isWhole || frame.Parent is null)) Try(frame.SnapshotPath, () => Delete(frame, frame.Held, names));
     }
 
     private Frame Held(Frame frame)
     {
-        frame.Held = frame.Parent?.Held ?? (request.DeleteIn?.Paths.Contains(frame.SnapshotPath) == true ? frame : null);
+        frame.Held = frame.Parent?.Held ?? (request.DeleteIn?.Paths.Contains(ByteText.ToRecorded(frame.SnapshotPath)) == true ? frame : null);
         return frame;
     }
 
@@ -130,22 +132,22 @@ internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, Res
         // A file with other names is never written to: those may be somebody else's, or of another file of the snapshot. With several names there too it may be as it was.
         if (stat.Type == NodeType.File && node.Links > 1 && _keptLinks.Add((stat.Device, stat.Inode))) return FoundFile.Shared;
         MakeRoom(directory, node.Name, stat);
-        return FoundFile.None;
+        return FoundFile.Replaced;
     }
 
     private void MakeRoom(LinuxPath directory, string name, FileStat stat)
     {
-        if (request.DryRun) return;
-        if (stat.Type != NodeType.Directory) target!.Remove(directory, name);
-        else if (request.DeleteIn is not null) log.AddDeleted(target!.RemoveAll(directory, name));
-        else target!.Remove(directory, name, LibC.AtRemoveDirectory); // Only an empty one goes without being asked for.
+        var isDirectory = stat.Type == NodeType.Directory;
+        if (isDirectory && request.DeleteIn is not null && _remover!.Remove(directory, name)) return;
+        // A directory that still has entries stays, and the error says so.
+        if (!request.DryRun) target!.Remove(directory, name, isDirectory ? LibC.AtRemoveDirectory : 0);
     }
 
     private void MakeSpecial(Frame frame, string snapshotPath, Node node)
     {
         var directory = frame.Path;
         var path = directory.Child(node.Name);
-        var found = target?.TryStat(path);
+        var found = frame.IsNew ? null : target?.TryStat(path);
         // In a tree that is in use a link must not be gone for a moment because it is made anew as it was.
         var isThere = found is { } there && IsSameLink(directory, node, there);
         log.AddFile(0);
@@ -173,7 +175,7 @@ internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, Res
         if (!name.IsRestored)
         {
             // What is there in its place is another's content, and would take the place of this one's.
-            log.Report(snapshotPath, FileIssueKind.Unreadable, $"It is the same file as '{ByteText.ToPrintable(name.Directory.Child(name.Name).Text)}', which could not be restored.");
+            log.Report(snapshotPath, FileIssueKind.Unreadable, $"It is a hard link to '{ByteText.ToPrintable(name.Directory.Child(name.Name).Text)}', which could not be restored.");
             return;
         }
 
@@ -191,14 +193,28 @@ internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, Res
     {
         if (frame.IsMade) return;
         Make(frame.Parent!);
+        var found = frame.Parent!.IsNew ? null : target?.TryStat(frame.Path);
+        if (found is { Type: not NodeType.Directory })
+        {
+            if (!frame.IsSelected)
+            {
+                throw new LinuxError(LinuxError.NotDirectory, "mkdir",
+                    $"its parent '{ByteText.ToPrintable(frame.SnapshotPath)}' is a symlink or file in the target and was not selected. Restore to the real directory instead");
+            }
+
+            log.Tell(frame.SnapshotPath, RestoreActionKind.Update, 0);
+        }
+
         frame.IsMade = true;
+        frame.IsNew = found?.Type != NodeType.Directory;
         if (!request.DryRun)
         {
             frame.IsNew = target!.EnsureDirectory(frame.Parent!.Path, frame.Node!.Name);
             if (!frame.IsNew) target.Hold(frame.Path);
         }
 
-        _directories.Add(frame);
+        // An existing directory that only leads to the selection keeps its owner and mode.
+        if (frame.IsNew || frame.IsSelected) _directories.Add(frame);
     }
 
     /// <summary>Whether what is made in a directory gets an access control list from it. One that was made here has what its own gives, until it gets its metadata at the end.</summary>
@@ -216,33 +232,26 @@ internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, Res
 
     private void Delete(Frame frame, Frame held, HashSet<string> names)
     {
-        if (target is null || !frame.IsMade || target.TryStat(frame.Path.Text.Length == 0 ? LinuxPath.Of(".") : frame.Path) is null) return;
-        var extra = target.List(frame.Path).Where(name => !names.Contains(name) && MayGo(SnapshotPaths.Join(frame.SnapshotPath, name))).ToList();
+        if (target is null || !frame.IsMade || frame.IsNew || target.TryStat(frame.Path.Text.Length == 0 ? LinuxPath.Of(".") : frame.Path) is null) return;
+        var extra = target.List(frame.Path).Where(name => !names.Contains(name) && _remover!.MayRemove(frame.Path.Child(name))).ToList();
         if (extra.Count == 0) return;
         // A backup has an empty directory where it left out what was mounted, and where a disk was missing: that says nothing of what is there now.
         if (target.MountOf(frame.Path) != target.MountOf(held.Path))
         {
-            if (names.Count > 0) log.Report(frame.SnapshotPath, FileIssueKind.Unreadable, $"Another file system is mounted here: {Extra(extra.Count)} left. To have that removed too, restore this directory for itself.");
+            if (names.Count > 0) log.Report(frame.SnapshotPath, FileIssueKind.Unreadable, $"This is on another mount, so {Extra(extra.Count)} kept. To delete here, restore this directory separately.");
             return;
         }
 
         if (frame == held && names.Count == 0)
         {
-            log.Report(frame.SnapshotPath, FileIssueKind.Unreadable, $"The snapshot has nothing in it, as when a disk was not mounted: {Extra(extra.Count)} left. Remove it by hand if it shall go.");
+            log.Report(frame.SnapshotPath, FileIssueKind.Unreadable, $"The directory is empty in the snapshot, perhaps because a disk was not mounted, so {Extra(extra.Count)} kept. Delete manually if needed.");
             return;
         }
 
-        foreach (var name in extra)
-        {
-            var snapshotPath = SnapshotPaths.Join(frame.SnapshotPath, name);
-            log.Tell(snapshotPath, RestoreActionKind.Delete, 0);
-            if (!request.DryRun) Try(snapshotPath, () => log.AddDeleted(target.RemoveAll(frame.Path, name)));
-        }
+        foreach (var name in extra) Try(SnapshotPaths.Join(frame.SnapshotPath, name), () => _remover!.Remove(frame.Path, name));
     }
 
-    private bool MayGo(string snapshotPath) => request.Selection.Select(snapshotPath).IsSelected && !request.DeleteIn!.IsLeftOut(snapshotPath);
-
-    private static string Extra(int count) => count == 1 ? "one thing that is not in the snapshot was" : $"{count} things that are not in the snapshot were";
+    private static string Extra(int count) => count == 1 ? "1 extra entry was" : $"{count} extra entries were";
 
     private bool Try(string snapshotPath, Action action)
     {
@@ -273,6 +282,8 @@ internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, Res
     private sealed record Frame(LinuxPath Path, string SnapshotPath, Node? Node, Frame? Parent, bool IsMade)
     {
         public bool IsMade { get; set; } = IsMade;
+
+        public bool IsSelected { get; init; }
 
         /// <summary>Gets or sets whether what is made in it gets an access control list; null while nobody asked.</summary>
         public bool? GivesAccessList { get; set; }

@@ -14,6 +14,9 @@ internal enum FoundFile
 
     /// <summary>A file that has other names too: it may stay as it is, and is not written to.</summary>
     Shared,
+
+    /// <summary>Something that cannot be updated in place and is removed first.</summary>
+    Replaced,
 }
 
 /// <summary>A file whose content is being restored.</summary>
@@ -36,7 +39,7 @@ internal sealed class RestoredFile(LinuxPath directory, string snapshotPath, Nod
     public bool GetsAccessList => getsAccessList;
 
     /// <summary>Gets whether a file is there.</summary>
-    public bool Existed => Found != FoundFile.None;
+    public bool Existed => Found is FoundFile.Own or FoundFile.Shared;
 
     /// <summary>Gets or sets whether something of it could not be written: it is told once and left.</summary>
     public bool HasFailed { get; set; }

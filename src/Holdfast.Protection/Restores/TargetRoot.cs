@@ -28,7 +28,7 @@ internal sealed unsafe class TargetRoot : IDisposable
         }
         catch (LinuxError error)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "restore.target", $"'{path}' cannot be restored into: {error.Message}.", "Name a directory with --target.", error);
+            throw new HoldfastException(ErrorKind.Invalid, "restore.target", $"Cannot restore to '{path}': {error.Message}.", "Name a directory with --target.", error);
         }
     }
 
@@ -131,7 +131,7 @@ internal sealed unsafe class TargetRoot : IDisposable
             return 1;
         }
 
-        if (MountOf(path) != mount) throw new LinuxError(LinuxError.OtherMount, "remove", $"another file system is mounted on '{ByteText.ToPrintable(path.Text)}', and nothing of it is removed");
+        if (MountOf(path) != mount) throw new LinuxError(LinuxError.OtherMount, "remove", $"'{ByteText.ToPrintable(path.Text)}' is a mount point, so nothing in it was deleted");
         var removed = 1L;
         foreach (var entry in List(path)) removed += RemoveAll(path, entry, mount);
         Remove(directory, name, LibC.AtRemoveDirectory);

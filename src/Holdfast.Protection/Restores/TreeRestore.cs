@@ -22,16 +22,46 @@ public sealed class TreeRestore(VaultRepository vault, TimeProvider time)
         request.Selection.Validate();
         if (!request.DryRun) MakeTarget(request.Target);
         var log = new RestoreLog(request, Meter);
-        using var target = request.DryRun && !Directory.Exists(request.Target) ? null : TargetRoot.Open(request.Target);
+        using var target = request.DryRun && !BytePaths.IsDirectory(request.Target) ? null : TargetRoot.Open(request.Target);
         if (request.DeleteIn is not null && request.Selection.IsAll && target?.IsMachineRoot() == true)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "restore.delete-root", $"Everything would go to '{request.Target}', the root of this machine, and what is not in the snapshot would be removed there.",
-                "Say what is meant with --include or --exclude, restore to a directory of its own, or leave out --delete.");
+            throw new HoldfastException(ErrorKind.Invalid, "restore.delete-root", $"Refusing to restore a whole snapshot with --delete to '{request.Target}', the root directory.",
+                "Add --include or --exclude, choose another target, or omit --delete.");
         }
 
         await new RestoreWalk(vault, target, request, log, Meter).RunAsync(cancellationToken);
         if (request.Verify && !request.DryRun) await new RestoreVerify(vault, target!, request, log).RunAsync(cancellationToken);
         return log.Result;
+    }
+
+    /// <summary>Finds a file that a restore would overwrite, without changing anything. Null if there is none.</summary>
+    public async Task<string?> FindConflictAsync(RestoreRequest request, CancellationToken cancellationToken)
+    {
+        if (!BytePaths.IsDirectory(request.Target)) return null;
+        using (var target = TargetRoot.Open(request.Target))
+        {
+            if (target.List(LinuxPath.Of("")).Count == 0) return null;
+        }
+
+        string? conflict = null;
+        using var search = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        try
+        {
+            await RunAsync(request with { DryRun = true, DeleteIn = null, OnIssue = null, OnAction = Note }, search.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested && conflict is not null)
+        {
+            // One conflict is enough.
+        }
+
+        return conflict;
+
+        void Note(RestoreAction action)
+        {
+            if (action.Kind != RestoreActionKind.Update) return;
+            conflict ??= action.Path;
+            search.Cancel();
+        }
     }
 
     /// <summary>The tree of a path in a snapshot, to restore only that.</summary>
@@ -43,7 +73,7 @@ public sealed class TreeRestore(VaultRepository vault, TimeProvider time)
         {
             var node = (await Tree.LoadAsync(source, tree, cancellationToken)).Find(name);
             tree = node?.Subtree ?? throw new HoldfastException(ErrorKind.NotFound, "snapshot.path-not-found", $"The snapshot has no directory '{path}'.",
-                node is null ? "See what there is: holdfast ls" : $"'{ByteText.ToPrintable(name)}' is none; to restore only that, leave the path out: --include '{path}'.");
+                node is null ? "List the snapshot with 'holdfast ls'." : $"'{ByteText.ToPrintable(name)}' is not a directory. To restore one file, use --include '{path}'.");
         }
 
         return tree;
@@ -53,11 +83,11 @@ public sealed class TreeRestore(VaultRepository vault, TimeProvider time)
     {
         try
         {
-            Directory.CreateDirectory(path);
+            BytePaths.CreateDirectory(path);
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "restore.target", $"'{path}' cannot be made: {refused.Message}", "Name a directory with --target.", refused);
+            throw new HoldfastException(ErrorKind.Invalid, "restore.target", $"Cannot create '{path}': {refused.Message}", "Name a directory with --target.", refused);
         }
     }
 }

@@ -8,6 +8,8 @@ internal static class Glob
 {
     private const string Special = @"*?[\";
 
+    public static bool IsLiteral(string pattern) => !pattern.AsSpan().ContainsAny(Special);
+
     public static bool IsValid(string pattern) => pattern.Split('/').All(static part => Wildcard.IsValid(part));
 
     /// <summary>The paths, in the order of their bytes within each directory.</summary>
@@ -21,7 +23,7 @@ internal static class Glob
         return [.. from directory in directories from entry in NamesIn(directory) where Wildcard.Matches(name, entry) select PathParts.Clean(directory + "/" + entry)];
     }
 
-    private static bool Exists(string path)
+    public static bool Exists(string path)
     {
         try
         {

@@ -37,7 +37,7 @@ public sealed class Freeze : IAsyncDisposable
         var freeze = new Freeze(guard, note);
         try
         {
-            if (await guard.StandardOutput.ReadLineAsync(cancellationToken) != "ready") throw new HoldfastException(ErrorKind.Unavailable, "freeze.failed", $"The guard that would thaw '{mount}' did not start, so it was not frozen.");
+            if (await guard.StandardOutput.ReadLineAsync(cancellationToken) != "ready") throw new HoldfastException(ErrorKind.Unavailable, "freeze.failed", $"'{mount}' was not frozen, because the process that guarantees its thaw did not start.");
             await Task.Run(() => Apply(mount, LibC.FIFREEZE, $"'{mount}' cannot be frozen"), CancellationToken.None);
             return freeze;
         }
@@ -87,7 +87,7 @@ public sealed class Freeze : IAsyncDisposable
         {
             var stat = LibC.Stat(needed);
             if ((stat.DeviceMajor, stat.DeviceMinor) != (frozen.DeviceMajor, frozen.DeviceMinor)) continue;
-            throw new HoldfastException(ErrorKind.Conflict, "freeze.unsafe", $"'{mount}' cannot be frozen: it also holds '{needed}', which whoever would thaw it needs.", "Put the data on a volume of its own, or on btrfs, XFS or LVM, which need no freeze.");
+            throw new HoldfastException(ErrorKind.Conflict, "freeze.unsafe", $"'{mount}' cannot be frozen: it contains '{needed}', which is needed to thaw it.", "Move the data to a separate volume, or to btrfs, XFS or LVM, which need no freeze.");
         }
     }
 }

@@ -40,7 +40,7 @@ public sealed class FreezeNotes(string folder)
     /// <summary>Notes that something is about to be frozen. The note is locked for as long as it is open: when its process dies, however, it is nobody's.</summary>
     internal FileStream Write(string mount)
     {
-        var note = TryLock(Path.Combine(Folder, Guid.NewGuid().ToString("N")), FileMode.CreateNew) ?? throw new IOException($"A note cannot be made in '{Folder}'.");
+        var note = TryLock(Path.Combine(Folder, Guid.NewGuid().ToString("N")), FileMode.CreateNew) ?? throw new IOException($"Cannot record the freeze in '{Folder}'.");
         note.Write(System.Text.Encoding.UTF8.GetBytes(mount));
         note.Flush();
         return note;

@@ -76,8 +76,8 @@ public sealed class HeldTrees : IAsyncDisposable
         if (source == TreeSource.Live) return path;
         if (await WhyNotAsync(path, leftOut, cancellationToken) is { } why)
         {
-            if (source == TreeSource.Snapshot) throw new HoldfastException(ErrorKind.Conflict, "snapshot.unavailable", $"No volume snapshot can hold all of '{path}': {why}.", "Put what is in the way out, give it a job of its own, or set source: auto to read the files as they are.");
-            tell($"reads {path} as it is: {why}");
+            if (source == TreeSource.Snapshot) throw new HoldfastException(ErrorKind.Conflict, "snapshot.unavailable", $"A volume snapshot cannot cover all of '{path}': {why}.", "Exclude the other volume, back it up in a separate job, or set source: auto to read live files.");
+            tell($"reading live files in {path}: {why}");
             return path;
         }
 
@@ -97,7 +97,7 @@ public sealed class HeldTrees : IAsyncDisposable
         }
         catch (HoldfastException unable) when (source == TreeSource.Auto && unable.Code.StartsWith("tool.", StringComparison.Ordinal))
         {
-            tell($"reads {subvolume} as it is: {unable.Message}");
+            tell($"reading live files in {subvolume}: {unable.Message}");
             return null;
         }
     }
@@ -105,7 +105,7 @@ public sealed class HeldTrees : IAsyncDisposable
     /// <summary>Why a snapshot would lack a part of a tree; null when it would not. What is another volume is an empty folder in it.</summary>
     private static async Task<string?> WhyNotAsync(string path, IReadOnlyCollection<string> leftOut, CancellationToken cancellationToken)
     {
-        if (BtrfsSnapshots.SubvolumeOf(path) is not { } subvolume || !IsSameDevice(path, subvolume)) return "its file system has no snapshots of trees";
+        if (BtrfsSnapshots.SubvolumeOf(path) is not { } subvolume || !IsSameDevice(path, subvolume)) return "its file system does not support snapshots";
         if (MountTable.MountsBelow(path).FirstOrDefault(mount => !leftOut.Any(without => PathParts.IsIn(mount, without))) is { } mounted) return $"{mounted} is another volume";
         try
         {

@@ -38,14 +38,14 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
         var identity = VolumeSource.IdentityOf(path, time.GetUtcNow());
         if (!options.Audit && identity is not null && identity == parent?.Info.Identity)
         {
-            return new() { Tree = parent.Tree, Info = parent.Info, HeldBy = SnapshotKind.None, MapReason = "the file was not written since" };
+            return new() { Tree = parent.Tree, Info = parent.Info, HeldBy = SnapshotKind.None, MapReason = "the file is unchanged" };
         }
 
         var before = parent?.Info.State;
         ReflinkSnapshots.Reap(path, options.Job, options.Run, before is null ? new HashSet<string>() : new HashSet<string> { before.Name });
         var (state, heldBy, isOfBefore) = Hold(path, options);
         if (isOfBefore) identity = null; // It is of the file as it is now: the next backup would take what was written since the run began for saved.
-        if (state is null) return await RunAsync(path, null, heldBy, parent, new(null, "the file system cannot share blocks between files"), null, identity, options, cancellationToken);
+        if (state is null) return await RunAsync(path, null, heldBy, parent, new(null, "the file system does not support reflinks"), null, identity, options, cancellationToken);
 
         var folder = Path.GetDirectoryName(path)!;
         var copy = Path.Combine(folder, state.Name);
@@ -87,7 +87,7 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
     private async Task<VolumeBackupResult> BackUpDeviceAsync(string device, StoredImage? parent, VolumeBackupOptions options, CancellationToken cancellationToken)
     {
         var mount = MountTable.WritableMountOf(device);
-        var noMap = new ChangeMap(null, "a device has no map of changed blocks");
+        var noMap = new ChangeMap(null, "devices have no changed block tracking");
         // What has a device open need not have mounted it here: a virtual machine has not.
         var isUsed = mount is not null || (!MountTable.IsMounted(device) && await IsUsedAsync(device, cancellationToken));
         if (!isUsed) return await RunAsync(device, device, SnapshotKind.None, parent, noMap, null, null, options, cancellationToken);
@@ -98,8 +98,8 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
             return await RunAsync(snapshot.Path, snapshot.Path, SnapshotKind.Lvm, parent, noMap, null, null, options, cancellationToken);
         }
 
-        if (mount is null) throw new HoldfastException(ErrorKind.Conflict, "volume.in-use", $"'{device}' is in use: a part of it is mounted, or it is a part of another device. It would change while it is read.", "Back up what is on it: its partitions, its logical volumes or its files.");
-        if (options.FreezeNotes is null) throw new HoldfastException(ErrorKind.Conflict, "volume.in-use", $"'{device}' is mounted at '{mount}', and nothing would hold it still while it is read.", "Allow it to be frozen, unmount it, or back up its files instead.");
+        if (mount is null) throw new HoldfastException(ErrorKind.Conflict, "volume.in-use", $"'{device}' is in use: a partition is mounted, or it belongs to another device. Its image would be inconsistent.", "Back up its partitions, logical volumes or files instead.");
+        if (options.FreezeNotes is null) throw new HoldfastException(ErrorKind.Conflict, "volume.in-use", $"'{device}' is mounted at '{mount}' and could change during the backup.", "Use --freeze, unmount it, or back up its files instead.");
         var freeze = await Freeze.BeginAsync(mount, options.FreezeLimit, options.FreezeNotes, cancellationToken);
         await using var held = new VolumeSnapshot(SnapshotKind.Freeze, device, options.FreezeLimit, async () => await freeze.DisposeAsync(), time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(held.Lost, cancellationToken);
@@ -111,7 +111,7 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
         }
         catch (OperationCanceledException) when (held.Lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new HoldfastException(ErrorKind.Conflict, "snapshot.lost", $"'{device}' could not be read within the {options.FreezeLimit.TotalSeconds:0} s for which '{mount}' may be frozen.", "Put it on LVM, btrfs or XFS, which need no freeze, or allow a longer freeze.");
+            throw new HoldfastException(ErrorKind.Conflict, "snapshot.lost", $"Reading '{device}' exceeded the {options.FreezeLimit.TotalSeconds:0} s freeze limit of '{mount}'.", "Unmount it, or move the data to LVM, btrfs or XFS, which need no freeze.");
         }
     }
 
@@ -123,7 +123,7 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
     {
         var trust = parent?.Info.MapTrust ?? new();
         var audit = options.Audit || !trust.MayBelieve(options.AuditEvery);
-        var reason = map.Reason ?? trust.Distrusted ?? (audit ? "everything is read and compared" : null);
+        var reason = map.Reason ?? trust.Distrusted ?? (audit ? "this backup verifies changed block tracking" : null);
         // With a map little is read anyhow; asking for free blocks would cost more than it saves.
         var free = options.SkipFreeBlocks && settled is not null && state is null && (audit || map.Changed is null);
         using var volume = VolumeSource.Open(read, free ? await UsedBlocks.ReadAsync(read, cancellationToken) : null);
@@ -143,6 +143,6 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
     {
         using var now = VolumeSource.Open(device); // Anew: what was read before may be cached.
         if (SettledState.NameOf(now) == expected) return;
-        throw new HoldfastException(ErrorKind.Conflict, "snapshot.lost", $"'{device}' was mounted or written to while it was read.", "Back it up again while nobody uses it, or put it on LVM, btrfs or XFS, which can be backed up while they are used.");
+        throw new HoldfastException(ErrorKind.Conflict, "snapshot.lost", $"'{device}' was mounted or written to while it was read.", "Retry while it is unused, or move the data to LVM, btrfs or XFS, which support online backups.");
     }
 }

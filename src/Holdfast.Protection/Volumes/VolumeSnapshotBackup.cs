@@ -18,14 +18,16 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
     /// <summary>Backs up, and returns the snapshot with what was done.</summary>
     /// <exception cref="HoldfastException"><c>volume.*</c>, <c>image.*</c>, <c>freeze.*</c>, <c>lock.*</c>, <c>snapshot.*</c>, <c>hook.failed</c>, or what the vault says.</exception>
     public Task<(Snapshot Snapshot, VolumeBackupResult Result)> RunAsync(VolumeSnapshotRequest request, CancellationToken cancellationToken) =>
-        GuardedBackup.RunAsync(vault, request.Hooks, time, (held, going) => RunLockedAsync(request, held, going), cancellationToken);
+        GuardedBackup.RunAsync(vault, request.Hooks, time, (held, going) => RunLockedAsync(request, held, going), static _ => true, cancellationToken);
 
     private async Task<(Snapshot Snapshot, VolumeBackupResult Result)> RunLockedAsync(VolumeSnapshotRequest request, VaultLock held, CancellationToken cancellationToken)
     {
         var (begun, path) = (time.GetLocalNow(), Path.GetFullPath(request.Path));
-        using (VolumeSource.Open(path))
+        using (var source = VolumeSource.Open(path))
         {
             // It can be read: better said in the words of a volume than in those of whoever asks for its id.
+            if (source.Length == 0)
+                throw new HoldfastException(ErrorKind.Conflict, "backup.source-empty", $"Image source '{path}' has a size of zero. No snapshot was saved.", "Check the device or file.");
         }
 
         var volume = request.Volume ?? await VolumeIdentity.OfAsync(path, request.Host, cancellationToken);
@@ -73,11 +75,11 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
         try
         {
             var image = await ImageSnapshot.FindAsync(vault, parent, cancellationToken);
-            if (image is null && request.Parent is not null) throw new HoldfastException(ErrorKind.Invalid, "image.not-one", $"The snapshot {parent.ShortId} is not the image of a volume.", "Name another with --parent, or none.");
+            if (image is null && request.Parent is not null) throw new HoldfastException(ErrorKind.Invalid, "image.not-one", $"Snapshot {parent.ShortId} is not a volume image.", "Choose another --parent, or omit it.");
             // What of it a repair found lost is missing in each image that goes on with it: only what changed is read.
             if (image is not null && request.Parent is null && snapshots.Any(one => one.LastingId == parent.LastingId && one.HasTag(ReservedTags.Repaired)))
             {
-                request.OnWarning?.Invoke($"The snapshot {parent.ShortId} lost a part of the image and was repaired, so everything is read.");
+                request.OnWarning?.Invoke($"Snapshot {parent.ShortId} lost data and was repaired, so everything is read.");
                 return (null, null);
             }
 
@@ -85,7 +87,7 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
         }
         catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.Conflict or ErrorKind.NotFound && request.Parent is null)
         {
-            request.OnWarning?.Invoke($"The snapshot {parent.ShortId} cannot be continued, so everything is read: {damaged.Message}");
+            request.OnWarning?.Invoke($"Snapshot {parent.ShortId} cannot be used as the parent, so everything is read: {damaged.Message}");
             return (null, null);
         }
     }
@@ -94,12 +96,12 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
     {
         if (result is { HeldBy: SnapshotKind.None, Image: not null } && File.Exists(path) && !Native.LibC.Stat(path).IsBlockDevice)
         {
-            request.OnWarning?.Invoke($"'{path}' was read while anybody could write to it: its file system cannot share blocks between files. If something did, the image is not of one moment.");
+            request.OnWarning?.Invoke($"'{path}' was read live, because its file system does not support reflinks. If it was written to meanwhile, the image is inconsistent.");
         }
 
         if (!result.Mismatches.IsEmpty)
         {
-            request.OnWarning?.Invoke($"The file system's word about changed blocks was wrong for {result.Mismatches.TotalBytes} bytes of '{path}'. They are in the snapshot, and its word is not taken again; look for errors of the disk (dmesg).");
+            request.OnWarning?.Invoke($"Changed block tracking missed {result.Mismatches.TotalBytes} bytes of '{path}'. They are in this snapshot, and tracking is now disabled. Check dmesg for disk errors.");
         }
     }
 

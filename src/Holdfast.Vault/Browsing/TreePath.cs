@@ -20,7 +20,7 @@ public static class TreePath
         foreach (var name in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
         {
             if (node is not null) tree = node.Subtree ?? throw Missing(path);
-            node = (await Tree.LoadAsync(source, tree, cancellationToken)).Find(name) ?? throw Missing(path);
+            node = (await Tree.LoadAsync(source, tree, cancellationToken)).FindListed(name) ?? throw Missing(path);
         }
 
         return node;

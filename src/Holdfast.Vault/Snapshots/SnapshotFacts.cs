@@ -49,6 +49,12 @@ public sealed record SnapshotFacts
     /// <summary>Gets whether something that should be in it could not be read.</summary>
     public bool IsIncomplete { get; init; }
 
+    /// <summary>Gets the sources whose data the backup missed altogether. Such a snapshot is also incomplete.</summary>
+    public IReadOnlyList<string> MissedSources { get; init; } = [];
+
+    /// <summary>Gets what the backup skipped, as recorded. Read it with <see cref="SnapshotCoverage.Of"/>.</summary>
+    public SnapshotCoverage? Coverage { get; init; }
+
     /// <summary>Gets the bytes that had changed since the snapshot before.</summary>
     public long? DeltaBytes { get; init; }
 
@@ -82,7 +88,8 @@ public sealed record SnapshotFacts
         string? node = null;
         var incomplete = false;
         var rest = SnapshotRest.Unknown;
-        List<string> volumes = [], shared = [], unknown = [];
+        List<string> volumes = [], shared = [], missed = [], unknown = [];
+        Dictionary<string, List<string>> coverage = [];
         foreach (var entry in excludes.Where(IsFact))
         {
             var equals = entry.IndexOf('=', StringComparison.Ordinal);
@@ -98,11 +105,20 @@ public sealed record SnapshotFacts
                 case "rest" when RestOf(value) is { } known: rest = known; break;
                 case "volume" when value.Length > 0: volumes.Add(value); break;
                 case "shared-volume" when value.Length > 0: shared.Add(value); break;
+                case "missed" when value.Length > 0: missed.Add(value); break;
+                case var key when SnapshotCoverage.HasKey(key):
+                    coverage.TryAdd(key, []);
+                    coverage[key].Add(value);
+                    break;
                 default: unknown.Add(entry); break;
             }
         }
 
-        return new() { Type = type, IsIncomplete = incomplete, DeltaBytes = delta, UsedBytes = used, Node = node, Volumes = volumes, Rest = rest, SharedVolumes = shared, Unknown = unknown };
+        return new()
+        {
+            Type = type, IsIncomplete = incomplete, DeltaBytes = delta, UsedBytes = used, Node = node, Volumes = volumes, Rest = rest, SharedVolumes = shared, Unknown = unknown,
+            MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
+        };
     }
 
     /// <summary>The entries that say so; values are percent-encoded, so that no name can look like another fact.</summary>
@@ -116,6 +132,8 @@ public sealed record SnapshotFacts
         foreach (var volume in Volumes) yield return Fact("volume", volume);
         if (Rest != SnapshotRest.Unknown) yield return Fact("rest", Rest switch { SnapshotRest.None => "none", SnapshotRest.Shared => "shared", _ => "node" });
         foreach (var volume in SharedVolumes) yield return Fact("shared-volume", volume);
+        foreach (var source in MissedSources) yield return Fact("missed", source);
+        foreach (var entry in Coverage?.Format(Fact) ?? []) yield return entry;
         foreach (var entry in Unknown) yield return entry;
     }
 

@@ -33,7 +33,7 @@ public sealed record SnapshotFilter
         (Trash || snapshot.DeleteAfter() is null)
         && (Hosts.Count == 0 || Hosts.Contains(snapshot.Hostname, StringComparer.Ordinal))
         && (Volumes.Count == 0 || Volumes.Any(volume => snapshot.Facts.Volumes.Contains(volume, StringComparer.Ordinal)))
-        && Paths.All(path => snapshot.Paths.Contains(path, StringComparer.Ordinal))
+        && Paths.All(path => path.Length > 0 && snapshot.Paths.Any(own => own.TrimEnd('/') == path.TrimEnd('/')))
         && (TagLists.Count == 0 || TagLists.Any(list => HasAll(snapshot, list)));
 
     /// <summary>Whether all tags of a list are there.</summary>

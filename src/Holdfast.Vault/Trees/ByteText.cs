@@ -92,6 +92,10 @@ public static class ByteText
         return a[same] < '\uD800' && b[same] < '\uD800' ? a[same].CompareTo(b[same]) : Encode(a).AsSpan().SequenceCompareTo(Encode(b));
     }
 
+    /// <summary>The text as a snapshot file records it: each byte that is not UTF-8 becomes U+FFFD.</summary>
+    public static string ToRecorded(string text) =>
+        HasEscapes(text) ? Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) : text;
+
     /// <summary>What people see: each byte that is no UTF-8 as <c>\xff</c>.</summary>
     public static string ToPrintable(string text)
     {

@@ -30,6 +30,10 @@ public sealed record Tree(IReadOnlyList<Node> Nodes)
         return after > 0 && Nodes[after - 1].Name == name ? Nodes[after - 1] : null;
     }
 
+    /// <summary>The node of that name, or else the one that listings show under it (<c>caf\xe9</c>).</summary>
+    public Node? FindListed(string name) =>
+        Find(name) ?? Nodes.FirstOrDefault(node => ByteText.ToPrintable(node.Name) == name);
+
     /// <summary>How many nodes have that name or one before it.</summary>
     public int IndexAfter(string name)
     {

@@ -96,7 +96,8 @@ internal static class HoldfastCommandLine
         using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var onTerminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
 
-        var parsed = Build().Parse(arguments);
+        // @name is an ordinary value, such as the btrfs subvolume @home, unless it stands in place of the command.
+        var parsed = Build().Parse(arguments, arguments is [['@', ..], ..] ? null : new() { ResponseFileTokenReplacer = null });
         using var run = Invocation.Begin(parsed, surroundings);
         try
         {

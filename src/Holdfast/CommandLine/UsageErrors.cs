@@ -11,7 +11,8 @@ internal static class UsageErrors
         var command = parsed.CommandResult.Command;
         var path = PathOf(parsed);
         // The parser takes an option that it does not know for an argument where one is missing: 'role stop --wiat' would stop a role "--wiat".
-        if (command.Arguments.SelectMany(a => parsed.GetResult(a)?.Tokens ?? []).FirstOrDefault(token => token.Value is ['-', _, ..]) is { } disguised)
+        var beforeDoubleDash = parsed.Tokens.TakeWhile(token => token.Type != System.CommandLine.Parsing.TokenType.DoubleDash);
+        if (command.Arguments.SelectMany(a => parsed.GetResult(a)?.Tokens ?? []).FirstOrDefault(token => token.Value is ['-', _, ..] && beforeDoubleDash.Contains(token)) is { } disguised)
         {
             return UnknownOption(disguised.Value, command, path, parsed);
         }

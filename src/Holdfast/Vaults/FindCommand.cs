@@ -13,35 +13,42 @@ internal static class FindCommand
     public static Verb Create()
     {
         var (access, filter) = (new VaultAccess(), new SnapshotChoiceOptions());
-        var patterns = new Argument<string[]>("PATTERN") { Description = "Names with * and ?; with a slash, whole paths.", Arity = ArgumentArity.OneOrMore };
-        var snapshots = Arguments.Repeated("--snapshot", "Only in this snapshot.", "SNAPSHOT");
+        var patterns = new Argument<string[]>("PATTERN") { Description = "File name patterns with * and ?. A pattern with a slash matches the whole path.", Arity = ArgumentArity.OneOrMore };
+        var snapshots = Arguments.Repeated("--snapshot", "Search only this snapshot.", "SNAPSHOT");
         snapshots.Aliases.Add("-s");
-        var ignoreCase = new Option<bool>("--ignore-case") { Description = "Large and small letters are the same." };
+        var ignoreCase = new Option<bool>("--ignore-case") { Description = "Ignore case." };
         ignoreCase.Aliases.Add("-i");
-        var details = new Option<bool>("--long") { Description = "With rights, owner, size and time." };
+        var details = new Option<bool>("--long") { Description = "Show permissions, owner, size and modification time." };
         details.Aliases.Add("-l");
-        return filter.AddTo(access.AddTo(new Verb("find", "Find files in all snapshots, or in some.", "holdfast find '*.conf' --vault /srv/vault", "holdfast find -l '/etc/*/passwd' --host web1 --vault /srv/vault") { patterns, snapshots, ignoreCase, details }))
+        return filter.AddTo(access.AddTo(new Verb("find", "Find files in snapshots.", "holdfast find '*.conf' --vault /srv/vault", "holdfast find -l '/etc/*/passwd' --host web1 --vault /srv/vault") { patterns, snapshots, ignoreCase, details }))
             .Does(async (run, cancellationToken) =>
             {
                 await using var opened = await access.OpenAsync(run, cancellationToken);
                 var vault = await opened.LockedAsync(run, cancellationToken);
                 var all = await LockedVault.SnapshotsAsync(run, vault, cancellationToken);
+                var wanted = run.Get(patterns).Select(pattern => pattern.TrimEnd('/')).ToList();
+                var matched = false;
                 foreach (var snapshot in filter.Choose(run, all, run.Get(snapshots)))
                 {
                     var first = true;
                     await foreach (var found in TreePath.WalkAsync(vault, snapshot.Tree, "", recursive: true, cancellationToken))
                     {
-                        if (!run.Get(patterns).Any(pattern => Matches(pattern, found, run.Get(ignoreCase)))) continue;
+                        if (!wanted.Any(pattern => Matches(pattern, found, run.Get(ignoreCase)))) continue;
                         if (first) run.Report.Line(run.Report.Palette.Bold($"snapshot {snapshot.ShortId} of {Phrases.Instant(snapshot.Time)}, {snapshot.Hostname}"));
-                        first = false;
+                        (first, matched) = (false, true);
                         NodeText.Show(run, found, run.Get(details), snapshot.Id);
                     }
 
                     if (!first) run.Report.Line();
                 }
+
+                if (!matched) run.Report.Warn("No files match.");
             });
     }
 
-    private static bool Matches(string pattern, FoundNode found, bool ignoreCase) =>
-        FileSystemName.MatchesSimpleExpression(pattern, ByteText.ToPrintable(pattern.Contains('/', StringComparison.Ordinal) ? found.Path : found.Node.Name), ignoreCase);
+    private static bool Matches(string pattern, FoundNode found, bool ignoreCase)
+    {
+        var name = pattern.Contains('/', StringComparison.Ordinal) ? found.Path : found.Node.Name;
+        return FileSystemName.MatchesSimpleExpression(pattern, ByteText.HasEscapes(pattern) ? name : ByteText.ToPrintable(name), ignoreCase);
+    }
 }

@@ -8,13 +8,15 @@ namespace Holdfast.Cli.Vaults;
 /// <summary>A snapshot, as <c>--json</c> shows it.</summary>
 internal sealed record SnapshotLine(
     string Id, string ShortId, DateTimeOffset Time, string Hostname, string Username, IReadOnlyList<string> Paths, IReadOnlyList<string> Tags, string Tree, string? Parent, string? Original,
-    string? ProgramVersion, SnapshotSummary? Summary, string? Type, long? DeltaBytes, long? UsedBytes, string? Node, IReadOnlyList<string> Volumes, IReadOnlyList<string> SharedVolumes, bool Held, DateTimeOffset? DeleteAfter)
+    string? ProgramVersion, SnapshotSummary? Summary, string? Type, long? DeltaBytes, long? UsedBytes, string? Node, IReadOnlyList<string> Volumes, IReadOnlyList<string> SharedVolumes, bool Held, DateTimeOffset? DeleteAfter,
+    bool Incomplete, IReadOnlyList<string> MissedSources)
 {
     public static SnapshotLine Of(Snapshot snapshot) => new(
         snapshot.Id, snapshot.ShortId, snapshot.Time, snapshot.Hostname, snapshot.Username, snapshot.Paths, [.. snapshot.Tags.Where(tag => !ReservedTags.IsReserved(tag))], snapshot.Tree.ToString(),
         snapshot.Parent?.ToString(), snapshot.Original?.ToString(), snapshot.ProgramVersion, snapshot.Summary,
         snapshot.Facts.Type == SnapshotType.Unknown ? null : snapshot.Facts.Type == SnapshotType.Full ? "full" : "incremental",
-        snapshot.Facts.DeltaBytes, snapshot.Facts.UsedBytes, snapshot.Facts.Node, snapshot.Facts.Volumes, snapshot.Facts.SharedVolumes, snapshot.IsHeld(), snapshot.DeleteAfter());
+        snapshot.Facts.DeltaBytes, snapshot.Facts.UsedBytes, snapshot.Facts.Node, snapshot.Facts.Volumes, snapshot.Facts.SharedVolumes, snapshot.IsHeld(), snapshot.DeleteAfter(),
+        snapshot.Facts.IsIncomplete, snapshot.Facts.MissedSources);
 }
 
 /// <summary>A group of snapshots.</summary>

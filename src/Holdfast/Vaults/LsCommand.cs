@@ -12,11 +12,11 @@ internal static class LsCommand
     public static Verb Create()
     {
         var (access, filter, name) = (new VaultAccess(), new SnapshotChoiceOptions(), SnapshotChoiceOptions.One());
-        var directory = new Argument<string?>("DIR") { Description = "Only what is in this directory, as one given after a colon; it is gone into with --recursive.", Arity = ArgumentArity.ZeroOrOne };
-        var details = new Option<bool>("--long") { Description = "With rights, owner, size and time." };
+        var directory = new Argument<string?>("DIR") { Description = "List only this directory. Same as SNAPSHOT:DIR.", Arity = ArgumentArity.ZeroOrOne };
+        var details = new Option<bool>("--long") { Description = "Show permissions, owner, size and modification time." };
         details.Aliases.Add("-l");
-        var recursive = new Option<bool>("--recursive") { Description = "Also what is below the directory that is named." };
-        return filter.AddTo(access.AddTo(new Verb("ls", "List what a snapshot holds.", "holdfast ls latest --vault /srv/vault", "holdfast ls -l latest:/srv/www --vault /srv/vault") { name, directory, details, recursive }))
+        var recursive = new Option<bool>("--recursive") { Description = "Include the subdirectories of DIR." };
+        return filter.AddTo(access.AddTo(new Verb("ls", "List the files in a snapshot.", "holdfast ls latest --vault /srv/vault", "holdfast ls -l latest:/srv/www --vault /srv/vault") { name, directory, details, recursive }))
             .Does(async (run, cancellationToken) =>
             {
                 await using var opened = await access.OpenAsync(run, cancellationToken);

@@ -11,14 +11,16 @@ internal sealed record RunIssueLine(string MessageType, string Path, string Kind
 /// <summary>The end of a backup, as a line of JSON; the keys are restic's where it has them.</summary>
 internal sealed record BackupSummaryLine(
     string MessageType, long FilesNew, long FilesChanged, long FilesUnmodified, long DirsNew, long DirsChanged, long DirsUnmodified, long DataBlobs, long TreeBlobs,
-    long DataAdded, long DataAddedPacked, long BytesRead, long TotalFilesProcessed, long TotalBytesProcessed, double TotalDuration, string? SnapshotId, string? Parent, bool DryRun);
+    long DataAdded, long DataAddedPacked, long BytesRead, long TotalFilesProcessed, long TotalBytesProcessed, double TotalDuration, string? SnapshotId, string? Parent, bool DryRun,
+    IReadOnlyList<string> MissedSources);
 
 /// <summary>What is done with one thing, as a line of JSON.</summary>
 internal sealed record RestoreActionLine(string MessageType, string Action, string Path, long Bytes);
 
 /// <summary>The end of a restore, as a line of JSON.</summary>
 internal sealed record RestoreSummaryLine(
-    string MessageType, string Snapshot, long FilesRestored, long BytesRestored, long BytesWritten, long Deleted, long FilesVerified, long Failures, double SecondsElapsed, bool DryRun);
+    string MessageType, string Snapshot, long FilesRestored, long BytesRestored, long BytesWritten, long Deleted, long FilesVerified, long Failures, double SecondsElapsed, bool DryRun,
+    long Overwritten, long Preserved, IReadOnlyList<string> Unmatched);
 
 /// <summary>The end of a backup of a volume, as a line of JSON.</summary>
 internal sealed record ImageBackupSummaryLine(

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -27,19 +28,19 @@ internal sealed class SnapshotChoiceOptions
     /// <summary>What was asked for.</summary>
     public SnapshotFilter Read(Invocation run, bool trash = false) => new()
     {
-        Hosts = run.Get(_hosts),
-        Paths = run.Get(_paths),
-        TagLists = [.. run.Get(_tags).Select(SnapshotFilter.TagList)],
+        Hosts = [.. run.Get(_hosts).Select(ByteText.ToRecorded)],
+        Paths = [.. run.Get(_paths).Select(ByteText.ToRecorded)],
+        TagLists = [.. run.Get(_tags).Select(ByteText.ToRecorded).Select(SnapshotFilter.TagList)],
         Volumes = run.Get(_volumes),
         Trash = trash,
         LatestUntil = run.Surroundings.Time.GetUtcNow().AddHours(1), // So far clocks may be apart.
     };
 
     /// <summary>The argument of commands that take several.</summary>
-    public static Argument<string[]> Several() => new("SNAPSHOT") { Description = "latest, or the first digits of an id.", Arity = ArgumentArity.ZeroOrMore };
+    public static Argument<string[]> Several() => new("SNAPSHOT") { Description = "A snapshot ID or ID prefix, or latest.", Arity = ArgumentArity.ZeroOrMore };
 
     /// <summary>The argument of commands that take one.</summary>
-    public static Argument<string> One(string name = "SNAPSHOT") => new(name) { Description = "latest, or the first digits of an id; with a path after a colon, as in latest:/srv/shop, only what is in that directory." };
+    public static Argument<string> One(string name = "SNAPSHOT") => new(name) { Description = "A snapshot ID or ID prefix, or latest. Append :DIR to select one directory, as in latest:/srv/shop." };
 
     /// <summary>The snapshots that are named, or without names those that the options choose.</summary>
     public IReadOnlyList<Snapshot> Choose(Invocation run, IReadOnlyList<Snapshot> all, string[] names, bool trash = false)

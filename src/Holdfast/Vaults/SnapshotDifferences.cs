@@ -30,7 +30,7 @@ internal static class SnapshotDifferences
         {
             var root = choice.Find(all, SnapshotFilter.All).Tree;
             var node = await TreePath.FindAsync(vault, root, choice.Path, cancellationToken);
-            return node is null ? root : node.Subtree ?? throw new HoldfastException(ErrorKind.Invalid, "snapshot.not-directory", $"'{choice.Path}' is no directory.", "Name directories to compare.");
+            return node is null ? root : node.Subtree ?? throw new HoldfastException(ErrorKind.Invalid, "snapshot.not-directory", $"'{choice.Path}' is not a directory.", "Name directories to compare.");
         }
     }
 

@@ -23,6 +23,7 @@ internal static class SnapshotTable
     private static string TagsOf(Snapshot snapshot)
     {
         var words = snapshot.Tags.Where(tag => !ReservedTags.IsReserved(tag)).ToList();
+        if (snapshot.Facts.IsIncomplete) words.Add("(incomplete)");
         if (snapshot.IsHeld()) words.Add("(held)");
         if (snapshot.HasTag(ReservedTags.Repaired)) words.Add("(repaired)");
         if (snapshot.DeleteAfter() is { } time) words.Add(time == DateTimeOffset.MaxValue ? "(trash)" : $"(trash until {time.UtcDateTime:yyyy-MM-dd})");

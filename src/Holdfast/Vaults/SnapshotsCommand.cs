@@ -15,7 +15,7 @@ internal static class SnapshotsCommand
         var groupBy = new Option<string?>("--group-by") { Description = "Group by host, paths, tags or volumes (comma-separated).", HelpName = "WHAT" };
         groupBy.Aliases.Add("-g");
         var trash = new Option<bool>("--trash") { Description = "Include snapshots in the trash." };
-        return choice.AddTo(access.AddTo(new Verb("snapshots", "List the snapshots of a vault.", "holdfast snapshots --vault /srv/vault", "holdfast snapshots --vault /srv/vault --host web1 --latest 3") { names, latest, groupBy, trash }))
+        return choice.AddTo(access.AddTo(new Verb("snapshots", "List the snapshots in a vault.", "holdfast snapshots --vault /srv/vault", "holdfast snapshots --vault /srv/vault --host web1 --latest 3") { names, latest, groupBy, trash }))
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);

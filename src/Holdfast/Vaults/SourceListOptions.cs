@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Protection.Scanning;
 using Holdfast.Protection.Sources;
 using Holdfast.Vault.Trees;
 
@@ -10,9 +11,9 @@ internal sealed class SourceListOptions
 {
     private const string StandardInput = "-";
 
-    private readonly Option<string[]> _patterns = Arguments.Repeated("--files-from", "Back up what fits the patterns in a file, one a line; - is standard input.", "FILE");
-    private readonly Option<string[]> _verbatim = Arguments.Repeated("--files-from-verbatim", "Back up the names in a file, one a line, as they stand there.", "FILE");
-    private readonly Option<string[]> _raw = Arguments.Repeated("--files-from-raw", "Back up the names in a file, each with a zero byte at its end (find -print0).", "FILE");
+    private readonly Option<string[]> _patterns = Arguments.Repeated("--files-from", "Read paths or patterns from a file, one per line; - is standard input.", "FILE");
+    private readonly Option<string[]> _verbatim = Arguments.Repeated("--files-from-verbatim", "Read literal paths from a file, one per line.", "FILE");
+    private readonly Option<string[]> _raw = Arguments.Repeated("--files-from-raw", "Read zero-terminated paths from a file (find -print0).", "FILE");
 
     public IReadOnlyList<Option> All => [_patterns, _verbatim, _raw];
 
@@ -25,22 +26,22 @@ internal sealed class SourceListOptions
         if (!AreIn(run)) return named;
         if (((string[])[.. run.Get(_patterns), .. run.Get(_verbatim), .. run.Get(_raw)]).Count(file => file == StandardInput) > 1)
         {
-            throw new UsageException("stdin-twice", "Standard input (-) can be one list only.", "Put the other lists into files.");
+            throw new UsageException("stdin-twice", "Only one list can come from standard input (-).", "Put the other lists into files.");
         }
 
         List<string> paths = [];
-        foreach (var file in run.Get(_patterns)) paths.AddRange(SourceList.Expand(Content(run, file), file, pattern => onWarning($"Nothing fits '{ByteText.ToPrintable(pattern)}', a line of '{file}'.")));
+        foreach (var file in run.Get(_patterns)) paths.AddRange(SourceList.Expand(Content(run, file), file, pattern => onWarning($"No files match '{ByteText.ToPrintable(pattern)}' in '{file}'.")));
         foreach (var file in run.Get(_verbatim)) paths.AddRange(SourceList.Verbatim(Content(run, file), file));
         foreach (var file in run.Get(_raw)) paths.AddRange(SourceList.Raw(Content(run, file), file));
         paths.AddRange(named);
-        return paths.Count > 0 ? paths : throw new HoldfastException(ErrorKind.Invalid, "backup.no-sources", "The lists name nothing that is there.", "See what wrote them.");
+        return paths.Count > 0 ? paths : throw new HoldfastException(ErrorKind.Invalid, "backup.no-sources", "The file lists match no files.", "Check their contents.");
     }
 
     private static byte[] Content(Invocation run, string file)
     {
         try
         {
-            if (file != StandardInput) return File.ReadAllBytes(file);
+            if (file != StandardInput) return BytePaths.ReadAllBytes(file);
             using var input = run.Surroundings.OpenInput();
             using var content = new MemoryStream();
             input.CopyTo(content);
@@ -48,7 +49,7 @@ internal sealed class SourceListOptions
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "source-list.file", $"The list of files '{file}' cannot be read: {refused.Message}", "Name a file that can be read, or - for standard input.", refused);
+            throw new HoldfastException(ErrorKind.Invalid, "source-list.file", $"Cannot read file list '{file}': {refused.Message}", "Use a readable file, or - for standard input.", refused);
         }
     }
 }

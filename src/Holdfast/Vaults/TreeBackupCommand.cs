@@ -3,6 +3,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Protection.Backups;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -13,11 +14,11 @@ internal static class TreeBackupCommand
     {
         var access = new VaultAccess();
         var options = new TreeBackupOptions();
-        var verb = new Verb("backup", "Back up files and directories, or a volume, to a vault. Only what is new is sent.",
+        var verb = new Verb("backup", "Back up files, directories or a volume to a vault. Only new data is stored.",
             "holdfast backup --vault /srv/vault --password-file /etc/vault.password /home /etc",
             "holdfast backup --vault rest:https://backup.example:8000/office/ --exclude '*.tmp' --tag nightly /srv",
             "find /srv -newer /srv/last -print0 | holdfast backup --vault /srv/vault --files-from-raw -",
-            "pg_dump shop | holdfast backup --vault /srv/vault --stdin --stdin-filename shop.sql",
+            "holdfast backup --vault /srv/vault --stdin-filename shop.sql --stdin-from-command -- pg_dump shop",
             "holdfast backup --vault /srv/vault --image /srv/machines/shop.img");
         options.AddTo(verb);
         return access.AddWritingTo(verb).Does(async (run, cancellationToken) =>
@@ -31,7 +32,8 @@ internal static class TreeBackupCommand
                 return;
             }
 
-            var request = options.Read(run, display.Issue, Warn);
+            var request = options.Read(run, display.Issue, Warn, cancellationToken);
+            await using var input = request.Stream;
             using var scan = new EarlyScan(request.Trees, run.Surroundings.Time);
             // A command that is to run first may change what is there.
             Action atWork = request.Stream is null && request.Hooks.Before is null ? scan.Begin : static () => { };
@@ -45,7 +47,14 @@ internal static class TreeBackupCommand
                 throw new HoldfastException(ErrorKind.Conflict, "backup.incomplete", "Some files could not be read and are not in the snapshot.", "See the warnings above; the rest is saved.");
             }
 
-            void Warn(string warning) => display.Line(() => run.Report.Warn(warning));
+            if (snapshot.Facts.MissedSources is [var first, ..] missed)
+            {
+                var others = missed.Count > 1 ? $" and {missed.Count - 1} more" : "";
+                throw new HoldfastException(ErrorKind.Conflict, "backup.source-empty", $"No data was backed up from {NameText.ForPeople(first)}{others}.",
+                    "Check the source, its mount and the exclude patterns. If this is intended, add --allow-empty.");
+            }
+
+            void Warn(string warning) => display.Line(() => run.Report.Warn(NameText.ForPeople(warning)));
         });
     }
 
@@ -54,14 +63,15 @@ internal static class TreeBackupCommand
         var counts = result.Counts;
         var line = new BackupSummaryLine(
             "summary", counts.FilesNew, counts.FilesChanged, counts.FilesUnmodified, counts.DirectoriesNew, counts.DirectoriesChanged, counts.DirectoriesUnmodified, counts.DataBlobs, counts.TreeBlobs,
-            counts.AddedBytes, counts.AddedPackedBytes, counts.ReadBytes, counts.Files, counts.ProcessedBytes, elapsed.TotalSeconds, dryRun ? null : snapshot.Id, snapshot.Parent?.ToString(), dryRun);
+            counts.AddedBytes, counts.AddedPackedBytes, counts.ReadBytes, counts.Files, counts.ProcessedBytes, elapsed.TotalSeconds, dryRun ? null : snapshot.Id, snapshot.Parent?.ToString(), dryRun,
+            [.. snapshot.Facts.MissedSources.Select(ByteText.ToPrintable)]);
         run.Report.Result(line, RunLinesJson.Default.BackupSummaryLine, _ =>
         {
             run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Files:       {counts.FilesNew,9} new, {counts.FilesChanged,9} changed, {counts.FilesUnmodified,9} unmodified"));
             run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Directories: {counts.DirectoriesNew,9} new, {counts.DirectoriesChanged,9} changed, {counts.DirectoriesUnmodified,9} unmodified"));
             run.Report.Line($"Added to the vault: {SizeText.Format(counts.AddedBytes)} ({SizeText.Format(counts.AddedPackedBytes)} stored); read: {SizeText.Format(counts.ReadBytes)}");
             run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Processed {counts.Files} files, {SizeText.Format(counts.ProcessedBytes)} in {elapsed:h\\:mm\\:ss\\.f}"));
-            run.Report.Line(dryRun ? "Nothing was written: this was a dry run." : $"The snapshot {snapshot.ShortId} is saved.");
+            run.Report.Line(dryRun ? "Dry run: nothing was written." : $"The snapshot {snapshot.ShortId} is saved{(snapshot.Facts.IsIncomplete ? " and marked incomplete" : "")}.");
         });
     }
 }

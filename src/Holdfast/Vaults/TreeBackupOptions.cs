@@ -5,9 +5,11 @@ using Holdfast.Cli.Output;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Hooks;
 using Holdfast.Protection.Patterns;
+using Holdfast.Protection.Sources;
 using Holdfast.Protection.Volumes;
 using Holdfast.Protection.VolumeSnapshots;
 using Holdfast.Vault.Repository;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -19,31 +21,33 @@ internal sealed class TreeBackupOptions
 
     private readonly Argument<string[]> _paths = new("PATH") { Description = "Files and directories to back up.", Arity = ArgumentArity.ZeroOrMore };
     private readonly SourceListOptions _lists = new();
-    private readonly Option<string[]> _excludes = Arguments.Repeated("--exclude", "Leave out what fits the pattern: *.tmp, /srv/*/cache, /srv/**/old; one that begins with ! takes back.", "PATTERN");
-    private readonly Option<string[]> _excludesIgnoringCase = Arguments.Repeated("--iexclude", "As --exclude, whatever the case of letters.", "PATTERN");
-    private readonly Option<string[]> _excludeFiles = Arguments.Repeated("--exclude-file", "As --exclude, with the patterns in a file, one a line.", "FILE");
-    private readonly Option<string[]> _excludeFilesIgnoringCase = Arguments.Repeated("--iexclude-file", "As --exclude-file, whatever the case of letters.", "FILE");
-    private readonly Option<string[]> _ifPresent = Arguments.Repeated("--exclude-if-present", "Leave out directories that have this file (beginning with this header), except the file.", "NAME[:HEADER]");
-    private readonly Option<bool> _caches = new("--exclude-caches") { Description = "Leave out directories with a CACHEDIR.TAG." };
-    private readonly Option<string?> _largerThan = Arguments.Text("--exclude-larger-than", "Leave out files longer than this (k, M, G, T).", "SIZE");
-    private readonly Option<string?> _image = Arguments.Text("--image", "Back up a block device or an image file as a volume, block by block; of later backups only what changed is read where the file system can tell (XFS, btrfs).", "DEVICE|FILE");
-    private readonly Option<string?> _volume = Arguments.Text("--volume", "With --image: the volume's id, which ties its backups together; else that of its file system, or host and path.", "ID");
-    private readonly Option<bool> _freeze = new("--freeze") { Description = "With --image: hold the file system of a mounted device still while it is read, for 30 seconds at most; whoever writes to it waits." };
-    private readonly Option<bool> _oneFileSystem = new("--one-file-system", "-x") { Description = "Stay on the file systems of the paths." };
+    private readonly Option<string[]> _excludes = Arguments.Repeated("--exclude", "Exclude paths that match a pattern: *.tmp, /srv/*/cache, /srv/**/old. A leading ! includes them again.", "PATTERN");
+    private readonly Option<string[]> _excludesIgnoringCase = Arguments.Repeated("--iexclude", "Like --exclude, but ignore case.", "PATTERN");
+    private readonly Option<string[]> _excludeFiles = Arguments.Repeated("--exclude-file", "Read exclude patterns from a file, one per line.", "FILE");
+    private readonly Option<string[]> _excludeFilesIgnoringCase = Arguments.Repeated("--iexclude-file", "Like --exclude-file, but ignore case.", "FILE");
+    private readonly Option<string[]> _ifPresent = Arguments.Repeated("--exclude-if-present", "Exclude the other contents of directories that contain this file, optionally with this header.", "NAME[:HEADER]");
+    private readonly Option<bool> _caches = new("--exclude-caches") { Description = "Exclude directories marked with a CACHEDIR.TAG file." };
+    private readonly Option<string?> _largerThan = Arguments.Text("--exclude-larger-than", "Exclude files larger than this size (k, M, G, T).", "SIZE");
+    private readonly Option<string?> _image = Arguments.Text("--image", "Back up a block device or image file. For image files on XFS or btrfs, later backups read only changed blocks.", "DEVICE|FILE");
+    private readonly Option<string?> _volume = Arguments.Text("--volume", "With --image: the ID that links the volume's backups. Default: its file system UUID, or host and path.", "ID");
+    private readonly Option<bool> _freeze = new("--freeze") { Description = "With --image: freeze the mounted file system while reading it. Writes block for up to 30 seconds." };
+    private readonly Option<bool> _oneFileSystem = new("--one-file-system", "-x") { Description = "Do not cross file system boundaries." };
     private readonly Option<bool> _standardInput = new("--stdin") { Description = "Back up standard input as one file." };
-    private readonly Option<string> _standardInputName = new("--stdin-filename") { Description = "That file's name.", HelpName = "NAME", DefaultValueFactory = _ => "stdin" };
-    private readonly Option<string[]> _tags = Arguments.List("--tag", "Tags of the snapshot.", "TAG,TAG");
+    private readonly Option<bool> _fromCommand = new("--stdin-from-command") { Description = "Run the command given after -- and back up its output as one file. If it fails, no snapshot is saved." };
+    private readonly Option<bool> _allowEmpty = new("--allow-empty") { Description = "Accept a source that is empty, fully excluded or only a symlink, and empty input." };
+    private readonly Option<string> _standardInputName = new("--stdin-filename") { Description = "The file name for standard input or command output.", HelpName = "NAME", DefaultValueFactory = _ => "stdin" };
+    private readonly Option<string[]> _tags = Arguments.List("--tag", "Tags for the snapshot.", "TAG,TAG");
     private readonly Option<string?> _host = Arguments.Text("--host", "The host name to record.", "HOST");
     private readonly Option<string?> _time = Arguments.Text("--time", "The time to record, such as '2012-11-01 22:08:41'.", "TIME");
-    private readonly Option<string?> _parent = Arguments.Text("--parent", "The snapshot to compare with; else the latest of this host and these paths, or of this volume.", "SNAPSHOT");
-    private readonly Option<bool> _force = new("--force", "-f") { Description = "Read everything, changed or not." };
-    private readonly Option<bool> _withAccessTime = new("--with-atime") { Description = "Record times of access." };
-    private readonly Option<bool> _ignoreInode = new("--ignore-inode") { Description = "A file with another inode number may be unchanged." };
-    private readonly Option<bool> _ignoreChangeTime = new("--ignore-ctime") { Description = "A file with another time of change of its inode may be unchanged." };
-    private readonly Option<bool> _dryRun = new("--dry-run", "-n") { Description = "Write nothing; say what would be." };
-    private readonly Option<int?> _readers = new("--read-concurrency") { Description = "How many files are read at once.", HelpName = "N" };
-    private readonly Option<string?> _before = Arguments.Text("--pre-command", "A shell command to run before; when it fails nothing is backed up.", "COMMAND");
-    private readonly Option<string?> _after = Arguments.Text("--post-command", "A shell command to run after, with $HOLDFAST_RESULT ok or failed.", "COMMAND");
+    private readonly Option<string?> _parent = Arguments.Text("--parent", "The snapshot to compare with. Default: the latest with the same host and paths, or the same volume.", "SNAPSHOT");
+    private readonly Option<bool> _force = new("--force", "-f") { Description = "Read all data, even if it appears unchanged." };
+    private readonly Option<bool> _withAccessTime = new("--with-atime") { Description = "Save access times." };
+    private readonly Option<bool> _ignoreInode = new("--ignore-inode") { Description = "Ignore the inode number and ctime when detecting changes." };
+    private readonly Option<bool> _ignoreChangeTime = new("--ignore-ctime") { Description = "Ignore ctime when detecting changes." };
+    private readonly Option<bool> _dryRun = new("--dry-run", "-n") { Description = "Show what would be done without writing anything." };
+    private readonly Option<int?> _readers = new("--read-concurrency") { Description = "The number of files to read in parallel.", HelpName = "N" };
+    private readonly Option<string?> _before = Arguments.Text("--pre-command", "A shell command to run first. If it fails, nothing is backed up.", "COMMAND");
+    private readonly Option<string?> _after = Arguments.Text("--post-command", "A shell command to run afterwards, with $HOLDFAST_RESULT set to ok or failed.", "COMMAND");
 
     public void AddTo(Command command)
     {
@@ -52,7 +56,7 @@ internal sealed class TreeBackupOptions
         command.Add(_paths);
         foreach (var option in _lists.All) command.Add(option);
         foreach (var option in (Option[])[_excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _image, _volume, _freeze, _standardInput,
-            _standardInputName, _tags, _host, _time, _parent, _force, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _readers, _before, _after]) command.Add(option);
+            _fromCommand, _standardInputName, _allowEmpty, _tags, _host, _time, _parent, _force, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _readers, _before, _after]) command.Add(option);
     }
 
     /// <summary>Whether a volume is to be backed up, and not files.</summary>
@@ -62,16 +66,16 @@ internal sealed class TreeBackupOptions
     /// <exception cref="HoldfastException"><c>usage.*</c>.</exception>
     public VolumeSnapshotRequest ReadImage(Invocation run, Action<string> onWarning)
     {
-        if (run.Get(_paths).Length > 0) throw new UsageException("paths-and-image", "Paths and --image cannot be combined.", "Back them up one after the other.");
+        if (run.Get(_paths).Length > 0) throw new UsageException("paths-and-image", "Paths and --image cannot be combined.", "Run two separate backups.");
         foreach (var option in (Option[])[.. _lists.All, _excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _standardInput,
-            _standardInputName, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _readers])
+            _fromCommand, _standardInputName, _allowEmpty, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _readers])
         {
-            if (run.Has(option)) throw new UsageException("image-option", $"{option.Name} means nothing for an image.", $"Leave it out, or back up files instead of --image.");
+            if (run.Has(option)) throw new UsageException("image-option", $"{option.Name} cannot be used with --image.", $"Remove the option.");
         }
 
         return new()
         {
-            Path = run.Get(_image)!,
+            Path = RawArguments.RequireUtf8(run.Get(_image)!, "--image"),
             Volume = run.Get(_volume),
             Host = HostOf(run),
             Tags = run.Get(_tags),
@@ -86,26 +90,28 @@ internal sealed class TreeBackupOptions
 
     /// <summary>What was asked for.</summary>
     /// <exception cref="HoldfastException"><c>usage.*</c>, <c>pattern.*</c>.</exception>
-    public SnapshotRequest Read(Invocation run, Action<FileIssue> onIssue, Action<string> onWarning)
+    public SnapshotRequest Read(Invocation run, Action<FileIssue> onIssue, Action<string> onWarning, CancellationToken cancellationToken)
     {
-        var named = run.Get(_paths);
+        var command = run.Get(_fromCommand) ? Array.ConvertAll(run.Get(_paths), word => RawArguments.RequireUtf8(word, _fromCommand.Name)) : null;
+        if (command is []) throw new UsageException("argument-missing", "--stdin-from-command needs a command.", "For example: --stdin-from-command -- pg_dump shop");
+        var named = command is null ? run.Get(_paths) : [];
         var hasSources = named.Length > 0 || _lists.AreIn(run);
-        var isStream = run.Get(_standardInput);
+        var isStream = run.Get(_standardInput) || command is not null;
         foreach (var option in (Option[])[_volume, _freeze])
         {
-            if (run.Has(option)) throw new UsageException("image-missing", $"{option.Name} goes with --image only.", "Name the volume with --image.");
+            if (run.Has(option)) throw new UsageException("image-missing", $"{option.Name} requires --image.", "Name the volume with --image.");
         }
 
-        if (isStream == hasSources) throw new UsageException(isStream ? "paths-and-stdin" : "paths-missing", isStream ? "Paths, or lists of them, and --stdin cannot be combined." : "Nothing to back up is named.", "Name paths, or use --files-from, --stdin or --image.");
+        if (isStream == hasSources) throw new UsageException(isStream ? "paths-and-stdin" : "paths-missing", isStream ? "Paths and file lists cannot be combined with --stdin or --stdin-from-command." : "No source was given.", "Name paths, or use --files-from, --stdin or --image.");
         var paths = _lists.Read(run, named, onWarning);
-        string[] excludes = [.. run.Get(_excludes), .. run.Get(_excludeFiles).SelectMany(PatternFile.Read)];
+        string[] excludes = [.. run.Get(_excludes), .. run.Get(_excludeFiles).SelectMany(file => PatternFile.Read(file, onWarning))];
         var trees = new BackupRequest
         {
             Sources = [.. paths.Select(path => new BackupSource(path))],
             Filter = new()
             {
                 Excludes = new(excludes),
-                ExcludesIgnoringCase = new([.. run.Get(_excludesIgnoringCase), .. run.Get(_excludeFilesIgnoringCase).SelectMany(PatternFile.Read)], ignoreCase: true),
+                ExcludesIgnoringCase = new([.. run.Get(_excludesIgnoringCase), .. run.Get(_excludeFilesIgnoringCase).SelectMany(file => PatternFile.Read(file, onWarning))], ignoreCase: true),
                 IfPresent = [.. run.Get(_ifPresent).Select(DirectoryTag.Parse), .. run.Get(_caches) ? [SourceFilter.CacheDirectory] : Array.Empty<DirectoryTag>()],
                 LargerThan = run.Get(_largerThan) is { } size ? SizeText.Parse(size) : null,
                 OneFileSystem = run.Get(_oneFileSystem),
@@ -127,14 +133,16 @@ internal sealed class TreeBackupOptions
             Parent = run.Get(_parent),
             Force = run.Get(_force),
             DryRun = run.Get(_dryRun),
-            Stream = isStream ? run.Surroundings.OpenInput() : null,
+            AllowEmpty = run.Get(_allowEmpty),
+            OnFinding = finding => onWarning($"{finding}."),
+            Stream = command is not null ? new CommandOutput(command, cancellationToken) : isStream ? run.Surroundings.OpenInput() : null,
             StreamName = run.Get(_standardInputName),
             Facts = new() { Node = HostName.Current },
             Hooks = HooksOf(run),
         };
     }
 
-    private string HostOf(Invocation run) => run.Get(_host) ?? HostName.Current;
+    private string HostOf(Invocation run) => ByteText.ToRecorded(run.Get(_host) ?? HostName.Current);
 
     private HookCommands HooksOf(Invocation run) => new() { Before = run.Get(_before), After = run.Get(_after) };
 

@@ -12,7 +12,7 @@ internal static class VolumesCommand
 {
     private const string ByGuid = "UUID=";
 
-    public static Verb Create() => new Verb("volumes", "List the volumes of this machine, and the shared ones of its cluster.", "holdfast volumes", "holdfast volumes --json")
+    public static Verb Create() => new Verb("volumes", "List this machine's volumes and the cluster's shared volumes.", "holdfast volumes", "holdfast volumes --json")
         .Does(async (run, cancellationToken) =>
         {
             var volumes = await VolumeReader.ReadAsync(await SharedAsync(run, cancellationToken), run.Surroundings.Time, cancellationToken);

@@ -19,7 +19,7 @@ internal sealed record StoredCheckpoint(BackupCheckpoint? Here, IReadOnlyList<Bl
 /// <summary>An id as its digits.</summary>
 internal sealed class BlobIdJson : JsonConverter<BlobId>
 {
-    public override BlobId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => BlobId.TryParse(reader.GetString(), out var id) ? id : throw new JsonException("This is no id.");
+    public override BlobId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => BlobId.TryParse(reader.GetString(), out var id) ? id : throw new JsonException("Invalid blob ID.");
 
     public override void Write(Utf8JsonWriter writer, BlobId value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());
 }

@@ -14,7 +14,7 @@ internal static class BackupCommands
     public static async Task<WorkerMessage.Result> AroundAsync(WorkerAssignment assignment, WorkerTalk talk, Func<Task<WorkerMessage.Result>> work, CancellationToken working)
     {
         var commands = new HookCommands { Before = assignment.Text("pre-command"), After = assignment.Text("post-command"), Limit = LimitOf(assignment) };
-        if (commands.Before is { } before) talk.Log($"runs before: {before}");
+        if (commands.Before is { } before) talk.Log($"running pre-command: {before}");
         await commands.BeforeAsync(working);
         WorkerMessage.Result result;
         try
@@ -28,18 +28,18 @@ internal static class BackupCommands
         }
 
         // The snapshot is there: a run that failed for this would be made again for nothing.
-        return await AfterAsync(commands, result.Completed, talk) is { } problem ? result with { Reason = $"{result.Reason}; but afterwards: {problem.TrimEnd('.')}" } : result;
+        return await AfterAsync(commands, result.Completed, talk) is { } problem ? result with { Reason = $"{result.Reason}; post-command failed: {problem.TrimEnd('.')}" } : result;
     }
 
     /// <summary>How long each command may take.</summary>
     /// <exception cref="HoldfastException">Code <c>backup.bad-command-timeout</c>.</exception>
     public static TimeSpan LimitOf(WorkerAssignment assignment) => assignment.Text("command-timeout") is not { } text ? UsualLimit
         : Durations.TryParse(text, out var limit) && limit > TimeSpan.Zero && limit <= TimeSpan.FromDays(1) ? limit
-        : throw new HoldfastException(ErrorKind.Invalid, "backup.bad-command-timeout", $"is '{text}'; it must be from 1s to 24h.", "Write one such as 30m.");
+        : throw new HoldfastException(ErrorKind.Invalid, "backup.bad-command-timeout", $"is '{text}'; it must be from 1s to 24h.", "For example: 30m.");
 
     private static async Task<string?> AfterAsync(HookCommands commands, bool succeeded, WorkerTalk talk)
     {
-        if (commands.After is { } after) talk.Log($"runs after: {after}");
+        if (commands.After is { } after) talk.Log($"running post-command: {after}");
         try
         {
             await commands.AfterAsync(succeeded);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Volumes;
 using Holdfast.Protection.VolumeSnapshots;
@@ -25,11 +26,9 @@ internal sealed class BackupWorker(TimeProvider time) : IWorker
         var (wanted, excludes) = Protected(assignment);
         // Its snapshot names only what it holds: else rules of how long to keep would count it in place of one that has all.
         var (paths, missing) = (wanted.Where(Path.Exists).ToList(), wanted.Where(path => !Path.Exists(path)).ToList());
-        if (paths.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "backup.path-missing", $"{Missing(missing)}: there is nothing to back up.", "Correct the job's paths, or bring back what was there.");
+        if (paths.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "backup.path-missing", $"{Missing(missing)}: there is nothing to back up.", "Check the job's paths and their mounts.");
         await using var opened = await WorkerVault.OpenAsync(assignment, exclusive: false, talk, time, stop);
-        var result = await opened.WhileLockedAsync(() => RunLockedAsync(assignment, opened, paths, excludes, talk, stop));
-        // The rest is safe, and better than nothing. But whoever wanted all of it must hear that it was not all.
-        return missing.Count == 0 ? result : result with { Completed = false, Error = ErrorClass.Permanent, Reason = $"{Missing(missing)}; of the rest: {result.Reason} [backup.path-missing]" };
+        return await opened.WhileLockedAsync(() => RunLockedAsync(assignment, opened, paths, excludes, talk, stop));
     }
 
     private async Task<WorkerMessage.Result> RunLockedAsync(WorkerAssignment assignment, WorkerVault opened, IReadOnlyList<string> paths, IReadOnlyList<string> excludes, WorkerTalk talk, CancellationToken stop)
@@ -51,21 +50,23 @@ internal sealed class BackupWorker(TimeProvider time) : IWorker
         var last = FullBackups.IsDue(assignment, chain.LastOrDefault(snapshot => snapshot.Facts.Type == SnapshotType.Full), talk.Log) ? [] : paths.ToDictionary(path => path, path => chain.LastOrDefault(snapshot => Holds(snapshot, path)));
         var before = chain.LastOrDefault(last.ContainsValue);
         var resume = await CheckpointStore.ReadAsync(vault, assignment.Checkpoint, working);
-        talk.Log($"backs up {string.Join(", ", paths)}{(before is null ? "" : $", since snapshot {before.ShortId}")}{(resume is null ? "" : $", from {resume.SavedBytes} bytes on")}");
-        var others = assignment.Text("one-file-system") == "on" ? OtherVolumes.Below(paths) : [];
+        talk.Log($"backing up {string.Join(", ", paths)}{(before is null ? "" : $", since snapshot {before.ShortId}")}{(resume is null ? "" : $", from {resume.SavedBytes} bytes on")}");
+        var directories = paths.Select(PathParts.Clean).ToList();
+        var sources = paths.Select(path => new BackupSource(path).FollowTrailingSlash()).ToList();
+        var others = assignment.Text("one-file-system") == "on" ? OtherVolumes.Below(directories) : [];
         var begun = time.GetUtcNow(); // Before the state is taken: what was changed later the next backup reads again.
         var readSince = resume?.Began ?? begun;
-        await using var held = await HeldTrees.TakeAsync(paths, [.. excludes, .. others], SourceOf(assignment), assignment.Job, $"{assignment.Run}-{assignment.Attempt}", talk.Log, time, working);
+        await using var held = await HeldTrees.TakeAsync([.. sources.Select(source => PathParts.Clean(source.ReadFrom))], [.. excludes, .. others], SourceOf(assignment), assignment.Job, $"{assignment.Run}-{assignment.Attempt}", talk.Log, time, working);
         // Where the volume goes nobody waits for a backup: the state is gone before its reader is.
         await using var drop = stop.UnsafeRegister(static trees => _ = ((HeldTrees)trees!).DropAsync(), held);
         using var reading = CancellationTokenSource.CreateLinkedTokenSource(working, held.Lost);
-        if (held.IsHeld && resume is not null) talk.Log("goes on in a later state of the volume: what was read before is as it was then");
+        if (held.IsHeld && resume is not null) talk.Log("resuming from a new volume snapshot; files already saved keep their earlier content");
         var backup = new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), time);
         var issues = 0L;
         var left = new SourceFilter { Excludes = new PatternList([.. excludes, .. others.Select(OtherVolumes.PatternOfContent), .. held.IsHeld ? [HeldTrees.OwnFiles] : Array.Empty<string>()]) };
         var request = new BackupRequest
         {
-            Sources = [.. held.Sources.Select(source => source with { Parent = last.GetValueOrDefault(source.Path)?.Tree })], Filter = left, Resume = resume,
+            Sources = [.. sources.Zip(held.Sources, (source, place) => source with { ReadFrom = place.ReadFrom, Parent = last.GetValueOrDefault(source.Path)?.Tree })], Filter = left, Resume = resume,
             Parent = before?.Tree, ParentBegan = last.Values.Min(snapshot => snapshot?.Began), // The earliest: where one was out meanwhile, a little more of the others is read than needed, once.
             Zone = TimeZoneInfo.Utc, // The same on every node, or a change of the owner would change every tree.
             CountTotals = true, CheckpointBytes = CheckpointBytes,
@@ -77,19 +78,35 @@ internal sealed class BackupWorker(TimeProvider time) : IWorker
             },
         };
         var result = await talk.WhileTellingAsync(backup.Meter.Read, time, () => backup.RunAsync(request, reading.Token));
-        var snapshot = await assignment.RecorderTo(talk, HeldVolumes.OfTrees(assignment.Attached, paths, left)).WriteAsync(vault, opened.Lock, SnapshotOf(assignment, host, paths, excludes, before, result, begun, readSince), working);
+        var missing = Protected(assignment).Paths.Except(paths).ToList();
+        var audited = await SourceAudit.RunAsync(vault, result, chain, assignment.Text("allow-empty") == "on", working);
+        List<SourceFinding> findings = [.. missing.Select(PathParts.Clean).Select(SourceFinding.Missing), .. audited];
+        foreach (var finding in findings) talk.Log($"warning: {finding}");
+        var marked = SourceAudit.Mark(SnapshotOf(assignment, host, paths, excludes, before, result, begun, readSince), result, findings);
+        var snapshot = await assignment.RecorderTo(talk, HeldVolumes.OfTrees(assignment.Attached, directories, left)).WriteAsync(vault, opened.Lock, marked, working);
+        var isMissed = snapshot.Facts.MissedSources.Count > 0;
         var counts = result.Counts;
         return new WorkerMessage.Result(
-            Completed: true, result.IsComplete ? $"snapshot {snapshot.ShortId}" : $"snapshot {snapshot.ShortId}, but not everything could be read: see the job's log", Snapshot: snapshot.Id,
+            Completed: !isMissed, ReasonOf(snapshot, missing, audited), isMissed ? ErrorClass.Permanent : null, Snapshot: snapshot.Id,
             Figures: ImmutableSortedDictionary<string, long>.Empty.Add("files", counts.Files).Add("bytes", counts.ProcessedBytes).Add("bytesRead", counts.ReadBytes).Add("bytesAdded", counts.AddedPackedBytes)
                 .Add("issues", issues).Add("incremental", before is null ? 0 : 1).Add("snapshotUnixSeconds", begun.ToUnixTimeSeconds()).Add("milliseconds", (long)(time.GetUtcNow() - begun).TotalMilliseconds));
+    }
+
+    private static string ReasonOf(Snapshot snapshot, List<string> missing, IReadOnlyList<SourceFinding> findings)
+    {
+        var name = $"snapshot {snapshot.ShortId}";
+        if (missing.Count > 0) return $"{Missing(missing)}; the rest is in {name} [backup.path-missing]";
+        if (findings.FirstOrDefault(finding => finding.IsMissed) is { } missed)
+            return $"{missed}; {name} is incomplete. If a source may be empty, set allow-empty [backup.source-empty]";
+        if (snapshot.Facts.IsIncomplete) return $"{name}, but some files could not be read: see the job's log";
+        return findings.Count > 0 ? $"{name}, but {findings[0]}" : name;
     }
 
     private Snapshot SnapshotOf(WorkerAssignment assignment, string host, IReadOnlyList<string> paths, IReadOnlyList<string> excludes, Snapshot? before, BackupResult result, DateTimeOffset begun, DateTimeOffset readSince) => new()
     {
         Time = begun, Tree = result.Tree, Parent = before is not null && BlobId.TryParse(before.Id, out var parent) ? parent : null, Paths = paths, Hostname = host, Username = Environment.UserName,
         Excludes = excludes, Summary = result.Counts.ToSummary(readSince, time.GetUtcNow()),
-        Facts = new SnapshotFacts { Type = before is null ? SnapshotType.Full : SnapshotType.Incremental, IsIncomplete = !result.IsComplete, DeltaBytes = result.Counts.AddedBytes, UsedBytes = result.Counts.ProcessedBytes },
+        Facts = new SnapshotFacts { Type = before is null ? SnapshotType.Full : SnapshotType.Incremental, DeltaBytes = result.Counts.AddedBytes, UsedBytes = result.Counts.ProcessedBytes },
     };
 
     private static string Missing(List<string> paths) => $"{string.Join(" and ", paths)} {(paths.Count == 1 ? "does" : "do")} not exist here";
@@ -100,19 +117,20 @@ internal sealed class BackupWorker(TimeProvider time) : IWorker
         null or "auto" => TreeSource.Auto,
         "live" => TreeSource.Live,
         "snapshot" => TreeSource.Snapshot,
-        var other => throw new HoldfastException(ErrorKind.Invalid, "backup.bad-source", $"source is '{other}'.", "Write auto, live or snapshot."),
+        var other => throw new HoldfastException(ErrorKind.Invalid, "backup.bad-source", $"source is '{other}'.", "Use auto, live or snapshot."),
     };
 
     private static bool Holds(Snapshot snapshot, string path) =>
-        snapshot.Paths.Any(above => PathParts.IsIn(path, above)) && !snapshot.Excludes.Contains(OtherVolumes.PatternOf(path), StringComparer.Ordinal);
+        snapshot.Paths.Any(above => PathParts.IsIn(path, above)) && !snapshot.Excludes.Contains(OtherVolumes.PatternOf(path), StringComparer.Ordinal)
+        && !snapshot.Facts.MissedSources.Contains(PathParts.Clean(path));
 
     /// <summary>What is backed up, and what of it is not: paths, and volumes that one setting puts in or out.</summary>
     private static (IReadOnlyList<string> Paths, IReadOnlyList<string> Excludes) Protected(WorkerAssignment assignment)
     {
         var volumes = assignment.Map("volumes");
         var (wanted, unwanted) = (volumes.Where(volume => volume.Value == "in").Select(volume => volume.Key), volumes.Where(volume => volume.Value == "out").Select(volume => volume.Key).ToList());
-        string[] paths = [.. assignment.List("paths").Concat(wanted).Where(path => !unwanted.Contains(path)).Distinct().Order(StringComparer.Ordinal)];
-        if (paths.Length == 0) throw new HoldfastException(ErrorKind.Invalid, "backup.no-sources", $"Every volume of job {assignment.Job} is out.", "Put one in: volumes: { /path: in }.");
+        string[] paths = [.. assignment.List("paths").Concat(wanted).Where(path => !unwanted.Select(PathParts.Clean).Contains(PathParts.Clean(path))).Distinct().Order(StringComparer.Ordinal)];
+        if (paths.Length == 0) throw new HoldfastException(ErrorKind.Invalid, "backup.no-sources", $"Job {assignment.Job} excludes all its volumes.", "Include one: volumes: { /path: in }.");
         return (paths, [.. assignment.List("exclude"), .. unwanted.Select(OtherVolumes.PatternOf)]);
     }
 }

@@ -20,6 +20,9 @@ internal sealed partial class CommandWorker(TimeProvider time) : IWorker
     /// <summary>What says to a program that it is a job's, and which try of the run it is.</summary>
     public const string AttemptVariable = "HOLDFAST_ATTEMPT";
 
+    /// <summary>The variable that holds the last checkpoint of an earlier attempt.</summary>
+    public const string CheckpointVariable = "HOLDFAST_CHECKPOINT";
+
     private const string Mark = "##holdfast ";
     private const int TemporaryFailure = 75;
     private const int Terminate = 15;
@@ -28,7 +31,7 @@ internal sealed partial class CommandWorker(TimeProvider time) : IWorker
     public async Task<WorkerMessage.Result> RunAsync(WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
     {
         var command = assignment.Properties.TryGetValue("command", out var value) && value.Items is { IsEmpty: false } items ? items
-            : throw new HoldfastException(ErrorKind.Invalid, "worker.no-command", $"Job {assignment.Job} has no command.", "Give it one in its declaration.");
+            : throw new HoldfastException(ErrorKind.Invalid, "worker.no-command", $"Job {assignment.Job} has no command.", "Set command in the job's configuration.");
         using var program = await StartAsync(command[0], [.. command.Skip(1)], assignment, stop);
         var begun = time.GetTimestamp();
         // The program, not what it leaves behind: a daemon that keeps the pipe open must not keep the run.
@@ -51,6 +54,9 @@ internal sealed partial class CommandWorker(TimeProvider time) : IWorker
             var code => new WorkerMessage.Result(Completed: false, $"{command[0]} exited with {code}", ErrorClass.Permanent, Figures: figures),
         };
     }
+
+    /// <summary>The line by which a program saves a checkpoint.</summary>
+    public static string CheckpointLine(string text) => $"{Mark}checkpoint {text}";
 
     /// <summary>The line by which a program says how far it is.</summary>
     /// <param name="total">Null while that is not known.</param>
@@ -76,7 +82,7 @@ internal sealed partial class CommandWorker(TimeProvider time) : IWorker
         var start = new ProcessStartInfo(file, arguments) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
         start.Environment["HOLDFAST_RUN"] = assignment.Run;
         start.Environment[AttemptVariable] = assignment.Attempt.ToString(CultureInfo.InvariantCulture);
-        start.Environment["HOLDFAST_CHECKPOINT"] = assignment.Checkpoint is { ValueKind: JsonValueKind.String } text ? text.GetString() : "";
+        start.Environment[CheckpointVariable] = assignment.Checkpoint is { ValueKind: JsonValueKind.String } text ? text.GetString() : "";
         if (assignment.Trace is { } trace) start.Environment["TRACEPARENT"] = trace;
         if (assignment.BytesPerSecond is { } rate) start.Environment["HOLDFAST_BYTES_PER_SECOND"] = rate.ToString(CultureInfo.InvariantCulture);
         if (assignment.Cache is { } cache) start.Environment.TryAdd("XDG_CACHE_HOME", cache);
@@ -90,7 +96,7 @@ internal sealed partial class CommandWorker(TimeProvider time) : IWorker
         }
         catch (Win32Exception exception)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "worker.command-not-started", $"{file} could not be started: {exception.Message}", "See that it is there on every node that may own the job.", exception);
+            throw new HoldfastException(ErrorKind.Invalid, "worker.command-not-started", $"{file} could not be started: {exception.Message}", "Install it on every node that can run the job.", exception);
         }
     }
 

@@ -10,7 +10,7 @@ internal static class FullBackups
     /// <summary>How old the last full backup may be; null for any age.</summary>
     /// <exception cref="HoldfastException">Code <c>backup.bad-full-every</c>.</exception>
     public static TimeSpan? Every(WorkerAssignment assignment) => assignment.Text("full-every") is not { } text ? null
-        : Durations.TryParse(text, out var longest) && longest > TimeSpan.Zero ? longest : throw new HoldfastException(ErrorKind.Invalid, "backup.bad-full-every", $"full-every: {Durations.Complaint(text)}", "Write one such as 7d.");
+        : Durations.TryParse(text, out var longest) && longest > TimeSpan.Zero ? longest : throw new HoldfastException(ErrorKind.Invalid, "backup.bad-full-every", $"full-every: {Durations.Complaint(text)}", "For example: 7d.");
 
     /// <summary>Whether a run is to be full.</summary>
     /// <param name="assignment">The run.</param>
@@ -21,7 +21,7 @@ internal static class FullBackups
         if (assignment.Text("type") == "full") return true;
         // By when the run was due, so that every attempt at it says the same: one that went on from an incremental one's checkpoint would not have read everything.
         if (Every(assignment) is not { } longest || (last is not null && assignment.Due - last.Time < longest)) return false;
-        tell(last is null ? "there is no full backup yet: this is one" : $"the last full backup is of {last.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z: this is one again");
+        tell(last is null ? "running a full backup: none exists yet" : $"running a full backup: the last was at {last.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
         return true;
     }
 }

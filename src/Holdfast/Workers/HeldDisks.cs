@@ -44,6 +44,6 @@ internal sealed class HeldDisks : IDisposable
     }
 
     private HoldfastException Missing(NeededDisk disk) => new(
-        ErrorKind.Unavailable, "worker.disk-missing", $"The disk of {disk.Role} is not mounted on {disk.Folder} of {_node}, and an empty folder is no backup of it.",
-        $"A job of what is on a role's disk goes where the role is: placement: {{ with: {disk.Role} }}. 'holdfast role explain {disk.Role}' says where that is.");
+        ErrorKind.Unavailable, "worker.disk-missing", $"The disk of {disk.Role} is not mounted on {disk.Folder} of {_node}, so it cannot be backed up.",
+        $"Run the job on the role's owner with placement: {{ with: {disk.Role} }}. See 'holdfast role explain {disk.Role}'.");
 }

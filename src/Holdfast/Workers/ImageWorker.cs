@@ -39,7 +39,7 @@ internal sealed class ImageWorker(TimeProvider time) : IWorker
         var (snapshot, result) = await talk.WhileTellingAsync(meter.Read, time, () => new VolumeSnapshotBackup(opened.Repository, time).RunAsync(request, opened.Working));
         if (result is { MapReason: { } reason, Image: not null } && snapshot.Parent is not null) talk.Log($"everything was read: {reason}");
         return new WorkerMessage.Result(
-            Completed: true, $"image of {path}, {SizeText.Format(result.Info.Length)}, snapshot {snapshot.ShortId}{(result.Mismatches.IsEmpty ? "" : ", but the file system's word about changed blocks was wrong: see the job's log")}",
+            Completed: true, $"image of {path}, {SizeText.Format(result.Info.Length)}, snapshot {snapshot.ShortId}{(result.Mismatches.IsEmpty ? "" : ", but changed block tracking was wrong: see the job's log")}",
             Snapshot: snapshot.Id,
             Figures: ImmutableSortedDictionary<string, long>.Empty.Add("bytes", result.Info.Length).Add("bytesRead", result.Image?.ReadBytes ?? 0).Add("bytesAdded", result.Image?.AddedBytes ?? 0)
                 .Add("mismatched", result.Mismatches.TotalBytes).Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds));

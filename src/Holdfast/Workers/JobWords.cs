@@ -39,7 +39,7 @@ internal static class JobWords
         if (job.Text("vault") is not { } text) yield break;
         if (VaultUrlOf(text) is VaultUrl.Rest { Password: not null })
         {
-            yield return ("vault", "has a password in it, which everybody would see who may see the job. Leave it out, and give the login where the vault is made known: it is kept sealed, and jobs on the vault have it.");
+            yield return ("vault", "contains a password, which any user who can view the job would see. Remove it and store the login with 'holdfast vault set', which encrypts it.");
             yield break;
         }
 
@@ -65,6 +65,7 @@ internal static class JobWords
         foreach (var complaint in OfAnyBackup(job, Types)) yield return complaint;
         foreach (var complaint in Read("source", () => BackupWorker.SourceOf(job))) yield return complaint;
         foreach (var complaint in OneOf(job, "one-file-system", Switch)) yield return complaint;
+        foreach (var complaint in OneOf(job, "allow-empty", Switch)) yield return complaint;
         foreach (var complaint in Read("exclude", () => new PatternList(job.List("exclude")))) yield return complaint;
     }
 

@@ -31,11 +31,11 @@ internal static class LateSnapshots
             try
             {
                 await SnapshotFiles.RemoveAsync(vault, snapshot, cancellationToken);
-                tell($"removed snapshot {snapshot.ShortId}, which a late attempt at a run before wrote");
+                tell($"removed snapshot {snapshot.ShortId}, written by a superseded attempt");
             }
             catch (HoldfastException refused)
             {
-                tell($"snapshot {snapshot.ShortId}, which a late attempt wrote, cannot be removed: {refused.Message}"); // A vault that only takes more, or that is away now. It harms nobody.
+                tell($"cannot remove snapshot {snapshot.ShortId}, written by a superseded attempt: {refused.Message}"); // A vault that only takes more, or that is away now. It harms nobody.
             }
         }
 

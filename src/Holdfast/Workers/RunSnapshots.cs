@@ -1,4 +1,5 @@
 using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Protection.Backups;
 using Holdfast.Vault.Snapshots;
 
@@ -23,8 +24,13 @@ internal static class RunSnapshots
     /// <summary>The result of a run whose snapshot an attempt before this one had written; null when there is none.</summary>
     /// <param name="assignment">The run.</param>
     /// <param name="snapshots">All of the vault.</param>
-    public static WorkerMessage.Result? FindWritten(this WorkerAssignment assignment, IEnumerable<Snapshot> snapshots) =>
+    public static WorkerMessage.Result? FindWritten(this WorkerAssignment assignment, IEnumerable<Snapshot> snapshots)
+    {
         // By its lasting id: somebody may have tagged it since.
-        assignment.Claimed is { } claimed && snapshots.Any(snapshot => snapshot.Id == claimed || snapshot.LastingId == claimed)
-            ? new WorkerMessage.Result(Completed: true, $"snapshot {claimed[..8]} was written by an attempt before this one", Snapshot: claimed) : null;
+        if (assignment.Claimed is not { } claimed || snapshots.FirstOrDefault(snapshot => snapshot.Id == claimed || snapshot.LastingId == claimed) is not { } written) return null;
+        var reason = $"snapshot {claimed[..8]} was written by an earlier attempt";
+        return written.Facts.MissedSources is [var missed, ..]
+            ? new(Completed: false, $"{reason} and has no data from {missed} [backup.source-empty]", ErrorClass.Permanent, Snapshot: claimed)
+            : new(Completed: true, reason, Snapshot: claimed);
+    }
 }

@@ -10,8 +10,8 @@ internal static class WorkerCommand
 {
     public static Verb Create()
     {
-        var kind = new Argument<string>("KIND") { Description = "What it does: command, backup, image, database, prune, check or proof." };
-        return new Verb("worker", "Do one run of a job; the agent starts it. People use 'job run'.", "holdfast worker command") { kind }.AsHidden()
+        var kind = new Argument<string>("KIND") { Description = "The job kind: command, backup, image, database, prune, check or proof." };
+        return new Verb("worker", "Execute one job run for the agent. To start a job, use 'job run'.", "holdfast worker command") { kind }.AsHidden()
             .Does(async (run, stop) => await RunAsync(run.Get(kind), new WorkerTalk(run.Surroundings), run.Surroundings, stop));
     }
 
@@ -47,7 +47,7 @@ internal static class WorkerCommand
         "prune" => new PruneWorker(surroundings.Time),
         "check" => new CheckWorker(surroundings.Time),
         "proof" => new ProofWorker(surroundings.Time),
-        _ => throw new HoldfastException(ErrorKind.Invalid, "worker.kind-unknown", $"This build has no worker for '{kind}'.", "Bring every node to one build: 'holdfast cluster upgrade'."),
+        _ => throw new HoldfastException(ErrorKind.Invalid, "worker.kind-unknown", $"This version has no worker for '{kind}'.", "Upgrade every node with 'holdfast cluster upgrade'."),
     };
 
     private static Verb AsHidden(this Verb verb)

@@ -43,7 +43,7 @@ internal sealed class WorkerLog
     {
         lock (_gate)
         {
-            string[] last = [.. _leftOut > 0 ? [$"({_leftOut} lines are left out here: of a run's log the first {MostAtOnce >> 20} MiB and the last lines are kept)"] : Array.Empty<string>(), .. _last];
+            string[] last = [.. _leftOut > 0 ? [$"({_leftOut} lines omitted: a run's log keeps its first {MostAtOnce >> 20} MiB and its last lines)"] : Array.Empty<string>(), .. _last];
             _last.Clear();
             (_lastLength, _leftOut) = (0, 0);
             return last;

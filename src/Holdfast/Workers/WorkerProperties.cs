@@ -9,7 +9,7 @@ internal static class WorkerProperties
 
     /// <exception cref="HoldfastException">Code <c>worker.property-missing</c>.</exception>
     public static string Needed(this WorkerAssignment assignment, string name) => assignment.Text(name)
-        ?? throw new HoldfastException(ErrorKind.Invalid, "worker.property-missing", $"Job {assignment.Job} does not say its {name}.", "Add it to the declaration.");
+        ?? throw new HoldfastException(ErrorKind.Invalid, "worker.property-missing", $"Job {assignment.Job} is missing the key {name}.", "Add it to the job's configuration.");
 
     public static IEnumerable<string> List(this WorkerAssignment assignment, string name) => assignment.Properties.TryGetValue(name, out var value) && value.Items is { } items ? items : [];
 

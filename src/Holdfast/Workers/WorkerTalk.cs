@@ -41,10 +41,10 @@ internal sealed class WorkerTalk(Surroundings surroundings)
         }
         catch (JsonException exception)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "worker.no-assignment", $"The assignment cannot be read: {exception.Message}", "The agent starts workers; people use 'holdfast job run'.", exception);
+            throw new HoldfastException(ErrorKind.Invalid, "worker.no-assignment", $"The assignment cannot be read: {exception.Message}", "Only the agent starts workers. Use 'holdfast job run'.", exception);
         }
 
-        throw new HoldfastException(ErrorKind.Invalid, "worker.no-assignment", "There is no assignment on standard input.", "The agent starts workers; people use 'holdfast job run'.");
+        throw new HoldfastException(ErrorKind.Invalid, "worker.no-assignment", "There is no assignment on standard input.", "Only the agent starts workers. Use 'holdfast job run'.");
     }
 
     /// <summary>Tells how it goes; more often than once a second is not passed on.</summary>
@@ -91,7 +91,7 @@ internal sealed class WorkerTalk(Surroundings surroundings)
         Say(new WorkerMessage.Claim(snapshot));
         WorkerAnswer? answer = null;
         await UntilAsync(() => _claims.TryGetValue(snapshot, out answer) || _isOver, stop);
-        if (answer is null) throw new HoldfastException(ErrorKind.Unavailable, "worker.no-answer", $"Nobody answered whether snapshot {snapshot} may be written; it was not.", "The run is tried again.");
+        if (answer is null) throw new HoldfastException(ErrorKind.Unavailable, "worker.no-answer", $"Snapshot {snapshot} was not written, because the agent did not confirm it.", "The run will be retried.");
         return answer.Granted ? answer : throw Late($"Snapshot {snapshot} was not written", answer.Reason);
     });
 
@@ -182,7 +182,7 @@ internal sealed class WorkerTalk(Surroundings surroundings)
             if (answer is null) _isOver = true;
             else if (answer.Party is { } party) _parties[party] = answer.Granted;
             else if (answer.Snapshot is { } snapshot) _claims[snapshot] = answer;
-            else if (!answer.Granted) _late = answer.Reason ?? "the run went on elsewhere";
+            else if (!answer.Granted) _late = answer.Reason ?? "another attempt took over the run";
             else _recorded = Math.Max(_recorded, answer.Checkpoint ?? 0);
             _heard.TrySetResult();
             _heard = NewSignal();
@@ -201,7 +201,7 @@ internal sealed class WorkerTalk(Surroundings surroundings)
         }
     }
 
-    private static HoldfastException Late(string what, string? reason) => new(ErrorKind.Conflict, "worker.late", $"{what}: {reason}", "The run went on elsewhere; there is nothing to do.");
+    private static HoldfastException Late(string what, string? reason) => new(ErrorKind.Conflict, "worker.late", $"{what}: {reason}", "Another attempt took over the run. No action is needed.");
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

@@ -72,7 +72,7 @@ internal sealed class WorkerVault : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_lock.Lost.IsCancellationRequested)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "vault.lock-lost", $"The lock of the vault {_backend.Location} was lost.", "The run goes on from its checkpoint.");
+            throw new HoldfastException(ErrorKind.Unavailable, "vault.lock-lost", $"The lock on vault {_backend.Location} was lost.", "The run resumes from its checkpoint.");
         }
     }
 
@@ -95,7 +95,7 @@ internal sealed class WorkerVault : IAsyncDisposable
             }
             catch (HoldfastException held) when (held.Code == "lock.held" && time.GetElapsedTime(begun) < LongestWait)
             {
-                if (told is null) talk.Log($"waits: {told = held.Message}");
+                if (told is null) talk.Log($"waiting: {told = held.Message}");
             }
 
             await time.PauseAsync(LookPause, stop);

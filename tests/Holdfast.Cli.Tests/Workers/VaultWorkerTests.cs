@@ -118,10 +118,10 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
 
     [Theory]
     [InlineData("true", "true", true, "snapshot ", "ok")]
-    [InlineData("echo no room; exit 3", "true", false, "ended with 3: no room [hook.failed]", null)]
+    [InlineData("echo no room; exit 3", "true", false, "exited with code 3: no room [hook.failed]", null)]
     [InlineData("rm -r $SOURCE", "true", false, "[", "failed")]
-    [InlineData("sleep 100", "true", false, "took longer than 1 s and was ended [hook.timeout]", null)]
-    [InlineData("true", "exit 4", true, "; but afterwards: The command", "ok")]
+    [InlineData("sleep 100", "true", false, "timed out after 1 s and was killed [hook.timeout]", null)]
+    [InlineData("true", "exit 4", true, "; post-command failed: Command", "ok")]
     public async Task The_command_before_a_backup_decides_whether_there_is_one_and_the_one_after_it_runs_whatever_came_of_it(string before, string after, bool completed, string reason, string? told)
     {
         var source = await SourceAsync($"around-{Guid.NewGuid():N}", "1");

@@ -47,7 +47,7 @@ internal sealed class WorkerInProcess
             case WorkerMessage.Checkpoint { Number: { } number } checkpoint: Answer(new WorkerAnswer(null, Granted: _onCheckpoint?.Invoke(checkpoint) ?? true, Checkpoint: number)); break;
             case WorkerMessage.Result result: _result = result; break;
             case WorkerMessage.Party { Name: var name }: Answer(new WorkerAnswer(null, _onParty?.Invoke(name) ?? false, Party: name)); break;
-            case WorkerMessage.Log { Text: var text } when text.StartsWith("waits: ", StringComparison.Ordinal): _waits.TrySetResult(); break;
+            case WorkerMessage.Log { Text: var text } when text.StartsWith("waiting: ", StringComparison.Ordinal): _waits.TrySetResult(); break;
             case WorkerMessage.Claim claim:
                 _claim.TrySetResult(claim);
                 if (_onClaim is { } answer) Answer(answer(claim.Snapshot));

@@ -17,7 +17,7 @@ public sealed class WorkerLogTests
 
         Assert.InRange(told.Sum(line => line.Length), WorkerLog.MostAtOnce / 2, WorkerLog.MostAtOnce);
         Assert.InRange(last.Sum(line => line.Length), WorkerLog.MostAtEnd / 2, WorkerLog.MostAtEnd);
-        Assert.StartsWith($"({Lines - told.Length - (last.Count - 1)} lines are left out here", last[0], StringComparison.Ordinal);
+        Assert.StartsWith($"({Lines - told.Length - (last.Count - 1)} lines omitted", last[0], StringComparison.Ordinal);
         Assert.Equal(printed[^(last.Count - 1)..], last.Skip(1));
         Assert.Empty(log.TakeLast());
     }

@@ -91,7 +91,7 @@ public sealed class ResumeTests : IDisposable
 
             var top = (await Tree.LoadAsync(blobs, result.Tree, default)).Find("top")!;
             Assert.Equal("other", Assert.Single((await Tree.LoadAsync(blobs, top.Subtree!.Value, default)).Nodes).Name);
-            Assert.Contains("back it up as an image", Assert.Single(issues).Message, StringComparison.Ordinal);
+            Assert.Contains("back it up with --image", Assert.Single(issues).Message, StringComparison.Ordinal);
             Assert.False(result.IsComplete);
         }
         finally

@@ -85,7 +85,7 @@ public sealed class ChangeMapTests : IDisposable
         var map = ChangeMap.Between(_volume.Mount, before, Take("2"));
 
         Assert.Null(map.Changed);
-        Assert.Contains("written to", map.Reason, StringComparison.Ordinal);
+        Assert.Contains("was modified", map.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,14 @@
+namespace Holdfast.Protection.Coverage;
+
+/// <summary>A source from which a backup saved no data.</summary>
+/// <param name="Path">The absolute path of the source.</param>
+/// <param name="Reason">The cause, worded to follow the path in a sentence.</param>
+/// <param name="IsMissed">Whether the backup fails because of it. Otherwise it is a warning.</param>
+public sealed record SourceFinding(string Path, string Reason, bool IsMissed)
+{
+    /// <summary>A source that does not exist.</summary>
+    public static SourceFinding Missing(string path) => new(path, "is missing or inaccessible", IsMissed: true);
+
+    /// <inheritdoc/>
+    public override string ToString() => $"{Path} {Reason}";
+}

@@ -1,0 +1,65 @@
+using Holdfast.Protection.Patterns;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Browsing;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Protection.Coverage;
+
+/// <summary>Looks up what a source held in the last snapshot that did not miss it.</summary>
+/// <param name="snapshots">The earlier snapshots of the same host, oldest first.</param>
+internal sealed class SourceHistory(IBlobSource vault, IEnumerable<Snapshot> snapshots)
+{
+    private Dictionary<string, SourceRoots>? _baselines;
+
+    public async Task<ContentLevel> LevelOfAsync(string source, CancellationToken cancellationToken)
+    {
+        source = ByteText.ToRecorded(source);
+        if (!(_baselines ??= FindBaselines()).TryGetValue(source, out var baseline))
+            return ContentLevel.None;
+
+        try
+        {
+            return
+                await baseline.LocateAsync(source, cancellationToken) is { } location
+                && await baseline.FindAsync(location, cancellationToken) is { } node
+                ? await LevelOfAsync(node, cancellationToken)
+                : ContentLevel.None;
+        }
+        catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
+        {
+            // A snapshot that cannot be read is no evidence that the source was empty.
+            return ContentLevel.Data;
+        }
+    }
+
+    private async Task<ContentLevel> LevelOfAsync(Node node, CancellationToken cancellationToken)
+    {
+        var level = SourceTally.LevelOf(node);
+        if (node.Subtree is not { } tree)
+            return level;
+
+        await foreach (var found in TreePath.WalkAsync(vault, tree, "", recursive: true, cancellationToken))
+        {
+            if (SourceTally.LevelOf(found.Node) > level)
+                level = SourceTally.LevelOf(found.Node);
+            if (level == ContentLevel.Data)
+                break;
+        }
+
+        return level;
+    }
+
+    private Dictionary<string, SourceRoots> FindBaselines()
+    {
+        Dictionary<string, SourceRoots> baselines = new(StringComparer.Ordinal);
+        foreach (var snapshot in snapshots)
+        {
+            var roots = new SourceRoots(vault, snapshot);
+            foreach (var path in snapshot.Paths.Select(PathParts.Clean).Except(snapshot.Facts.MissedSources))
+                baselines[path] = roots;
+        }
+
+        return baselines;
+    }
+}

@@ -1,0 +1,33 @@
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Cli.CommandLine;
+
+/// <summary>Recovers the bytes of file names in arguments. The runtime replaces invalid UTF-8 with U+FFFD.</summary>
+internal static class RawArguments
+{
+    private static readonly string[] FileCommands = ["backup", "restore", "ls", "find", "dump", "diff"];
+
+    /// <summary>Returns the arguments of this process, as <see cref="ByteText"/> for commands on files.</summary>
+    public static string[] Recover(string[] decoded)
+    {
+        if (
+            !Array.Exists(decoded, argument => argument.Contains('\uFFFD'))
+            || !FileCommands.Contains(Array.Find(decoded, argument => !argument.StartsWith('-')))
+        )
+            return decoded;
+
+        // Each argument ends in a zero byte. Those of the host, such as "dotnet holdfast.dll", come first.
+        var all = ByteText.Decode(File.ReadAllBytes("/proc/self/cmdline")).Split('\0');
+        return all[^(decoded.Length + 1)..^1];
+    }
+
+    /// <summary>Refuses a value that would reach another program with its bytes replaced.</summary>
+    public static string RequireUtf8(string value, string option) =>
+        ByteText.HasEscapes(value)
+            ? throw new UsageException(
+                "not-utf8",
+                $"{option} needs UTF-8 here, and '{ByteText.ToPrintable(value)}' is not.",
+                "Use another name, or a symlink to it."
+            )
+            : value;
+}

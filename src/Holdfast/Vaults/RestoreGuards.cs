@@ -1,0 +1,92 @@
+using System.CommandLine;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
+using Holdfast.Cli.Workers;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Cli.Vaults;
+
+/// <summary>The warnings and confirmations that come before a restore writes anything.</summary>
+internal sealed class RestoreGuards
+{
+    private const string TargetChecked = "restore-target-checked";
+
+    public Option<bool> Yes { get; } = Confirmation.Option();
+
+    public Option<bool> NoOverwrite { get; } =
+        new("--no-overwrite") { Description = "Fail without changing anything if a file would be overwritten." };
+
+    public static void WarnIfIncomplete(Invocation run, Snapshot snapshot)
+    {
+        if (!snapshot.Facts.IsIncomplete)
+            return;
+
+        var cause = snapshot.Facts.MissedSources is { Count: > 0 } missed
+            ? $"it has no data from {NameText.ForPeople(string.Join(", ", missed))}"
+            : "its backup could not read some files";
+        run.Report.Warn($"Snapshot {snapshot.ShortId} is incomplete: {cause}. 'holdfast snapshots' lists the others.");
+    }
+
+    /// <summary>Warns, and asks, before <c>--delete</c> with a snapshot that cannot tell what was skipped.</summary>
+    public void ConfirmDelete(Invocation run, Snapshot snapshot, bool dryRun)
+    {
+        if (SnapshotCoverage.Of(snapshot) is not null)
+            return;
+
+        run.Report.Warn(
+            $"Snapshot {snapshot.ShortId} does not record every file that its backup skipped. "
+                + "--delete may remove files that were unreadable, or excluded by an option other than --exclude."
+        );
+        if (dryRun)
+            return;
+
+        if ((snapshot.Facts.IsIncomplete || snapshot.HasTag(ReservedTags.Repaired)) && !run.Get(Yes))
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "restore.delete-unsafe",
+                $"Snapshot {snapshot.ShortId} lacks files, and --delete could remove their only copies.",
+                "Nothing was changed. Review the deletions with --dry-run, then add --yes."
+            );
+        }
+
+        Confirmation.Ask(run, Yes, "Delete files that are not in the snapshot?");
+    }
+
+    /// <summary>Refuses with <c>--no-overwrite</c>, or asks at a terminal, if a file would be overwritten.</summary>
+    /// <param name="inPlace">Whether the target is the original location, where overwriting is the purpose.</param>
+    /// <param name="findConflict">Returns such a file, or null. Called only if the answer matters.</param>
+    public async Task ConfirmOverwriteAsync(Invocation run, bool inPlace, Func<Task<string?>> findConflict)
+    {
+        if (run.Get(NoOverwrite))
+        {
+            await RefuseOverwriteAsync(run, findConflict);
+            return;
+        }
+
+        var asks = !inPlace && run.Surroundings.CanAsk && !run.Json && !run.Get(Yes);
+        if (asks && await findConflict() is { } path)
+            Confirmation.Ask(run, Yes, $"{NameText.ForPeople(path)} already exists. Overwrite all files that differ?");
+    }
+
+    private static async Task RefuseOverwriteAsync(Invocation run, Func<Task<string?>> findConflict)
+    {
+        // A resumed job must not mistake its own half-written files for the user's.
+        var checkpoint = $"{TargetChecked} {Uri.EscapeDataString(run.Parsed.GetValue<string>("--target")!)}";
+        if (run.Surroundings.Environment(CommandWorker.CheckpointVariable) == checkpoint)
+            return;
+
+        if (await findConflict() is { } path)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "restore.would-overwrite",
+                $"The restore would overwrite {NameText.ForPeople(path)}. Nothing was changed.",
+                "Choose an empty directory, or allow overwriting."
+            );
+        }
+
+        if (!run.Json && run.Surroundings.Environment(CommandWorker.AttemptVariable) is { Length: > 0 })
+            run.Report.Out.WriteLine(CommandWorker.CheckpointLine(checkpoint));
+    }
+}

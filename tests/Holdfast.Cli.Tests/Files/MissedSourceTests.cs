@@ -1,0 +1,133 @@
+namespace Holdfast.Cli.Tests.Files;
+
+public sealed class MissedSourceTests : FileCommandTest
+{
+    private const string Missed = "backup.source-empty";
+
+    [Theory]
+    [InlineData("mkdir data")]
+    [InlineData("mkdir -p data/lost+found")]
+    [InlineData("mkdir data; touch data/not-mounted")]
+    [InlineData("ln -s away data")]
+    [InlineData("ln -s nowhere data")]
+    public async Task A_source_that_lost_its_data_fails_every_time_and_the_good_snapshot_stays(string replacement)
+    {
+        string[] backup = ["backup", Data, Scratch.Write("other/b", "two")];
+        await SucceedsAsync(backup);
+        await ShellAsync($"mv data away; {replacement}");
+
+        await FailsAsync(Missed, backup);
+        await FailsAsync(Missed, [.. backup, "--force"]);
+        await SucceedsAsync("vault", "forget", "--keep-last", "1");
+
+        Assert.Contains($"{Data}/a", (await SucceedsAsync("find", "a")).Lines);
+        Assert.Contains("(incomplete)", (await SucceedsAsync("snapshots")).Out, StringComparison.Ordinal);
+        var restore = await SucceedsAsync("restore", "latest", "--target", Scratch["out"]);
+        Assert.Contains($"no data from {Data}", restore.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_emptied_source_inside_another_is_noticed()
+    {
+        var file = Scratch.Write("data/disk/b", "two");
+        await SucceedsAsync("backup", Data, $"{Data}/disk");
+        File.Delete(file);
+
+        var ran = await FailsAsync(Missed, "backup", Data, $"{Data}/disk");
+
+        Assert.Contains($"{Data}/disk is empty", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_relative_snapshot_by_restic_is_a_baseline_and_restic_reads_the_marked_one()
+    {
+        Scratch.Restic("backup", "data", "--host", "web");
+        File.Delete($"{Data}/a");
+
+        await FailsAsync(Missed, "backup", Data, "--host", "web");
+
+        Assert.Contains("hf:incomplete=yes", Scratch.Restic("snapshots", "--json"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Allowing_empty_once_makes_it_the_baseline()
+    {
+        await SucceedsAsync("backup", Data);
+        File.Delete($"{Data}/a");
+
+        Assert.Empty((await SucceedsAsync("backup", Data, "--allow-empty")).Error);
+        Assert.Contains("is empty", (await SucceedsAsync("backup", Data)).Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--exclude", "data")]
+    [InlineData("--iexclude", "A")]
+    [InlineData("--exclude-larger-than", "1")]
+    [InlineData("--exclude-if-present", ".nobackup")]
+    public async Task Excluding_everything_fails_the_first_backup(string option, string value)
+    {
+        Scratch.Write("data/.nobackup", "");
+
+        await FailsAsync(Missed, "backup", Data, option, value, "--dry-run");
+        await FailsAsync(Missed, "backup", Data, option, value);
+    }
+
+    [Fact]
+    public async Task One_source_may_be_excluded_by_its_name_but_not_by_that_of_its_parent()
+    {
+        Scratch.Write("cache/app/b", "two");
+
+        await SucceedsAsync("backup", Data, Scratch["cache/app"], "--exclude", "app");
+        await FailsAsync(Missed, "backup", Data, Scratch["cache/app"], "--exclude", "cache");
+    }
+
+    [Fact]
+    public async Task A_symlink_needs_a_trailing_slash_or_its_target_among_the_sources()
+    {
+        var link = File.CreateSymbolicLink(Scratch["link"], "data").FullName;
+
+        await FailsAsync(Missed, "backup", link);
+        await SucceedsAsync("backup", link, Data);
+        await SucceedsAsync("backup", link + "/");
+
+        Assert.Contains($"{link}/a", (await SucceedsAsync("ls", "latest", "--path", link + "/")).Lines);
+    }
+
+    [Fact]
+    public Task A_missing_path_in_a_list_fails_even_when_empty_is_allowed() =>
+        FailsAsync("backup.incomplete", "backup", Data, "--allow-empty", "--files-from", Scratch.Write("list", Scratch["gone"]));
+
+    [Fact]
+    public Task An_image_of_size_zero_is_refused() => FailsAsync(Missed, "backup", "--image", Scratch.Write("disk", ""));
+
+    [Fact]
+    public async Task Empty_input_fails_and_the_post_command_is_told()
+    {
+        string[] backup = ["backup", "--stdin", "--post-command", $"echo $HOLDFAST_RESULT >> {Scratch["told"]}"];
+
+        await FailsAsync(Missed, backup);
+        await SucceedsAsync([.. backup, "--allow-empty"]);
+
+        Assert.Equal("failed\nok\n", await File.ReadAllTextAsync(Scratch["told"]));
+    }
+
+    [Theory]
+    [InlineData("echo half; exit 1")]
+    [InlineData("echo half; kill -9 $$")]
+    public async Task A_failing_command_leaves_no_snapshot(string script)
+    {
+        await FailsAsync("backup.command-failed", "backup", "--stdin-from-command", "--", "sh", "-c", script);
+
+        Assert.Empty(FilesIn("vault/snapshots"));
+    }
+
+    [Fact]
+    public async Task The_command_runs_after_the_pre_command_and_its_output_is_saved()
+    {
+        var dump = Scratch["dump"];
+
+        await SucceedsAsync("backup", "--pre-command", $"echo rows > {dump}", "--stdin-from-command", "--", "head", "-n", "1", dump);
+
+        Assert.Equal("rows\n", Scratch.Restic("dump", "latest", "stdin"));
+    }
+}
