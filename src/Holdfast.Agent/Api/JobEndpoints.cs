@@ -1,8 +1,8 @@
-using System.Globalization;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Microsoft.AspNetCore.Builder;
@@ -52,8 +52,8 @@ internal sealed class JobEndpoints(AgentHost host, TimeProvider time)
     private static DateTimeOffset? Time(HttpContext http, string name) => (string?)http.Request.Query[name] switch
     {
         null or "" => null,
-        var text when DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) => at,
-        var text => throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"{name} is '{text}', which is not a valid time.", "Use the format 2026-11-21T02:00:00Z."),
+        var text => TimeInput.TryParse(text, TimeZoneInfo.Utc, TimeProvider.System, out var at, out var problem) ? at
+            : throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"{name}: {problem}.", TimeInput.Hint),
     };
 
     private static RoleName Job(HttpContext http) => new(Part(http, "job"));

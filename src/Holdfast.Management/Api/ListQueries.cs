@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Calendars;
 using Holdfast.Management.Repository.Queries;
 using Microsoft.AspNetCore.Http;
 
@@ -21,8 +22,8 @@ internal static class ListQueries
     /// <summary>A time; null when it is not given.</summary>
     /// <exception cref="HoldfastException">Code <c>request.invalid</c>.</exception>
     public static DateTimeOffset? Time(HttpContext http, string name) => Text(http, name) is not { } text ? null
-        : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out var time) ? time
-        : throw Invalid(name, $"'{text}' is not a time such as 2026-03-01T00:00:00Z");
+        : TimeInput.TryParse(text, TimeZoneInfo.Utc, TimeProvider.System, out var time, out var problem) ? time.ToUniversalTime()
+        : throw Invalid(name, $"{problem}. {TimeInput.Hint.TrimEnd('.')}");
 
     /// <summary>Adds what every list takes.</summary>
     /// <exception cref="HoldfastException">Code <c>request.invalid</c>.</exception>
