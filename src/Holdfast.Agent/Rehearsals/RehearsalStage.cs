@@ -39,6 +39,7 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
           mount --bind "$m" "$t/root$m" && mount -o remount,bind,ro "$t/root$m" || exit 1
         done
         for d in proc sys dev; do mount --rbind "/$d" "$t/root/$d"; done
+        [ -L /dev/shm ] || [ ! -d /dev/shm ] || mount -t tmpfs -o mode=1777 rehearsal "$t/root/dev/shm"
         mount -t tmpfs -o mode=0755 rehearsal "$t/root/run"
         mount -t tmpfs -o mode=1777 rehearsal "$t/root/tmp"
         (cd /run && find . -xdev -path ./holdfast -prune -o -type d -print0 | tar --null --no-recursion -T - -cf - | tar -C "$t/root/run" -xpf -)
