@@ -10,13 +10,15 @@ namespace Holdfast.Agent.Api;
 /// <param name="Lsn">As it was at a place in the log, such as <c>16/B374D848</c>.</param>
 /// <param name="Transaction">As it was right after a transaction.</param>
 /// <param name="Immediate">As it was at the end of the base backup.</param>
-/// <param name="Timeline">The timeline to follow; null for the newest.</param>
+/// <param name="Timeline">The timeline to follow; required when timelines have diverged.</param>
 /// <param name="Base">The base backup to begin with; null for the newest before the point.</param>
 /// <param name="Only">The one database of that server to write as a dump, from a server that runs for a while on a copy; null for the server's whole data folder.</param>
 /// <param name="Tables">Of a dump: only these tables; all when it is empty.</param>
+/// <param name="ReplaceSource">Whether the restored server replaces the source and continues its backups. By default it is an isolated copy.</param>
+/// <param name="UntilSnapshot">Ignore the backups after this one. Needed when two servers wrote the same timeline.</param>
 public sealed record DatabaseWanted(
     string Name, string? Id = null, DateTimeOffset? Time = null, string? Lsn = null, ulong? Transaction = null, bool Immediate = false, uint? Timeline = null, string? Base = null,
-    string? Only = null, IReadOnlyList<string>? Tables = null)
+    string? Only = null, IReadOnlyList<string>? Tables = null, bool ReplaceSource = false, string? UntilSnapshot = null)
 {
     /// <summary>The product's own command that restores it, but for how its vault is opened and for <see cref="Names"/>, which come after it.</summary>
     /// <param name="target">The folder, or of a dump the file, that it becomes.</param>
@@ -26,6 +28,7 @@ public sealed record DatabaseWanted(
         .. Given("--id", Id), .. Given("--target-time", Time?.ToString("O", CultureInfo.InvariantCulture)), .. Given("--target-lsn", Lsn),
         .. Given("--target-xid", Transaction?.ToString(CultureInfo.InvariantCulture)), .. Immediate ? (string[])["--immediate"] : [],
         .. Given("--timeline", Timeline?.ToString(CultureInfo.InvariantCulture)), .. Given("--base", Base), .. (Tables ?? []).SelectMany(table => Given("--table", table)),
+        .. ReplaceSource ? (string[])["--replace-source"] : [], .. Given("--until-snapshot", UntilSnapshot),
     ];
 
     /// <summary>The end of that command.</summary>
@@ -37,6 +40,7 @@ public sealed record DatabaseWanted(
         : (Time is null ? 0 : 1) + (Lsn is null ? 0 : 1) + (Transaction is null ? 0 : 1) + (Immediate ? 1 : 0) > 1 ? ("time", "is one of several points: name one of time, lsn, transaction and immediate.")
         : Only is { Length: 0 } ? ("only", "is empty: name a database, or leave it out for all of them.")
         : Only is null && Tables is { Count: > 0 } ? ("tables", "are named without the database that has them: name it as only.")
+        : Only is not null && ReplaceSource ? ("replaceSource", "does not apply to a dump.")
         : null;
 
     // As one word: what begins with a dash is still the value.

@@ -92,7 +92,7 @@ internal sealed record ListedSnapshot(string Id, DateTimeOffset Time, string Hos
 
 internal sealed record ListedDatabase(string Snapshot, string Database, string Engine, string Id, string Type, DateTimeOffset Time, long Bytes);
 
-internal sealed record DatabasePreview(string Base, DateTimeOffset BaseTime, int Logs, long Bytes);
+internal sealed record DatabasePreview(string Base, DateTimeOffset BaseTime, int Logs, long Bytes, string[]? Notes = null, string[]? Warnings = null, string? StartCommand = null);
 
 internal sealed record ChangedSnapshot(string Before, string? After);
 

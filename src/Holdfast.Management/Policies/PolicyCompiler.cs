@@ -26,6 +26,8 @@ public static class PolicyCompiler
 
         var (things, untold) = ThingResolver.Resolve(policy, inventory, problems, warnings);
         CheckKeepOfDatabases(policy, things, problems);
+        if (policy.Vaults.Distinct().Count() > 1 && things.Any(thing => thing.Server?.Spool is not null))
+            warnings.Add(new("vaults", $"has several entries, but WAL is stored only in the first, {policy.Vaults[0]}. The others get base backups."));
         var nodes = inventory.Nodes.Where(node => node.RunsJobs).Select(node => new NodeName(node.Name)).ToList();
         var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
         foreach (var vault in policy.Vaults.Distinct().Select(name => vaults.First(vault => vault.Name == name)))
@@ -46,7 +48,8 @@ public static class PolicyCompiler
         {
             var backup = PolicyNames.Of(policy.Name, thing.Key, vault.Name, thing.Name, null);
             yield return ("backup", thing, thing.Kind == ThingKind.Image ? Image(policy, thing, vault, backup) : thing.Server is null ? Files(policy, thing, vault, backup) : Database(policy, thing, thing.Server, vault, backup));
-            if (thing.Server?.Spool is not null) yield return ("log", thing, Log(policy, thing, thing.Server, vault, $"{backup}-log"));
+            // A log job empties the spool: with one per vault, every vault would get WAL with gaps.
+            if (thing.Server?.Spool is not null && vault.Name == policy.Vaults[0]) yield return ("log", thing, Log(policy, thing, thing.Server, vault, $"{backup}-log"));
 
             // Snapshots of a database carry its name as their host, all others that of their job: what this prunes and proves is what this policy made.
             var host = thing.Server is null ? backup : thing.Name;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Holdfast.Agent.Api;
@@ -101,20 +100,13 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
         if (asked.Database is { } database)
         {
             var plan = JsonSerializer.Deserialize(told, MachineJson.Default.DatabasePreview)!;
-            return new RestoreAnswer(null, null, Said(database, plan), [new RestoreStep(asked.Target, "create", database.Only is null ? plan.Bytes : null)], new Dictionary<string, long> { ["bytes"] = plan.Bytes, ["logs"] = plan.Logs });
+            return new RestoreAnswer(null, null, DatabasePreviewText.Describe(database, plan), [new RestoreStep(asked.Target, "create", database.Only is null ? plan.Bytes : null)], new Dictionary<string, long> { ["bytes"] = plan.Bytes, ["logs"] = plan.Logs });
         }
 
         var lines = Lines(told).Select(line => JsonSerializer.Deserialize(line, MachineJson.Default.PreviewLine)!).ToList();
         var summary = lines.LastOrDefault(line => line.MessageType == "summary");
         return new RestoreAnswer(null, null, "Nothing was changed.", [.. lines.Where(line => line.MessageType == "action").Take(MostChanges).Select(line => new RestoreStep(line.Path!, line.Action!, line.Bytes))],
             new Dictionary<string, long> { ["files"] = summary?.FilesRestored ?? 0, ["bytes"] = summary?.BytesRestored ?? 0, ["deleted"] = summary?.Deleted ?? 0 });
-    }
-
-    private static string Said(DatabaseWanted database, DatabasePreview plan)
-    {
-        var source = $"from the base backup {plan.Base[..8]} of {plan.BaseTime.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture)} and {(plan.Logs == 1 ? "1 file" : $"{plan.Logs} files")} of log";
-        return database.Only is { } only ? $"Database {only} of {database.Name} is dumped {source}, by a server that runs on a copy for a while. Nothing was changed."
-            : $"{database.Name} is laid down {source}: it recovers to the point when a server is started on it. Nothing was changed.";
     }
 
     private async Task<RestoreAnswer> BeginAsync(VaultRecord vault, RestoreAsked asked, Person by, CancellationToken cancellationToken)

@@ -81,6 +81,7 @@ internal sealed class SourceTree
                 entry.Source ??= source with { Path = Join(source.Path, name), ReadFrom = Join(source.ReadFrom, name) };
             }
 
+            MetadataFrom = source.ReadFrom;
             Source = null;
         }
 

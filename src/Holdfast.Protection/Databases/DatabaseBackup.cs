@@ -40,8 +40,8 @@ public sealed class DatabaseBackup(VaultRepository vault, TimeProvider time, Sna
     private async Task<DatabaseBackupResult> SaveAsync(IDatabaseEngine engine, DatabaseIdentity identity, DatabaseBackupType type, Action<FileIssue>? onIssue, VaultLock held, CancellationToken cancellationToken)
     {
         await vault.LoadIndexAsync(cancellationToken);
-        var before = (await DatabaseCatalog.ListAsync(vault, cancellationToken)).Where(entry => entry.IsBase && identity.Owns(entry.Facts));
-        var parent = ParentOf(type, before);
+        var before = (await DatabaseCatalog.ListAsync(vault, cancellationToken)).Where(entry => identity.Owns(entry.Facts)).ToList();
+        var parent = ParentOf(type, before.Where(entry => entry.IsBase));
         var start = time.GetLocalNow();
         FileIssue? loss = null;
         SavedDatabase saved;
@@ -58,9 +58,13 @@ public sealed class DatabaseBackup(VaultRepository vault, TimeProvider time, Sna
                 "Nothing is recorded. See that the data folder can be read, and start again.");
         }
 
+        await engine.RequireFitsAsync(vault, before, saved, cancellationToken);
         var facts = new DatabaseFacts { Engine = identity.Engine, Id = identity.Id, Name = identity.Name, Version = identity.Version, Type = parent is null ? DatabaseBackupType.Full : type, Details = saved.Details };
         var snapshot = DatabaseSnapshots.Make(facts, saved.Result, saved.Paths, parent?.Snapshot, start, time.GetLocalNow());
-        return new(new(await (recorder ?? new()).WriteAsync(vault, held, snapshot, cancellationToken), facts), saved.Result.Counts);
+        return new(new(await (recorder ?? new()).WriteAsync(vault, held, snapshot, cancellationToken), facts), saved.Result.Counts)
+        {
+            Warnings = saved.Warnings, ArchiveProblem = saved.ArchiveProblem,
+        };
 
         void Report(FileIssue issue)
         {

@@ -5,4 +5,11 @@ namespace Holdfast.Protection.Databases;
 /// <summary>A backup that was recorded.</summary>
 /// <param name="Saved">Its snapshot.</param>
 /// <param name="Counts">What was counted.</param>
-public sealed record DatabaseBackupResult(DatabaseSnapshot Saved, BackupCounts Counts);
+public sealed record DatabaseBackupResult(DatabaseSnapshot Saved, BackupCounts Counts)
+{
+    /// <summary>Gets what the user should know although the backup is complete.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Gets why WAL archiving fails; null if it works or is turned off.</summary>
+    public string? ArchiveProblem { get; init; }
+}

@@ -30,4 +30,15 @@ public static class DatabaseCatalog
             _ => throw new HoldfastException(ErrorKind.Conflict, "database.ambiguous", $"{ids.Count} databases were backed up as '{name}': {string.Join(", ", ids.Select(each => each.Id))}.", "Say which with --id."),
         };
     }
+
+    /// <summary>The chain as it was when a snapshot was its newest; all of it when no snapshot is named.</summary>
+    /// <exception cref="HoldfastException"><c>database.not-found</c></exception>
+    public static IReadOnlyList<DatabaseSnapshot> Until(IReadOnlyList<DatabaseSnapshot> chain, string? snapshot)
+    {
+        if (snapshot is null) return chain;
+        return chain.Index().Where(entry => entry.Item.Snapshot.Id.StartsWith(snapshot, StringComparison.Ordinal)).ToList() is [var last]
+            ? [.. chain.Take(last.Index + 1)]
+            : throw new HoldfastException(ErrorKind.NotFound, "database.not-found",
+                $"'{snapshot}' does not identify one snapshot of this database.", "List the backups: holdfast database list");
+    }
 }

@@ -37,6 +37,12 @@ public sealed record DatabaseProof
     /// <summary>Gets what went wrong before anything could be checked; null when nothing did.</summary>
     public string? Failure { get; init; }
 
-    /// <summary>Gets whether it is proof: the server started, came to its target, and every check was good.</summary>
-    public bool IsProven => Failure is null && Checks.Count > 0 && Checks.All(check => check.IsGood);
+    /// <summary>Gets whether it is proof: the server started, came to its target, and every check that ran was good.</summary>
+    public bool IsProven => Failure is null && Checks.Any(check => check.IsGood) && Checks.All(check => check.IsGood || check.IsSkipped);
+
+    /// <summary>Gets the error code of <see cref="Failure"/>.</summary>
+    public string? FailureCode { get; init; }
+
+    /// <summary>Gets the warnings that a restore of this backup gives.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 }

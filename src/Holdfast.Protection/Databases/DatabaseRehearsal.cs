@@ -14,7 +14,24 @@ public sealed class DatabaseRehearsal(IDatabaseEngine engine, VaultRepository va
     /// <param name="scratch">A folder with room for the database.</param>
     /// <param name="cancellationToken">Ends it.</param>
     /// <returns>The evidence, also when it failed. Only what says nothing of the backup (no room, no programs) is thrown.</returns>
-    public async Task<DatabaseProof> ProveAsync(IReadOnlyList<DatabaseSnapshot> chain, RecoveryTarget target, string scratch, CancellationToken cancellationToken)
+    public Task<DatabaseProof> ProveAsync(IReadOnlyList<DatabaseSnapshot> chain, RecoveryTarget target, string scratch, CancellationToken cancellationToken) =>
+        ProveAsync(chain, target, null, scratch, cancellationToken);
+
+    /// <summary>
+    /// Verifies the latest state for a job, which cannot ask for a timeline. Where timelines have diverged, it follows
+    /// the one with the newest base backup and warns.
+    /// </summary>
+    public async Task<DatabaseProof> ProveLatestAsync(IReadOnlyList<DatabaseSnapshot> chain, string scratch, CancellationToken cancellationToken)
+    {
+        var first = await ProveAsync(chain, RecoveryTarget.Latest, scratch, cancellationToken);
+        if (first.FailureCode != Postgres.TimelineSelector.Diverged) return first;
+        var newest = chain.Last(entry => entry.IsBase).Snapshot.Id;
+        var proof = await ProveAsync(chain, RecoveryTarget.Latest, newest, scratch, cancellationToken);
+        return proof with { Warnings = [first.Failure!, .. proof.Warnings] };
+    }
+
+    /// <summary>Verifies the base backup <paramref name="baseId"/>, or the best one when that is null.</summary>
+    public async Task<DatabaseProof> ProveAsync(IReadOnlyList<DatabaseSnapshot> chain, RecoveryTarget target, string? baseId, string scratch, CancellationToken cancellationToken)
     {
         var startedAt = time.GetUtcNow();
         var began = time.GetTimestamp();
@@ -23,7 +40,7 @@ public sealed class DatabaseRehearsal(IDatabaseEngine engine, VaultRepository va
         var restoreTook = TimeSpan.Zero;
         try
         {
-            restored = await engine.RestoreAsync(new() { Vault = vault, Chain = chain, Folder = folder.Data, Target = target }, cancellationToken);
+            restored = await engine.RestoreAsync(new() { Vault = vault, Chain = chain, Folder = folder.Data, Target = target, Base = baseId }, cancellationToken);
             restoreTook = time.GetElapsedTime(began);
             began = time.GetTimestamp();
             await using var instance = await engine.StartTemporaryAsync(restored, cancellationToken);
@@ -34,13 +51,13 @@ public sealed class DatabaseRehearsal(IDatabaseEngine engine, VaultRepository va
         }
         catch (HoldfastException failed) when (failed.Kind is ErrorKind.Conflict or ErrorKind.NotFound)
         {
-            return Evidence() with { Failure = failed.Message };
+            return Evidence() with { Failure = $"{failed.Message} {failed.Hint}".TrimEnd(), FailureCode = failed.Code };
         }
 
         DatabaseProof Evidence() => new()
         {
             Engine = engine.Name, Name = chain[0].Facts.Name, Id = chain[0].Facts.Id, Base = restored?.Base.Snapshot.LastingId ?? "", StartedAt = startedAt,
-            RestoreTook = restoreTook, Bytes = restored?.Bytes ?? 0, Logs = restored?.Logs.Count ?? 0,
+            RestoreTook = restoreTook, Bytes = restored?.Bytes ?? 0, Logs = restored?.Logs.Count ?? 0, Warnings = restored?.Warnings ?? [],
         };
     }
 

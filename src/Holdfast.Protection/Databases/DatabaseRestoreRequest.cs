@@ -34,4 +34,8 @@ public sealed record DatabaseRestoreRequest
     /// <summary>Gets where tablespaces go, by their identifier or by where they were.</summary>
     /// <value>A tablespace that is not named goes beside the folder, into <c>FOLDER.tablespaces/ID</c>.</value>
     public IReadOnlyDictionary<string, string> Tablespaces { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Gets whether the restored server takes the source's place and continues its chain.</summary>
+    /// <value>The default is false: it is an isolated copy.</value>
+    public bool ReplaceSource { get; init; }
 }

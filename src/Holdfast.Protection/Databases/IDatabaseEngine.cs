@@ -1,3 +1,5 @@
+using Holdfast.Vault.Blobs;
+
 namespace Holdfast.Protection.Databases;
 
 /// <summary>A kind of database server: what is different between them, and no more. Snapshots, chains, parents and locks are the caller's.</summary>
@@ -21,4 +23,8 @@ public interface IDatabaseEngine
     /// <summary>Starts a server of its own on restored files, reachable by nobody else, and waits until it has come to its target.</summary>
     /// <exception cref="HoldfastException"><c>database.recovery-failed</c> with what the server said.</exception>
     Task<ITemporaryInstance> StartTemporaryAsync(RestoredDatabase restored, CancellationToken cancellationToken);
+
+    /// <summary>Refuses a new base backup that contradicts what the chain already holds.</summary>
+    /// <exception cref="HoldfastException"><c>database.log-differs</c></exception>
+    Task RequireFitsAsync(IBlobSource vault, IReadOnlyList<DatabaseSnapshot> chain, SavedDatabase saved, CancellationToken cancellationToken) => Task.CompletedTask;
 }

@@ -25,7 +25,11 @@ public abstract record RecoveryTarget
     public sealed record Moment(DateTimeOffset Time) : RecoveryTarget;
 
     /// <summary>Up to a place in the log, as the engine writes it.</summary>
-    public sealed record Place(string Position) : RecoveryTarget;
+    public sealed record Place(string Position) : RecoveryTarget
+    {
+        /// <summary>Gets whether the record at that position is left out.</summary>
+        public bool IsExclusive { get; init; }
+    }
 
     /// <summary>Up to the end of a transaction.</summary>
     public sealed record Transaction(ulong Id) : RecoveryTarget;

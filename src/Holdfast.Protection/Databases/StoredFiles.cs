@@ -10,11 +10,6 @@ namespace Holdfast.Protection.Databases;
 internal sealed class StoredFiles(IBlobSource source)
 {
     private const int FilesAtOnce = 4;
-    private long _bytes;
-
-    /// <summary>Gets how many bytes were laid down.</summary>
-    public long Bytes => Interlocked.Read(ref _bytes);
-
     /// <summary>The node at a path such as <c>data/PG_VERSION</c>, or null.</summary>
     public async Task<Node?> FindAsync(BlobId root, string path, CancellationToken cancellationToken)
     {
@@ -53,20 +48,6 @@ internal sealed class StoredFiles(IBlobSource source)
             async (file, token) => await LayDownAsync(file.Node, file.Path, owner, token));
     }
 
-    /// <summary>How many bytes would be laid down.</summary>
-    /// <param name="tree">The folder's tree.</param>
-    /// <param name="isWanted">Chooses by path in the folder; null for everything.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    public Task<long> SizeAsync(BlobId tree, Func<string, bool>? isWanted, CancellationToken cancellationToken) => SizeAsync(tree, "", isWanted, cancellationToken);
-
-    private async Task<long> SizeAsync(BlobId tree, string within, Func<string, bool>? isWanted, CancellationToken cancellationToken)
-    {
-        var bytes = 0L;
-        foreach (var node in (await Tree.LoadAsync(source, tree, cancellationToken)).Nodes.Where(node => isWanted?.Invoke(within + node.Name) != false))
-            bytes += node.Type == NodeType.Directory && node.Subtree is { } subtree ? await SizeAsync(subtree, within + node.Name + "/", isWanted, cancellationToken) : node.Type == NodeType.File ? (long)node.Size : 0;
-        return bytes;
-    }
-
     /// <summary>Lays down a file. It must not be there.</summary>
     public async Task LayDownAsync(Node node, string path, FileOwner owner, CancellationToken cancellationToken)
     {
@@ -76,7 +57,6 @@ internal sealed class StoredFiles(IBlobSource source)
         {
             var content = await source.LoadAsync(BlobKind.Data, blob, cancellationToken);
             await file.WriteAsync(content, cancellationToken);
-            Interlocked.Add(ref _bytes, content.Length);
         }
 
         if ((ulong)file.Length != node.Size) throw new HoldfastException(ErrorKind.Conflict, "tree.damaged", $"'{path}' has {file.Length} bytes in the vault, not {node.Size}.", "See what is affected: holdfast vault check");

@@ -28,6 +28,7 @@ internal static class DatabaseBackupCommand
                 var (backup, display) = (new DatabaseBackup(vault.Repository, run.Surroundings.Time), new RunDisplay(run));
                 var result = await display.WhileAsync(
                     () => backup.RunAsync(server, wanted, issue => { if (issue.IsLoss) display.Line(() => run.Report.Warn($"{issue.Path}: {issue.Message}")); }, cancellationToken), () => backup.Progress);
+                DatabaseTexts.Warn(run.Report, DatabaseTexts.Warnings(result));
                 run.Report.Result(DatabaseTexts.Info(result), DatabasesJson.Default.DatabaseBackupInfo, saved => run.Report.Line(
                     $"'{saved.Database}' is in snapshot {saved.Snapshot[..8]} ({saved.Type}): {SizeText.Format(saved.Bytes)}, of which {SizeText.Format(saved.ReadBytes)} were read and {SizeText.Format(saved.AddedBytes)} added."));
             });

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
+using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 
 namespace Holdfast.Cli.Databases;
@@ -18,7 +19,10 @@ internal static class DatabaseLogCommand
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);
-                var result = await new PostgresLogBackup(vault.Repository, run.Surroundings.Time).RunAsync(run.Get(name), new WalSpool(run.Get(spool)), cancellationToken);
+                var source = new WalSpool(run.Get(spool));
+                source.RequireExists();
+                var result = await new PostgresLogBackup(vault.Repository, run.Surroundings.Time).RunAsync(run.Get(name), source, cancellationToken);
+                if (result is null) ArchiveHealth.RequireWorking(run.Get(name), await DatabaseCatalog.ListAsync(vault.Repository, cancellationToken), run.Surroundings.Time.GetUtcNow());
                 if (result is null) run.Report.Line("There is nothing in the spool.");
                 else run.Report.Result(DatabaseTexts.Info(result), DatabasesJson.Default.DatabaseBackupInfo, saved => run.Report.Line($"The log of '{saved.Database}' is in snapshot {saved.Snapshot[..8]}: {saved.Position}."));
             });

@@ -18,6 +18,7 @@ internal static class DatabaseRestoreCommand
         var point = new TargetOptions();
         var name = new Argument<string>("NAME") { Description = "What the database is called in the vault." };
         var target = new Option<string>("--target") { Description = "The folder that becomes the data folder; empty, or not there.", HelpName = "FOLDER", Required = true };
+        var replace = new Option<bool>("--replace-source") { Description = "The restored server replaces the source and continues its backups. Without this option it is an isolated copy that does not archive WAL." };
         var pause = new Option<bool>("--pause") { Description = "Stop at the target and wait, to look; the server goes on with: select pg_wal_replay_resume()" };
         var onDemand = new Option<bool>("--on-demand") { Description = "Let the server fetch its log from the vault while it recovers, instead of laying it down now." };
         var dryRun = new Option<bool>("--dry-run") { Description = "Only say what would be laid down." };
@@ -25,24 +26,41 @@ internal static class DatabaseRestoreCommand
         return access.AddTo(point.AddTo(engine.AddProgramsTo(new Verb("restore", "Lay down a data folder that recovers to a point when a server is started on it. What is missing is said before anything is written.",
             "holdfast database restore orders --target /srv/restored --vault /srv/vault --password-file /etc/vault.password",
             "holdfast database restore orders --target /srv/restored --target-time '2026-11-21 13:05:00' --vault /srv/vault",
-            "holdfast database restore orders --target /srv/restored --tablespace /fast/orders=/srv/fast --immediate --vault /srv/vault") { name, target, pause, onDemand, tablespaces, dryRun })))
+            "holdfast database restore orders --target /srv/restored --tablespace /fast/orders=/srv/fast --immediate --vault /srv/vault") { name, target, replace, pause, onDemand, tablespaces, dryRun })))
             .Does(async (run, cancellationToken) =>
             {
                 var wanted = point.Target(run);
+                if (run.Get(onDemand) && point.Until(run) is not null) throw new UsageException("on-demand", "--on-demand cannot be combined with --until-snapshot.", "Omit --on-demand.");
                 var fetching = run.Get(onDemand) ? FetchOptions(run, access) : null;
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 var repository = await vault.LockedAsync(run, cancellationToken);
                 var chain = await point.ChainAsync(run, repository, run.Get(name), cancellationToken);
                 var restored = await engine.Of(run, chain[0].Facts).RestoreAsync(new()
                 {
-                    Vault = repository, Chain = chain, Folder = run.Get(target), Target = wanted, Base = point.Base(run), Pause = run.Get(pause), DryRun = run.Get(dryRun),
+                    Vault = repository, Chain = chain, Folder = run.Get(target), Target = wanted, Base = point.Base(run), Pause = run.Get(pause), DryRun = run.Get(dryRun), ReplaceSource = run.Get(replace),
                     Tablespaces = run.Get(tablespaces).Select(Pair).ToDictionary(pair => pair.From, pair => pair.To, StringComparer.Ordinal),
                     FetchCommand = fetching is null ? null : $"{Quote(Environment.ProcessPath ?? "holdfast")} database fetch {Quote(chain[0].Facts.Name)} %f \"%p\" --id {chain[0].Facts.Id} {fetching}",
                 }, cancellationToken);
-                var info = new DatabaseRestoreInfo(run.Get(name), restored.Folder, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, restored.Bytes, run.Get(dryRun));
-                run.Report.Result(info, DatabasesJson.Default.DatabaseRestoreInfo, done => run.Report.Line(
-                    $"'{done.Database}' {(done.DryRun ? "would be" : "is")} in {done.Folder}: base {done.Base[..8]}, {Phrases.Count(done.Logs, "file", "files")} of log, {SizeText.Format(done.Bytes)}. {(done.DryRun ? "Nothing was written." : "Start a server on it: it recovers to the target by itself.")}"));
+                var info = new DatabaseRestoreInfo(run.Get(name), restored.Folder, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, restored.Bytes, run.Get(dryRun),
+                    run.Get(replace), restored.Timeline, restored.Notes, restored.Warnings, restored.StartCommand, restored.ConnectCommand);
+                DatabaseTexts.Warn(run.Report, restored.Warnings);
+                run.Report.Result(info, DatabasesJson.Default.DatabaseRestoreInfo, done => Draw(run.Report, done));
             });
+    }
+
+    private static void Draw(Report report, DatabaseRestoreInfo done)
+    {
+        var wal = done.Timeline is { } timeline ? $", timeline {timeline}, {Phrases.Count(done.Logs, "WAL file", "WAL files")}" : "";
+        report.Line($"{(done.DryRun ? "Would restore" : "Restored")} '{done.Database}' to {done.Folder}: base {done.Base[..8]}{wal}, {SizeText.Format(done.Bytes)}.");
+        foreach (var note in done.Notes) report.Line(note);
+        if (done.DryRun)
+        {
+            report.Line("Nothing was written.");
+            return;
+        }
+
+        report.Line($"Start the server:\n  {done.StartCommand}");
+        if (done.ConnectCommand is { } connect) report.Line($"Connect to it:\n  {connect}");
     }
 
     private static (string From, string To) Pair(string text) => text.LastIndexOf('=') is > 0 and var at && at < text.Length - 1 ? (text[..at], text[(at + 1)..])

@@ -1,3 +1,4 @@
+using Holdfast.Cli.Output;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 
@@ -13,12 +14,26 @@ internal static class DatabaseTexts
             summary?.TotalBytesProcessed ?? 0, summary?.TotalBytesProcessed ?? 0, summary?.DataAddedPacked ?? 0);
     }
 
-    public static DatabaseBackupInfo Info(DatabaseBackupResult result) => Info(result.Saved) with { ReadBytes = result.Counts.ReadBytes, AddedBytes = result.Counts.AddedPackedBytes };
+    public static DatabaseBackupInfo Info(DatabaseBackupResult result) => Info(result.Saved) with { ReadBytes = result.Counts.ReadBytes, AddedBytes = result.Counts.AddedPackedBytes, Warnings = Warnings(result) };
+
+    public static IReadOnlyList<string> Warnings(DatabaseBackupResult result) =>
+        result.ArchiveProblem is { } problem ? [.. result.Warnings, problem] : result.Warnings;
+
+    /// <summary>Prints warnings, which may quote file names from a backup.</summary>
+    public static void Warn(Report report, IEnumerable<string> warnings)
+    {
+        foreach (var warning in warnings) report.Warn(report.Name(warning));
+    }
+
+    /// <summary>Counts the checks by result, such as "2 passed, 1 skipped".</summary>
+    public static string Summary(IEnumerable<DatabaseCheck> checks) =>
+        string.Join(", ", checks.CountBy(check => check.Status).Select(count => $"{count.Value} {count.Key}"));
 
     /// <summary>Where in the log it lies.</summary>
     private static string Position(DatabaseSnapshot entry)
     {
         if (entry.Facts.Engine != PostgresEngine.EngineName) return "";
+        if (TimelineReservation.Of(entry) is { } reserved) return $"timeline {reserved.Timeline} reserved by a restore";
         if (!entry.IsBase) return string.Join(", ", entry.Facts.AllDetails("wal").Select(range => range.Split('-') is [var first, var last] && first == last ? first : range).Concat(entry.Facts.AllDetails("file").Where(file => file.EndsWith(".history", StringComparison.Ordinal))));
         return $"{entry.Facts.Detail("start")} to {entry.Facts.Detail("stop")}, timeline {entry.Facts.Detail("timeline")}";
     }

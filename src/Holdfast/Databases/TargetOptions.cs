@@ -1,7 +1,7 @@
 using System.CommandLine;
-using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
+using Holdfast.Cluster.Calendars;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Repository;
 
@@ -15,8 +15,8 @@ internal sealed class TargetOptions
         Description = "As it was then: 2026-11-21 13:05:00, in this machine's zone, or 2026-11-21T13:05:00+01:00.", HelpName = "TIME",
         CustomParser = result =>
         {
-            if (DateTimeOffset.TryParse(result.Tokens[0].Value, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out var time)) return time;
-            result.AddError($"--target-time '{result.Tokens[0].Value}' is no time; write 2026-11-21 13:05:00 or 2026-11-21T13:05:00Z");
+            if (TimeInput.TryParse(result.Tokens[0].Value, TimeZoneInfo.Local, TimeProvider.System, out var time, out var problem)) return time;
+            result.AddError($"--target-time {problem}. {TimeInput.Hint}");
             return null;
         },
     };
@@ -26,6 +26,7 @@ internal sealed class TargetOptions
     private readonly Option<bool> _immediate = new("--immediate") { Description = "As it was at the end of the base backup. The default is the latest point that the vault has." };
     private readonly Option<uint?> _timeline = new("--timeline") { Description = "The timeline to follow. The default is the newest.", HelpName = "N" };
     private readonly Option<string?> _base = Arguments.Text("--base", "The base backup to begin with. The default is the newest before the target.", "SNAPSHOT");
+    private readonly Option<string?> _until = Arguments.Text("--until-snapshot", "Ignore the backups after this one. Needed when two servers wrote the same timeline.", "SNAPSHOT");
     private readonly Option<string?> _id = Arguments.Text("--id", "The database's identifier, when several had the name.", "ID");
 
     public T AddTo<T>(T command)
@@ -37,13 +38,17 @@ internal sealed class TargetOptions
         command.Add(_immediate);
         command.Add(_timeline);
         command.Add(_base);
+        command.Add(_until);
         command.Add(_id);
         return command;
     }
 
     /// <summary>The chain of the database that is meant. Of a snapshot that cannot be read the person is told: it may have the newest log.</summary>
     public async Task<IReadOnlyList<DatabaseSnapshot>> ChainAsync(Invocation run, VaultRepository vault, string name, CancellationToken cancellationToken) =>
-        DatabaseCatalog.ChainOf(DatabaseCatalog.Of(await LockedVault.SnapshotsAsync(run, vault, cancellationToken)), name, run.Get(_id));
+        DatabaseCatalog.Until(DatabaseCatalog.ChainOf(DatabaseCatalog.Of(await LockedVault.SnapshotsAsync(run, vault, cancellationToken)), name, run.Get(_id)), Until(run));
+
+    /// <summary>Gets the last snapshot to use.</summary>
+    public string? Until(Invocation run) => run.Get(_until);
 
     /// <summary>Gets the base backup.</summary>
     public string? Base(Invocation run) => run.Get(_base);

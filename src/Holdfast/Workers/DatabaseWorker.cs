@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Databases;
+using Holdfast.Management.Alerts.Sources;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Snapshots;
@@ -31,19 +32,27 @@ internal sealed class DatabaseWorker(TimeProvider time) : IWorker
     {
         var begun = time.GetTimestamp();
         var result = type == "log" ? await SaveLogAsync(assignment, name, opened, talk) : await SaveBaseAsync(assignment, name, TypeOf(type, assignment, name, snapshots, talk), opened, talk);
-        if (result is null) return new WorkerMessage.Result(Completed: true, $"there was no new log of {name}");
+        if (result is null)
+        {
+            // A completed run counts towards the RPO, so an empty spool must really mean that nothing is due.
+            ArchiveHealth.RequireWorking(name, DatabaseCatalog.Of(snapshots), time.GetUtcNow());
+            return new WorkerMessage.Result(Completed: true, $"{name} has no new WAL");
+        }
+
+        foreach (var warning in DatabaseTexts.Warnings(result)) talk.Log("warning: " + warning);
+        var problem = result.ArchiveProblem is null ? "" : "; " + result.ArchiveProblem.TrimEnd('.');
         var (facts, counts) = (result.Saved.Facts, result.Counts);
         return new WorkerMessage.Result(
-            Completed: true, $"{DatabaseFacts.TypeText(facts.Type)} backup of {name}, snapshot {result.Saved.Snapshot.ShortId}", Snapshot: result.Saved.Snapshot.Id,
+            Completed: true, $"{DatabaseFacts.TypeText(facts.Type)} backup of {name}, snapshot {result.Saved.Snapshot.ShortId}{problem}", Snapshot: result.Saved.Snapshot.Id,
             Figures: ImmutableSortedDictionary<string, long>.Empty.Add("files", counts.Files).Add("bytes", counts.ProcessedBytes).Add("bytesRead", counts.ReadBytes).Add("bytesAdded", counts.AddedPackedBytes)
-                .Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds));
+                .Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds)
+                .AddRange(result.ArchiveProblem is null ? [] : [KeyValuePair.Create(JobSignals.ArchiveFailingFigure, 1L)]));
     }
 
     private Task<DatabaseBackupResult?> SaveLogAsync(WorkerAssignment assignment, string name, WorkerVault opened, WorkerTalk talk)
     {
         var folder = assignment.Needed("spool");
-        // Of a disk that is not mounted nobody must think that there was nothing to save.
-        if (!Directory.Exists(folder)) throw new HoldfastException(ErrorKind.NotFound, "database.spool-missing", $"There is no folder '{folder}', to which the log of '{name}' is archived.", "See archive_command and spool; they must name the same folder, on the disk that goes with the database.");
+        new WalSpool(folder).RequireExists();
         return new PostgresLogBackup(opened.Repository, time, assignment.RecorderTo(talk, HeldVolumes.OfDatabase(assignment.Attached, folder))).RunAsync(name, new WalSpool(folder), opened.Working);
     }
 

@@ -63,19 +63,20 @@ internal sealed class ProofWorker(TimeProvider time) : IWorker
         DatabaseProof proof;
         try
         {
-            proof = await new DatabaseRehearsal(engine, opened.Repository, time).ProveAsync(chain, RecoveryTarget.Latest, scratch, opened.Working);
+            proof = await new DatabaseRehearsal(engine, opened.Repository, time).ProveLatestAsync(chain, scratch, opened.Working);
         }
         finally
         {
             if (Directory.Exists(scratch)) Directory.Delete(scratch, recursive: true);
         }
 
-        foreach (var check in proof.Checks) talk.Log($"{(check.IsGood ? "good" : "BAD")}: {check.What}: {check.Finding}");
-        var bad = proof.Checks.Count(check => !check.IsGood);
-        var figures = FiguresOf(newest, begun).Add("bytes", proof.Bytes).Add("logs", proof.Logs).Add("checks", proof.Checks.Count).Add("checksBad", bad)
+        foreach (var check in proof.Checks) talk.Log($"{check.Status}: {check.What}: {check.Finding}");
+        foreach (var warning in proof.Warnings) talk.Log("warning: " + warning);
+        var bad = proof.Checks.Count(check => !check.IsGood && !check.IsSkipped);
+        var figures = FiguresOf(newest, begun).Add("bytes", proof.Bytes).Add("logs", proof.Logs).Add("checks", proof.Checks.Count).Add("checksBad", bad).Add("checksSkipped", proof.Checks.Count(check => check.IsSkipped))
             .Add("restoreMilliseconds", (long)proof.RestoreTook.TotalMilliseconds).Add("recoveryMilliseconds", (long)proof.RecoveryTook.TotalMilliseconds);
         return proof.IsProven
-            ? new WorkerMessage.Result(Completed: true, $"database {facts.Name} was restored and its server started on it, at {proof.ReachedPoint}: {Phrases.Count(proof.Checks.Count, "check", "checks")} good", Figures: figures, Proved: newest.LastingId)
+            ? new WorkerMessage.Result(Completed: true, $"database {facts.Name} was restored and its server started on it, at {proof.ReachedPoint}; checks: {DatabaseTexts.Summary(proof.Checks)}", Figures: figures, Proved: newest.LastingId)
             : new WorkerMessage.Result(Completed: false, $"database {facts.Name} could not be proved: {proof.Failure?.TrimEnd('.') ?? $"{bad} of {proof.Checks.Count} checks are bad; see the job's log"}", ErrorClass.Permanent, Figures: figures, Proved: newest.LastingId);
     }
 

@@ -50,8 +50,8 @@ public sealed class DatabaseLab : IAsyncLifetime
 
     public async Task<IReadOnlyList<DatabaseSnapshot>> ChainAsync(string name) => DatabaseCatalog.ChainOf(await DatabaseCatalog.ListAsync(Vault, default), name, null);
 
-    public async Task<RestoredDatabase> RestoreAsync(string name, RecoveryTarget target, string? folder = null, string? baseId = null) => await Engine(name).RestoreAsync(
-        new() { Vault = Vault, Chain = await ChainAsync(name), Folder = folder ?? NewFolder(), Target = target, Base = baseId }, default);
+    public async Task<RestoredDatabase> RestoreAsync(string name, RecoveryTarget target, string? folder = null, string? baseId = null, bool replaceSource = false) => await Engine(name).RestoreAsync(
+        new() { Vault = Vault, Chain = await ChainAsync(name), Folder = folder ?? NewFolder(), Target = target, Base = baseId, ReplaceSource = replaceSource }, default);
 
     /// <summary>A server on restored files.</summary>
     internal PostgresServer StartOn(RestoredDatabase restored)

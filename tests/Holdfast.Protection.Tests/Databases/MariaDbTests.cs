@@ -15,22 +15,41 @@ public sealed class MariaDbTests : IDisposable
 
     private string Socket => _folder + "/socket";
 
+    private string[] Settings =>
+        ["--innodb-page-size=8k", "--lower-case-table-names=1", "--innodb-undo-tablespaces=2", $"--innodb-undo-directory={_folder}/far"];
+
     [Fact]
     public async Task A_running_server_is_backed_up_proved_and_one_table_written_out()
     {
         Start();
         Ask("create database shop; create table shop.customers (id int primary key, name varchar(50)); insert into shop.customers values (1, 'Ada'); create table shop.other (id int)");
+        Ask($"""
+            use shop;
+            create table far (what text) data directory '{_folder}/far';
+            insert into far values ('away');
+            create table cache (id int) engine = memory;
+            create event nightly on schedule every 1 day do delete from other;
+            create procedure tidy() delete from other;
+            create trigger audit before insert on other for each row set @n = 1;
+            create view names as select name from customers;
+            create sequence numbers
+            """);
         using var password = new VaultPassword("secret");
         await using var vault = await VaultRepository.InitAsync(new MemoryBackend(), password, new() { KeyDerivation = new ScryptParameters(1024, 8, 1) }, default);
         var engine = new MariaDbEngine(new() { Name = "shop", DataFolder = _folder + "/data", Socket = Socket });
 
         await new DatabaseBackup(vault, TimeProvider.System).RunAsync(engine, DatabaseBackupType.Incremental, null, default);
-        Ask("insert into shop.customers values (2, 'late')");
+        Ask("insert into shop.customers values (2, 'late'); update shop.far set what = 'changed'");
         var chain = DatabaseCatalog.ChainOf(await DatabaseCatalog.ListAsync(vault, default), "shop", null);
         var rehearsal = new DatabaseRehearsal(engine, vault, TimeProvider.System);
         var proof = await rehearsal.ProveAsync(chain, RecoveryTarget.Latest, _folder + "/scratch", default);
         await rehearsal.DumpAsync(chain, RecoveryTarget.Latest, null, new("shop", _folder + "/dump.sql") { Tables = ["customers"] }, _folder + "/scratch", default);
 
+        await rehearsal.DumpAsync(chain, RecoveryTarget.Latest, null, new("SHOP", _folder + "/all.sql"), _folder + "/scratch", default);
+
+        Assert.All(["EVENT `nightly`", "PROCEDURE `tidy`", "set @n = 1", "VIEW `names`", "SEQUENCE `numbers`", "('away')"],
+            text => Assert.Contains(text, File.ReadAllText(_folder + "/all.sql"), StringComparison.Ordinal));
+        Assert.Contains(proof.Checks, check => check is { What: "mariadb-check: shop.cache", IsSkipped: true, IsGood: false });
         Assert.True(proof.IsProven, proof.Failure + string.Join("; ", proof.Checks));
         var dump = File.ReadAllText(_folder + "/dump.sql");
         Assert.Contains("(1,'Ada')", dump, StringComparison.Ordinal);
@@ -56,10 +75,11 @@ public sealed class MariaDbTests : IDisposable
     {
         var data = _folder + "/data";
         Directory.CreateDirectory(data);
+        Directory.CreateDirectory(_folder + "/far");
         // Any user that is not root will do; the server's own exists only where its package is installed whole.
         PostgresServer.Run("chown", "-R", "nobody", _folder);
-        PostgresServer.Run("mariadb-install-db", "--no-defaults", "--user=nobody", "--datadir=" + data, "--auth-root-authentication-method=socket", "--skip-test-db");
-        _server = Process.Start(new ProcessStartInfo("/usr/sbin/mariadbd", ["--no-defaults", "--user=nobody", "--datadir=" + data, "--socket=" + Socket, $"--pid-file={_folder}/pid", "--skip-networking"]) { WorkingDirectory = "/", RedirectStandardError = true, RedirectStandardOutput = true })!;
+        PostgresServer.Run("mariadb-install-db", ["--no-defaults", "--user=nobody", "--datadir=" + data, "--auth-root-authentication-method=socket", "--skip-test-db", .. Settings]);
+        _server = Process.Start(new ProcessStartInfo("/usr/sbin/mariadbd", ["--no-defaults", "--user=nobody", "--datadir=" + data, "--socket=" + Socket, $"--pid-file={_folder}/pid", "--skip-networking", .. Settings]) { WorkingDirectory = "/", RedirectStandardError = true, RedirectStandardOutput = true })!;
         var said = _server.StandardError.ReadToEndAsync();
         for (var began = Stopwatch.StartNew(); began.Elapsed < TimeSpan.FromMinutes(2) && !_server.HasExited;)
         {

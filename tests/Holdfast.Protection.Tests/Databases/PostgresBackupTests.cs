@@ -159,7 +159,7 @@ public sealed class PostgresBackupTests : IAsyncLifetime
         _lab.Server.Ask("insert into orders (what) values ('here')");
         await _lab.LogAsync("orders");
         _lab.Server.Stop();
-        var moved = _lab.StartOn(await _lab.RestoreAsync("orders", RecoveryTarget.Latest));
+        var moved = _lab.StartOn(await _lab.RestoreAsync("orders", RecoveryTarget.Latest, replaceSource: true));
         moved.Ask("insert into orders (what) values ('there')");
         await _lab.LogAsync("orders", moved);
         await _lab.BackupAsync("orders", DatabaseBackupType.Incremental, moved);

@@ -61,7 +61,7 @@ public sealed class PostgresRestorePlannerTests
     {
         var chain = Chain(bases: [2], log: [(1, 2, 7), (2, 5, 8)], history: (2, 1, 5));
 
-        var plan = Plan(chain, RecoveryTarget.Latest);
+        var plan = Plan(chain, RecoveryTarget.Latest with { Timeline = 2 });
         var old = Plan(chain, RecoveryTarget.Latest with { Timeline = 1 });
 
         Assert.Equal(["00000002.history", "1:2", "1:3", "1:4", "2:5", "2:6", "2:7", "2:8"], plan.Log.Select(Text));
@@ -71,13 +71,53 @@ public sealed class PostgresRestorePlannerTests
     [Fact]
     public void A_base_from_after_the_switch_on_the_old_timeline_is_not_used()
     {
-        var plan = Plan(Chain(bases: [2, 6], log: [(1, 2, 7), (2, 5, 8)], history: (2, 1, 5)), RecoveryTarget.Latest);
+        var plan = Plan(Chain(bases: [2, 6], log: [(1, 2, 7), (2, 5, 8)], history: (2, 1, 5)), RecoveryTarget.Latest with { Timeline = 2 });
 
         Assert.Equal(2ul, plan.Base.Start.SegmentNumber(Bytes));
     }
 
     [Fact]
     public void A_base_needs_only_its_own_log_to_become_consistent() => Assert.Equal(["2"], Numbers(Plan(Chain(bases: [2], log: [(1, 2, 2), (1, 5, 6)]), RecoveryTarget.Immediate)));
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(9)]
+    public void WAL_after_the_fork_on_the_parent_needs_a_choice(ulong last) =>
+        Refused(TimelineSelector.Diverged, Chain([2], [(1, 2, last), (2, 5, 8)], (2, 1, 5)), RecoveryTarget.Latest);
+
+    [Fact]
+    public void A_promoted_standby_needs_no_choice() =>
+        Assert.Equal(2u, Plan(Chain([2], [(1, 2, 4), (2, 5, 8)], (2, 1, 5)), RecoveryTarget.Latest).Timeline.Timeline);
+
+    [Fact]
+    public void A_target_before_the_fork_needs_no_choice() =>
+        Assert.Equal(["00000002.history", "1:2", "1:3", "1:4"],
+            Plan(Chain([2], [(1, 2, 9), (2, 5, 8)], (2, 1, 5)), new RecoveryTarget.Moment(At(2.5))).Log.Select(Text));
+
+    [Fact]
+    public void A_drill_that_ended_before_the_oldest_base_is_ignored() =>
+        Assert.Equal(1u, Plan(Chain([8], [(1, 8, 9), (2, 5, 6)], (2, 1, 5)), RecoveryTarget.Latest).Timeline.Timeline);
+
+    [Fact]
+    public void A_replacement_settles_the_choice_only_for_WAL_that_it_knew_and_targets_after_it()
+    {
+        static PostgresChain Replaced(ulong last) =>
+            Chain([2], [(1, 2, last), (2, 5, 12)], (2, 1, 5)) with { Reservations = [new(2, At(8), [new(1, 7)])] };
+
+        Assert.Equal(2u, Plan(Replaced(7), RecoveryTarget.Latest).Timeline.Timeline);
+        Assert.Equal(2u, Plan(Replaced(7), new RecoveryTarget.Moment(At(9))).Timeline.Timeline);
+        Refused(TimelineSelector.Diverged, Replaced(7), new RecoveryTarget.Moment(At(6)));
+        Refused(TimelineSelector.Diverged, Replaced(8), RecoveryTarget.Latest);
+    }
+
+    [Fact]
+    public void The_parents_segment_does_not_stand_in_for_the_first_one_of_a_timeline() =>
+        Refused("database.wal-missing", Chain([2], [(1, 2, 7), (2, 6, 8)], (2, 1, 5)), RecoveryTarget.Latest with { Timeline = 2 });
+
+    [Fact]
+    public void A_timeline_without_WAL_ends_at_its_fork() =>
+        Assert.Equal(new RecoveryTarget.Place("0/500005") { Timeline = 1, IsExclusive = true },
+            Plan(Chain([2], [(1, 2, 7)], (2, 1, 5)), RecoveryTarget.Latest with { Timeline = 2 }).Target);
 
     private static void Refused(string code, PostgresChain chain, RecoveryTarget target) => Assert.Equal(code, Assert.Throws<HoldfastException>(() => Plan(chain, target)).Code);
 

@@ -111,6 +111,27 @@ public sealed class WalSpoolTests : IDisposable
         Assert.Empty(await DatabaseCatalog.ListAsync(vault, default));
     }
 
+    [Fact]
+    public async Task A_different_segment_under_a_name_that_the_vault_has_is_refused_and_stays_in_the_spool()
+    {
+        await using var vault = await VaultAsync();
+        var segment = Segment(1, system: 7);
+        for (var again = 0; again < 2; again++)
+        {
+            Spool.Archive(segment);
+            await BackupAsync(vault, "orders");
+        }
+
+        using (var file = File.OpenHandle(segment, FileMode.Open, FileAccess.Write)) RandomAccess.Write(file, "other"u8, 9000);
+        Spool.Archive(segment);
+
+        var refused = await Assert.ThrowsAsync<HoldfastException>(() => BackupAsync(vault, "orders"));
+
+        Assert.Equal("database.log-differs", refused.Code);
+        Assert.Single(Spool.List());
+        Assert.Equal(2, (await DatabaseCatalog.ListAsync(vault, default)).Count);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private static async Task<VaultRepository> VaultAsync(IVaultBackend? backend = null)

@@ -10,6 +10,9 @@ public static class JobSignals
     /// <summary>The name of the source.</summary>
     public const string Source = "jobs";
 
+    /// <summary>The figure of a base backup that completed while the server could not archive its WAL.</summary>
+    public const string ArchiveFailingFigure = "archiveFailing";
+
     /// <summary>Jobs whose last run failed or was missed. What was skipped or merged says nothing about either.</summary>
     public static ImmutableArray<AlertSignal> Of(IEnumerable<JobFacts> jobs)
     {
@@ -20,6 +23,14 @@ public static class JobSignals
             {
                 signals.Add(Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} failed{(failed.Node is { } node ? $" on {node}" : "")}.", failed.Reason,
                     $"See 'holdfast job show {job.Name}' and its log; when the cause is mended: 'holdfast job run {job.Name}'."));
+            }
+
+            // Raised as a job failure, so that rule sets that are already saved report it too.
+            if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed) is { State: JobState.Completed } last
+                && last.Figures.ContainsKey(ArchiveFailingFigure))
+            {
+                signals.Add(Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} found that WAL archiving is failing.", last.Reason,
+                    $"Check archive_command and the PostgreSQL log, then run 'holdfast job run {job.Name}'."));
             }
 
             // A run that somebody did later makes up for one that nobody could start.

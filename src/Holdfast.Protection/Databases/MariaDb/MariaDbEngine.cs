@@ -33,17 +33,21 @@ public sealed class MariaDbEngine(MariaDbOptions options) : IDatabaseEngine
     {
         if (request.Target is not (RecoveryTarget.End or RecoveryTarget.Consistent)) throw new HoldfastException(ErrorKind.Invalid, "database.target-unsupported", "A MariaDB database can be restored only as it was at the end of a backup.", "Choose the backup with --base.");
         var folder = Path.GetFullPath(request.Folder);
-        if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()) throw DatabaseErrors.FolderNotEmpty(folder);
+        RestoreFiles.RequireEmpty(folder);
         var chosen = request.Chain.LastOrDefault(entry => entry.IsBase && (request.Base is null || entry.Snapshot.Id.StartsWith(request.Base, StringComparison.Ordinal)))
             ?? throw new HoldfastException(ErrorKind.NotFound, "database.no-base", "There is no such base backup of this database.", "See what there is: holdfast database list");
         var stream = await new StoredFiles(request.Vault).FindAsync(chosen.Snapshot.Tree, StreamName, cancellationToken) ?? throw DatabaseErrors.Damaged(chosen, "the stream is not in it");
-        if (request.DryRun) return new(folder, chosen, request.Target, [], new Dictionary<string, string>(), (long)stream.Size);
 
         var owner = FileOwner.OfRestored(chosen.Facts.Detail("owner") ?? "mysql", FileOwner.Self);
-        StoredFiles.MakeFolder(folder, owner);
+        var restored = MariaDbConfiguration.WithInstructions(
+            new(folder, chosen, request.Target, [], new Dictionary<string, string>(), (long)stream.Size), owner, request.ReplaceSource);
+        if (request.DryRun) return restored;
+
+        StoredFiles.MakeFolder(RealPath.Of(folder), owner);
         await UnpackAsync(request.Vault, stream, folder, owner, cancellationToken);
+        var warnings = MariaDbConfiguration.Isolate(folder, chosen.Facts, owner);
         await DatabaseProgram.RunAsync(owner, "mariadb-backup", ["--prepare", "--target-dir=" + folder], "database.prepare-failed", cancellationToken);
-        return new(folder, chosen, request.Target, [], new Dictionary<string, string>(), (long)stream.Size);
+        return restored with { Warnings = warnings };
     }
 
     /// <inheritdoc/>

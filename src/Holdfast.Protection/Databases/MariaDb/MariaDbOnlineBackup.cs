@@ -18,9 +18,10 @@ internal sealed class MariaDbOnlineBackup(MariaDbOptions options) : IOnlineBacku
     {
         var folder = options.DataFolder ?? throw new HoldfastException(ErrorKind.Invalid, "database.folder-missing", $"The data folder of '{options.Name}' is not named.", "Name it with --data.");
         var owner = FileOwner.Of(folder);
+        var settings = await MariaDbConfiguration.QueryAsync(options, cancellationToken);
         // As this process: it reads the files itself, and the socket knows root.
         using var process = DatabaseProgram.Launch(DatabaseProgram.Start(FileOwner.Self, "mariadb-backup",
-            ["--no-defaults", "--backup", "--stream=mbstream", "--datadir=" + folder, "--socket=" + options.Socket, "--user=" + options.User]));
+            ["--no-defaults", "--backup", "--stream=mbstream", "--datadir=" + RealPath.Of(folder), "--socket=" + options.Socket, "--user=" + options.User]));
         try
         {
             process.StandardInput.Close();
@@ -30,7 +31,7 @@ internal sealed class MariaDbOnlineBackup(MariaDbOptions options) : IOnlineBacku
             await process.WaitForExitAsync(cancellationToken);
             // A stream that was cut off looks like one that has ended.
             if (process.ExitCode != 0) throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"'mariadb-backup' ended with {process.ExitCode}: {DatabaseProgram.LastLines(await said)}", "Nothing is recorded. Set it right, and start again.");
-            return new(result, ["/" + MariaDbEngine.StreamName], [new("owner", new AccountNames().User(owner.User))]);
+            return new(result, ["/" + MariaDbEngine.StreamName], [new("owner", new AccountNames().User(owner.User)), .. settings]);
         }
         catch
         {

@@ -3,6 +3,15 @@ namespace Holdfast.Protection.Databases.MariaDb;
 /// <summary>A MariaDB server on restored files, with a socket in a folder that only its owner enters, and no network.</summary>
 internal sealed class MariaDbTemporary : ITemporaryInstance
 {
+    // Without grant tables the server would hide its events from a dump, so it gets an account instead. Deleting
+    // the row leaves the account in memory only, and so out of a dump of the mysql database.
+    private const string CreateAccount = """
+        create or replace user holdfast_temporary@localhost;
+        grant all on *.* to holdfast_temporary@localhost;
+        delete from mysql.global_priv where user = 'holdfast_temporary';
+
+        """;
+
     private readonly MariaDbOptions _options;
     private readonly FileOwner _owner;
     private readonly TemporaryServer _server;
@@ -13,14 +22,19 @@ internal sealed class MariaDbTemporary : ITemporaryInstance
 
     private string Socket => _server.Folder + "/socket";
 
-    // Without grant tables: who can enter the folder is the owner.
-    private string[] Login => ["--no-defaults", "--socket=" + Socket, "--user=root"];
+    // Without a password: who can enter the folder is the owner.
+    private string[] Login => ["--no-defaults", "--socket=" + Socket, "--user=holdfast_temporary"];
 
     public static async Task<MariaDbTemporary> StartAsync(MariaDbOptions options, RestoredDatabase restored, CancellationToken cancellationToken)
     {
         var owner = FileOwner.Of(restored.Folder);
-        var server = TemporaryServer.Start("holdfast-mariadb-", owner, folder => GuardedServer.Start(owner, "TERM", "mariadbd", [
-            "--no-defaults", "--datadir=" + restored.Folder, $"--socket={folder}/socket", $"--pid-file={folder}/pid", "--skip-networking", "--skip-grant-tables", "--skip-log-bin", "--skip-slave-start"], options.Time));
+        var server = TemporaryServer.Start("holdfast-mariadb-", owner, folder =>
+        {
+            RestoreFiles.Write($"{folder}/init.sql", CreateAccount, owner);
+            return GuardedServer.Start(owner, "TERM", "mariadbd", [
+                .. MariaDbConfiguration.Arguments(restored.Folder), $"--socket={folder}/socket", $"--pid-file={folder}/pid", $"--init-file={folder}/init.sql",
+                "--skip-networking", "--skip-log-bin", "--skip-slave-start", "--event-scheduler=OFF", "--max-allowed-packet=1G"], options.Time);
+        });
         var instance = new MariaDbTemporary(options, owner, server);
         await server.UntilReadyAsync(() => instance.AnswersAsync(cancellationToken), options.StartLimit, options.Time, instance.Failed, cancellationToken);
         return instance;
@@ -28,7 +42,8 @@ internal sealed class MariaDbTemporary : ITemporaryInstance
 
     public Task DumpAsync(DatabaseDumpRequest request, CancellationToken cancellationToken) =>
         request.AsText
-            ? DatabaseProgram.WriteAsync(_owner, "mariadb-dump", [.. Login, "--single-transaction", "--routines", "--", request.Database, .. request.Tables], request.Output, "database.dump-failed", cancellationToken)
+            ? DatabaseProgram.WriteAsync(_owner, "mariadb-dump", [.. Login, "--single-transaction", "--routines", "--triggers", "--hex-blob", "--max-allowed-packet=1G",
+                request.Tables.Count == 0 ? "--events" : "--skip-events", "--", request.Database, .. request.Tables], request.Output, "database.dump-failed", cancellationToken)
             : throw new HoldfastException(ErrorKind.Invalid, "database.format-unsupported", "MariaDB writes databases out as text only.", "Leave out --custom.");
 
     public async Task<IReadOnlyList<DatabaseCheck>> CheckAsync(CancellationToken cancellationToken)
@@ -38,7 +53,9 @@ internal sealed class MariaDbTemporary : ITemporaryInstance
         var lines = output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var bad = lines.Where(line => line.StartsWith("error", StringComparison.OrdinalIgnoreCase) || line.EndsWith("Corrupt", StringComparison.Ordinal)).ToList();
         var good = exit == 0 && bad.Count == 0 && lines.Length > 0;
-        return [new("mariadb-check: every table and its indexes", good, good ? $"{lines.Count(line => line.EndsWith("OK", StringComparison.Ordinal))} tables" : DatabaseProgram.LastLines(string.Join('\n', bad), error, output))];
+        var skipped = lines.Zip(lines.Skip(1)).Where(pair => pair.Second.Contains("doesn't support check", StringComparison.Ordinal))
+            .Select(pair => DatabaseCheck.Skipped($"mariadb-check: {pair.First}", "its storage engine does not support checks"));
+        return [new("mariadb-check: every table and its indexes", good, good ? $"{lines.Count(line => line.EndsWith("OK", StringComparison.Ordinal))} tables" : DatabaseProgram.LastLines(string.Join('\n', bad), error, output)), .. skipped];
     }
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();

@@ -9,7 +9,7 @@ internal static class DataFolderFilter
     public const string OwnFolder = "holdfast";
 
     // Their folders must be there, and empty.
-    private static readonly string[] Emptied = ["pg_dynshmem", "pg_notify", "pg_replslot", "pg_serial", "pg_snapshots", "pg_stat_tmp", "pg_subtrans"];
+    public static readonly string[] Emptied = ["pg_dynshmem", "pg_notify", "pg_replslot", "pg_serial", "pg_snapshots", "pg_stat_tmp", "pg_subtrans"];
 
     private static readonly string[] LeftOut =
     [

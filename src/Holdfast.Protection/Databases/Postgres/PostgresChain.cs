@@ -1,7 +1,4 @@
-using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
-using Holdfast.Vault.Trees;
-using System.Text;
 
 namespace Holdfast.Protection.Databases.Postgres;
 
@@ -17,47 +14,13 @@ public sealed record PostgresChain
     /// <summary>Gets the histories of timelines, each with what has it.</summary>
     public required IReadOnlyDictionary<uint, (TimelineHistory History, StoredLogFile File)> Histories { get; init; }
 
+    /// <summary>Gets the restores that replaced the source, the oldest first.</summary>
+    public IReadOnlyList<TimelineReservation> Reservations { get; init; } = [];
+
+    /// <summary>Gets the timelines that two servers wrote. Only the later server's files are listed above.</summary>
+    public IReadOnlyList<TimelineReuse> Reused { get; init; } = [];
+
     /// <summary>Reads it: the snapshots' facts, and the trees of those that hold log. What is damaged hinders only those restores that need it.</summary>
-    public static async Task<PostgresChain> ReadAsync(VaultRepository vault, IReadOnlyList<DatabaseSnapshot> chain, CancellationToken cancellationToken)
-    {
-        var bases = chain.Where(entry => entry.IsBase).Select(entry => (entry, PostgresBase.Of(entry))).ToList();
-        Dictionary<WalSegment, StoredLogFile?> segments = [];
-        Dictionary<uint, (TimelineHistory, StoredLogFile)> histories = [];
-        var files = new StoredFiles(vault);
-        foreach (var entry in chain)
-        {
-            try
-            {
-                await AddLogAsync(entry);
-            }
-            catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
-            {
-                foreach (var segment in PostgresLog.SegmentsOf(entry)) segments.TryAdd(segment, null);
-            }
-        }
-
-        return new() { Bases = bases, Segments = segments, Histories = histories };
-
-        async Task AddLogAsync(DatabaseSnapshot entry)
-        {
-            if (await files.FindAsync(entry.Snapshot.Tree, entry.IsBase ? "data/pg_wal" : "wal", cancellationToken) is not { Subtree: { } tree })
-            {
-                throw DatabaseErrors.Damaged(entry, "its log is not in it");
-            }
-
-            var segmentBytes = PostgresLog.TrySegmentBytes(entry.Facts, out var bytes) ? bytes : throw DatabaseErrors.Damaged(entry, "its snapshot does not say how long a segment is");
-            foreach (var node in (await Tree.LoadAsync(vault, tree, cancellationToken)).Nodes)
-            {
-                var file = new StoredLogFile(node, entry.Snapshot.ShortId);
-                if (WalSegment.TryParse(node.Name, segmentBytes) is { } segment)
-                {
-                    if (segments.GetValueOrDefault(segment) is null) segments[segment] = file;
-                }
-                else if (WalFiles.HistoryOf(node.Name) is { } timeline && !histories.ContainsKey(timeline))
-                {
-                    histories.Add(timeline, (TimelineHistory.Parse(timeline, Encoding.UTF8.GetString(await files.ReadAsync(node, cancellationToken))), file));
-                }
-            }
-        }
-    }
+    public static Task<PostgresChain> ReadAsync(VaultRepository vault, IReadOnlyList<DatabaseSnapshot> chain, CancellationToken cancellationToken) =>
+        new PostgresChainReader(vault).ReadAsync(chain, cancellationToken);
 }

@@ -1,3 +1,5 @@
+using Holdfast.Vault.Blobs;
+
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>PostgreSQL 12 and later: online base backups, its log, and recovery to a point.</summary>
@@ -22,9 +24,10 @@ public sealed class PostgresEngine(PostgresOptions options) : IDatabaseEngine
     }
 
     /// <inheritdoc/>
-    /// <exception cref="HoldfastException"><c>database.is-standby</c>, <c>database.refused</c>.</exception>
+    /// <exception cref="HoldfastException"><c>database.is-standby</c>, <c>database.is-copy</c>, <c>database.refused</c>.</exception>
     public async Task<IOnlineBackup> BeginAsync(CancellationToken cancellationToken)
     {
+        if (CopyMarker.SourceOf(DataFolder) == Options.Name) throw CopyMarker.Refusal(DataFolder);
         var session = await OpenAsync(cancellationToken);
         try
         {
@@ -43,6 +46,13 @@ public sealed class PostgresEngine(PostgresOptions options) : IDatabaseEngine
     /// <inheritdoc/>
     public async Task<ITemporaryInstance> StartTemporaryAsync(RestoredDatabase restored, CancellationToken cancellationToken) =>
         await PostgresTemporary.StartAsync(Options, restored, cancellationToken);
+
+    /// <inheritdoc/>
+    public async Task RequireFitsAsync(IBlobSource vault, IReadOnlyList<DatabaseSnapshot> chain, SavedDatabase saved, CancellationToken cancellationToken)
+    {
+        var wal = await new StoredFiles(vault).FindAsync(saved.Result.Tree, "data/pg_wal", cancellationToken);
+        await WalConflicts.RequireNoneAsync(vault, chain, wal!.Subtree!.Value, cancellationToken);
+    }
 
     private string DataFolder => Options.DataFolder ?? throw new HoldfastException(ErrorKind.Invalid, "database.folder-missing", $"The data folder of '{Options.Name}' is not named.", "Name it with --data.");
 

@@ -18,7 +18,7 @@ public sealed class PostgresLogBackup(VaultRepository vault, TimeProvider time, 
 
     /// <summary>Stores it.</summary>
     /// <returns>What was stored; null when the spool was empty.</returns>
-    /// <exception cref="HoldfastException"><c>database.log-foreign</c>, <c>database.log-damaged</c>, <c>database.log-unverified</c>, <c>lock.*</c>, or what the vault says. The spool keeps everything then.</exception>
+    /// <exception cref="HoldfastException"><c>database.log-foreign</c>, <c>database.log-damaged</c>, <c>database.log-differs</c>, <c>database.log-unverified</c>, <c>lock.*</c>, or what the vault says. The spool keeps everything then.</exception>
     public async Task<DatabaseBackupResult?> RunAsync(string name, WalSpool spool, CancellationToken cancellationToken)
     {
         if (spool.List().Count == 0) return null;
@@ -37,6 +37,7 @@ public sealed class PostgresLogBackup(VaultRepository vault, TimeProvider time, 
         var result = await new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), time).RunAsync(
             new BackupRequest { Sources = [.. names.Select(file => new BackupSource("/" + file) { ReadFrom = spool.PathOf(file) })], Zone = TimeZoneInfo.Utc }, cancellationToken);
         if (!result.IsComplete) throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"Not all of '{spool.Folder}' could be read.", "Nothing was removed. See that its files can be read, and start again.");
+        await WalConflicts.RequireNoneAsync(vault, earlier.Where(entry => entry.Facts.Id == contents.SystemId), result.Tree, cancellationToken);
         await VerifyAsync(spool, names, result.Tree, cancellationToken);
 
         result = result with { Tree = await WrapAsync(result.Tree, cancellationToken) };

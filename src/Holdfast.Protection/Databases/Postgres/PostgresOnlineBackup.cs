@@ -23,6 +23,7 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
     private readonly PsqlSession _session;
     private readonly ServerFacts _server;
     private readonly DateTimeOffset _readFrom;
+    private readonly List<string> _warnings = [];
     private TreeBackup? _backup;
 
     private PostgresOnlineBackup(PostgresOptions options, string folder, PsqlSession session, ServerFacts server, DateTimeOffset readFrom) =>
@@ -56,13 +57,16 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         var chunker = new Chunker(vault.Config.ChunkerPolynomial);
         IBlobSource before = parent is null ? vault : new QuietFiles(vault, PostgresBase.Of(parent).ReadFrom);
         var sources = Sources();
+        var links = new DataLinks(FileOwner.Of(_folder), _warnings);
         _backup = new TreeBackup(before, vault, chunker, _options.Time);
         var result = await _backup.RunAsync(
-            new BackupRequest { Sources = sources, Filter = DataFolderFilter.Filter, Parent = parent?.Snapshot.Tree, Zone = TimeZoneInfo.Utc, CountTotals = true, OnIssue = onIssue }, cancellationToken);
+            new BackupRequest { Sources = [.. sources.SelectMany(links.Expand)], Filter = DataFolderFilter.Filter, Parent = parent?.Snapshot.Tree, Zone = TimeZoneInfo.Utc, CountTotals = true, OnIssue = onIssue }, cancellationToken);
 
+        var archiver = await ArchiverStatus.QueryAsync(_session, cancellationToken);
         var stop = await _session.AskJsonAsync(
             $"select json_build_object('lsn', lsn::text, 'label', labelfile, 'map', spcmapfile, 'time', to_char(clock_timestamp() at time zone 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US0\"Z\"'), 'next', txid_snapshot_xmax(txid_current_snapshot())) from {(_server.Version >= FirstWithNewNames ? "pg_backup_stop(false)" : "pg_stop_backup(false, false)")}",
             cancellationToken);
+        await RequireNoNewTablespaceAsync(cancellationToken);
         var labelText = stop.GetProperty("label").GetString()!;
         var label = BackupLabel.Parse(labelText);
         var facts = new PostgresBase
@@ -80,10 +84,29 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         var log = await SaveLogAsync(vault, chunker, facts, cancellationToken);
         var tree = await CompleteAsync(vault, result.Tree, labelText, stop.GetProperty("map").GetString() ?? "", log.Tree, cancellationToken);
         await vault.FlushAsync(cancellationToken);
-        return new(result with { Tree = tree, IsComplete = result.IsComplete && log.IsComplete }, [.. sources.Select(source => source.Path)], facts.Format());
+        if (!archiver.IsOn) _warnings.Add("WAL archiving is off (archive_mode). Commits after this backup cannot be restored.");
+        List<KeyValuePair<string, string>> details =
+        [
+            .. facts.Format(), new(ArchiveHealth.DataFolderFact, Path.GetFullPath(_folder)),
+            .. _server.ConfigFiles.Select(file => KeyValuePair.Create(ConfigBackup.Fact, file)),
+        ];
+        if (archiver.Spool is { } spool) details.Add(new(ArchiveHealth.SpoolFact, spool));
+        return new(result with { Tree = tree, IsComplete = result.IsComplete && log.IsComplete }, [.. sources.Select(source => source.Path)], details)
+        {
+            Warnings = _warnings, ArchiveProblem = await archiver.FindProblemAsync(_session, _options.Time, cancellationToken),
+        };
     }
 
     public ValueTask DisposeAsync() => _session.DisposeAsync();
+
+    /// <summary>A base whose own WAL creates a tablespace could only be restored into the source's directory.</summary>
+    private async Task RequireNoNewTablespaceAsync(CancellationToken cancellationToken)
+    {
+        var now = ServerFacts.Of(await _session.AskJsonAsync(ServerFacts.Statement, cancellationToken));
+        if (!now.Tablespaces.Except(_server.Tablespaces).Any()) return;
+        throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete",
+            $"A tablespace was created during the backup of '{_options.Name}'.", "No snapshot was saved. Retry the backup.");
+    }
 
     private List<BackupSource> Sources()
     {
@@ -114,6 +137,7 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         List<(string, Node)> additions =
         [
             ("data/global", control),
+            ("", await new ConfigBackup(FileOwner.Of(_folder), vault, like, now).SaveAsync(_server.ConfigFiles, _warnings, cancellationToken)),
             ("data", await TreeEditor.FileAsync(vault, like, "backup_label", Encoding.UTF8.GetBytes(label), now, cancellationToken)),
             ("data", TreeEditor.Folder(like, "pg_wal", log, now)),
         ];
@@ -148,6 +172,6 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         public static ServerFacts Of(JsonElement answer) => new(
             answer.GetProperty("version").GetInt32(), DateTimeOffset.Parse(answer.GetProperty("start").GetString()!, CultureInfo.InvariantCulture), answer.GetProperty("standby").GetBoolean(), answer.GetProperty("segment").GetInt64(),
             [.. answer.GetProperty("tablespaces").EnumerateArray().Select(each => (each[0].GetString()!, each[1].GetString()!))],
-            [.. answer.GetProperty("files").EnumerateArray().Select(each => each.GetString()!)]);
+            [.. answer.GetProperty("files").EnumerateArray().Select(each => Path.GetFullPath(each.GetString()!))]);
     }
 }

@@ -1,118 +1,148 @@
-using System.Globalization;
-using System.Text;
 using Holdfast.Protection.Native;
-using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Databases.Postgres;
 
-/// <summary>Lays down a data folder that recovers to a target when a server starts on it.</summary>
-/// <param name="options">Where the programs are.</param>
-/// <param name="request">What is asked for.</param>
+/// <summary>Restores a data directory that recovers to a target when a server starts on it.</summary>
 internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRequest request)
 {
-    private readonly StoredFiles _files = new(request.Vault);
+    private readonly string _folder = RealPath.Of(request.Folder);
+    private readonly List<string> _warnings = [];
+
+    private string OwnFolder => Path.Combine(_folder, DataFolderFilter.OwnFolder);
 
     public async Task<RestoredDatabase> RunAsync(CancellationToken cancellationToken)
     {
-        var folder = Path.GetFullPath(request.Folder);
-        // Everything that can be refused is refused here, while nothing is written yet.
-        if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()) throw DatabaseErrors.FolderNotEmpty(folder);
+        RestoreFiles.RequireEmpty(_folder);
         var chain = await PostgresChain.ReadAsync(request.Vault, request.Chain, cancellationToken);
         var plan = PostgresRestorePlanner.Plan(chain, request.Target, request.Base);
-        var root = plan.Snapshot.Snapshot.Tree;
-        var data = await _files.FindAsync(root, "data", cancellationToken) is { Subtree: not null } node ? node : throw DatabaseErrors.Damaged(plan.Snapshot, "it has no data folder");
-        var map = await TablespacesAsync(root, folder, cancellationToken);
-        foreach (var (_, place) in map.Where(each => Directory.Exists(each.Place) && Directory.EnumerateFileSystemEntries(each.Place).Any())) throw DatabaseErrors.FolderNotEmpty(place);
+        CheckReusedTimelines(chain, plan);
+        var next = Math.Max(TimelineReservation.NextTimeline(request.Chain), CheckSpool(chain, plan) + 1);
+        var layout = new RestoreLayout(request, plan.Snapshot, _folder, _warnings);
+        var bytes = await layout.PlanAsync(cancellationToken)
+            + (request.FetchCommand is null ? plan.Log.Sum(file => (long)file.Node.Size) : 0);
+        var configuration = await RestoredConfiguration.ReadAsync(request.Vault, plan.Snapshot, _warnings, cancellationToken);
+        if (request.ReplaceSource) configuration.CheckReplacement();
+        else configuration.IsolateCopy();
 
-        if (request.DryRun) return new(folder, plan.Snapshot, request.Target, [.. plan.Log.Select(file => file.Node.Name)], new Dictionary<string, string>(), await BytesAsync(root, data.Subtree!.Value, map, plan, cancellationToken));
+        var major = string.Concat(plan.Snapshot.Facts.Version.TakeWhile(char.IsAsciiDigit));
+        var programs = PostgresPrograms.TryFind(major, options.Programs);
+        var restored = PostgresInstructions.AddTo(
+            new(Path.GetFullPath(request.Folder), plan.Snapshot, request.Target, [.. plan.Log.Select(file => file.Node.Name)], new Dictionary<string, string>(), bytes)
+            {
+                Timeline = plan.Timeline.Timeline,
+                Warnings = _warnings,
+            },
+            programs, layout.Owner, request.ReplaceSource);
+        if (request.DryRun) return restored;
 
-        var owner = FileOwner.OfRestored(data.User, new FileOwner(data.Uid, data.Gid));
-        StoredFiles.MakeFolder(folder, owner);
-        await _files.LayDownAsync(data.Subtree!.Value, folder, owner, IsOfData, cancellationToken);
-        await LayTablespacesAsync(root, folder, map, owner, cancellationToken);
-        var settings = await LayLogAsync(folder, plan, owner, cancellationToken);
-        Configure(folder, settings, owner);
-        await Tool.RunAsync("sync", ["-f", folder, .. map.Select(each => each.Place)], cancellationToken); // Tablespaces may be on other disks.
-        return new(folder, plan.Snapshot, request.Target, [.. plan.Log.Select(file => file.Node.Name)], settings, _files.Bytes);
+        var wal = new WalStaging(request, plan, _folder, layout.Owner);
+        var scan = await StageWalAsync(wal, layout, cancellationToken);
+        await layout.WriteAsync(cancellationToken);
+        if (request.ReplaceSource) next = await ReserveAsync(chain, plan, next, cancellationToken);
+        else RestoreFiles.Write(CopyMarker.PathIn(_folder), plan.Snapshot.Facts.Name, layout.Owner);
+        wal.SetNextTimeline(next);
+
+        var settings = await wal.SettingsAsync(programs, cancellationToken);
+        var limits = RecoveryLimits.Combine(await ControlDataAsync(layout, programs, cancellationToken), scan.Limits);
+        configuration.RaiseLimits(limits);
+        configuration.CheckCertificates(_folder, layout.SkippedLinks);
+        configuration.Write(_folder, settings, layout.Owner);
+        RestoreFiles.Write(Path.Combine(_folder, "recovery.signal"), "", layout.Owner);
+
+        // The control file comes last, so that no server starts on an interrupted restore.
+        await Tool.RunAsync("sync", ["-f", .. layout.Targets], cancellationToken);
+        await layout.WriteControlFileAsync(_folder, cancellationToken);
+        await Tool.RunAsync("sync", [$"{_folder}/global/pg_control", $"{_folder}/global"], cancellationToken);
+        return restored with { Settings = settings, Limits = limits, LastRecord = plan.Target is RecoveryTarget.End ? scan.LastRecord : null };
     }
 
-    private async Task<long> BytesAsync(Vault.Blobs.BlobId root, Vault.Blobs.BlobId data, IReadOnlyList<(string Id, string Place)> map, PostgresRestorePlan plan, CancellationToken cancellationToken)
+    private void CheckReusedTimelines(PostgresChain chain, PostgresRestorePlan plan)
     {
-        var bytes = await _files.SizeAsync(data, IsOfData, cancellationToken) + (request.FetchCommand is null ? plan.Log.Sum(file => (long)file.Node.Size) : 0);
-        foreach (var (id, _) in map) bytes += await _files.SizeAsync(await TablespaceAsync(root, id, cancellationToken), null, cancellationToken);
-        return bytes;
-    }
-
-    // The links to tablespaces are left out: they lead to where those were, where the server that was backed up may be running.
-    private static bool IsOfData(string path) => path != "tablespace_map" && !path.StartsWith("pg_tblspc/", StringComparison.Ordinal);
-
-    private async Task<IReadOnlyList<(string Id, string Place)>> TablespacesAsync(Vault.Blobs.BlobId root, string folder, CancellationToken cancellationToken)
-    {
-        if (await _files.FindAsync(root, "data/tablespace_map", cancellationToken) is not { } node) return [];
-        List<(string, string)> map = [];
-        foreach (var (id, location) in TablespaceMap.Parse(Encoding.UTF8.GetString(await _files.ReadAsync(node, cancellationToken))))
+        foreach (var reuse in chain.Reused.Where(reuse => reuse.Time >= plan.Base.StopTime && plan.Timeline.Covers(reuse.Timeline, default)))
         {
-            // A number by which PostgreSQL knows it, and here the name of a folder: a backup may say anything.
-            if (!uint.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out _)) throw new HoldfastException(ErrorKind.Conflict, "database.backup-damaged", $"The backup names a tablespace '{ByteText.ToPrintable(id)}', which is no number.", "Take another base with --base.");
-            var place = request.Tablespaces.GetValueOrDefault(id) ?? request.Tablespaces.GetValueOrDefault(location) ?? Path.Combine(folder + ".tablespaces", id);
-            map.Add((id, Path.GetFullPath(place)));
+            if (request.FetchCommand is not null)
+                throw new HoldfastException(ErrorKind.Conflict, TimelineSelector.Diverged, reuse.Description, "Restore without --on-demand.");
+            _warnings.Add(reuse.Description);
         }
-
-        return map;
     }
 
-    private async Task<Vault.Blobs.BlobId> TablespaceAsync(Vault.Blobs.BlobId root, string id, CancellationToken cancellationToken) =>
-        await _files.FindAsync(root, $"tablespace-{id}", cancellationToken) is { Subtree: { } tree } ? tree
-        : throw new HoldfastException(ErrorKind.Conflict, "database.backup-damaged", $"The tablespace {id} is not in the backup.", "Take another base with --base.");
-
-    private async Task LayTablespacesAsync(Vault.Blobs.BlobId root, string folder, IReadOnlyList<(string Id, string Place)> map, FileOwner owner, CancellationToken cancellationToken)
+    /// <summary>Warns of WAL on this machine that the vault lacks.</summary>
+    /// <returns>The highest timeline in the spool.</returns>
+    private uint CheckSpool(PostgresChain chain, PostgresRestorePlan plan)
     {
-        foreach (var (id, place) in map)
+        if (chain.Bases[^1].Snapshot.Facts.Detail(ArchiveHealth.SpoolFact) is not { } spool) return 0;
+        try
         {
-            StoredFiles.MakeFolder(place, owner);
-            await _files.LayDownAsync(await TablespaceAsync(root, id, cancellationToken), place, owner, null, cancellationToken);
+            var names = new WalSpool(spool).List();
+            if (request.Target is RecoveryTarget.End
+                && names.Any(name => WalSegment.TryParse(name, plan.Base.SegmentBytes) is { } segment && !chain.Segments.ContainsKey(segment)))
+            {
+                _warnings.Add($"The spool '{spool}' has WAL that is not in the vault. To include it, run 'holdfast database log' first.");
+            }
+
+            return names.Max(WalFiles.HistoryOf) ?? 0;
         }
-
-        // The server makes the links from it when it starts.
-        if (map.Count > 0) Write(Path.Combine(folder, "tablespace_map"), TablespaceMap.Format(map), owner);
+        catch (UnauthorizedAccessException)
+        {
+            _warnings.Add($"The spool '{spool}' cannot be read. It may have WAL that is not in the vault.");
+            return 0;
+        }
     }
 
-    private async Task<IReadOnlyDictionary<string, string>> LayLogAsync(string folder, PostgresRestorePlan plan, FileOwner owner, CancellationToken cancellationToken)
+    /// <summary>The WAL comes first because it can still refuse the restore, which leaves the target empty.</summary>
+    private async Task<WalScan> StageWalAsync(WalStaging wal, RestoreLayout layout, CancellationToken cancellationToken)
     {
-        if (request.FetchCommand is { } fetch) return RecoverySettings.For(request.Target, plan.Timeline.Timeline, fetch, null, request.Pause);
-        var own = Path.Combine(folder, DataFolderFilter.OwnFolder);
-        var log = Path.Combine(own, "wal");
-        StoredFiles.MakeFolderWithin(own, owner);
-        StoredFiles.MakeFolderWithin(log, owner);
-        foreach (var file in plan.Log) await _files.LayDownAsync(file.Node, Path.Combine(log, file.Node.Name), owner, cancellationToken);
-        var place = RecoverySettings.Quote(log);
-        var target = await IsEndOfLogAsync(folder, log, plan, owner, cancellationToken) ? RecoveryTarget.Latest : request.Target;
-        return RecoverySettings.For(target, plan.Timeline.Timeline, $"cp {place}/%f \"%p\"", $"rm -rf {place}", request.Pause);
+        StoredFiles.MakeFolder(_folder, layout.Owner);
+        StoredFiles.MakeFolderWithin(OwnFolder, layout.Owner);
+        try
+        {
+            var scan = await wal.WriteAsync(cancellationToken);
+            if (scan.BrokenAfter is { } broken)
+            {
+                throw new HoldfastException(
+                    ErrorKind.Conflict, "database.wal-broken",
+                    $"The WAL after {broken} is damaged or comes from another server. Recovery would stop there.",
+                    $"Choose a later base backup, or restore up to that point with --target-lsn {broken}.");
+            }
+
+            scan.NewTablespaces.ForEach(layout.RequireSafe);
+            foreach (var location in scan.NewTablespaces)
+            {
+                StoredFiles.MakeFolder(RealPath.Of(location), layout.Owner);
+                _warnings.Add($"Recovery creates a tablespace at its original location, '{location}'.");
+            }
+
+            return scan;
+        }
+        catch
+        {
+            Directory.Delete(OwnFolder, recursive: true);
+            throw;
+        }
     }
 
-    /// <summary>PostgreSQL refuses a moment after which the log has no commit, though everything before it is there: then the end of what was laid down is that moment.</summary>
-    private async Task<bool> IsEndOfLogAsync(string folder, string log, PostgresRestorePlan plan, FileOwner owner, CancellationToken cancellationToken)
+    private async Task<uint> ReserveAsync(PostgresChain chain, PostgresRestorePlan plan, uint next, CancellationToken cancellationToken)
     {
-        if (request.Target is not RecoveryTarget.Moment moment) return false;
-        var programs = PostgresPrograms.TryFind(PostgresPrograms.MajorOf(folder), options.Programs);
-        // Written to after the moment: only these can have such a commit.
-        List<string> late = [.. plan.Log.Where(file => WalSegment.IsName(file.Node.Name) && file.WrittenAt > moment.Time).Select(file => Path.Combine(log, file.Node.Name))];
-        return programs is not null && await CommitTimes.AnyAfterAsync(programs, owner, late, moment.Time, cancellationToken) == false;
+        try
+        {
+            return await TimelineReservation.ReserveAsync(request.Vault, chain, plan, next, options.Time, cancellationToken);
+        }
+        catch (HoldfastException error)
+        {
+            // A full or read-only vault must not prevent a recovery.
+            _warnings.Add($"Timeline {next} could not be reserved in the vault, so another restore may take the same number: {error.Message}");
+            return next;
+        }
     }
 
-    private static void Configure(string folder, IReadOnlyDictionary<string, string> settings, FileOwner owner)
+    private async Task<string> ControlDataAsync(RestoreLayout layout, string? programs, CancellationToken cancellationToken)
     {
-        // This file is read last and so wins over whatever configuration the server will be given.
-        var path = Path.Combine(folder, "postgresql.auto.conf");
-        var kept = File.Exists(path) && new FileInfo(path).LinkTarget is null ? RecoverySettings.WithoutRecovery(File.ReadAllText(path)) : "";
-        File.Delete(path);
-        Write(path, kept + RecoverySettings.Format(settings), owner);
-        Write(Path.Combine(folder, "recovery.signal"), "", owner);
-    }
-
-    private static void Write(string path, string text, FileOwner owner)
-    {
-        using (var file = new FileStream(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite })) file.Write(Encoding.UTF8.GetBytes(text));
-        owner.Take(path);
+        if (programs is null) return "";
+        await layout.WriteControlFileAsync(OwnFolder, cancellationToken);
+        var (exit, output, error) = await DatabaseProgram.TryAsync(
+            layout.Owner, Path.Combine(programs, "pg_controldata"), ["-D", OwnFolder], cancellationToken);
+        Directory.Delete(Path.Combine(OwnFolder, "global"), recursive: true);
+        if (exit != 0) _warnings.Add($"The database user cannot read the restored directory: {DatabaseProgram.LastLines(error)}");
+        return output;
     }
 }

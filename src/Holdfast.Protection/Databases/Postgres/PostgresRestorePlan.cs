@@ -5,4 +5,5 @@ namespace Holdfast.Protection.Databases.Postgres;
 /// <param name="Base">Its place in the log.</param>
 /// <param name="Timeline">The timeline to follow.</param>
 /// <param name="Log">The files of the log that are needed, in order; histories first.</param>
-public sealed record PostgresRestorePlan(DatabaseSnapshot Snapshot, PostgresBase Base, TimelineHistory Timeline, IReadOnlyList<StoredLogFile> Log);
+/// <param name="Target">Where recovery stops.</param>
+public sealed record PostgresRestorePlan(DatabaseSnapshot Snapshot, PostgresBase Base, TimelineHistory Timeline, IReadOnlyList<StoredLogFile> Log, RecoveryTarget Target);

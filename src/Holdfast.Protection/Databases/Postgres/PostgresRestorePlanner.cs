@@ -12,13 +12,15 @@ public static class PostgresRestorePlanner
     /// <param name="target">How far to go.</param>
     /// <param name="baseId">The beginning of the id of the base backup to use; null for the best.</param>
     /// <exception cref="HoldfastException"><c>database.no-base</c>, <c>database.target-too-early</c>, <c>database.target-too-late</c>, <c>database.wal-missing</c>,
-    /// <c>database.timeline-unknown</c>, <c>database.target-invalid</c>.</exception>
+    /// <c>database.timeline-unknown</c>, <c>database.timelines-diverged</c>, <c>database.target-invalid</c>.</exception>
     public static PostgresRestorePlan Plan(PostgresChain chain, RecoveryTarget target, string? baseId)
     {
         if (chain.Bases.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "database.no-base", "The vault has log of this database, but no base backup.", "Take one: holdfast database backup");
-        var timeline = TimelineOf(chain, target.Timeline);
         var candidates = chain.Bases.Where(each => baseId is null || each.Snapshot.Snapshot.Id.StartsWith(baseId, StringComparison.Ordinal)).ToList();
         if (candidates.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "database.no-base", $"No base backup of this database has an id that begins with '{baseId}'.", "See what there is: holdfast database list");
+        var number = target.Timeline ?? new TimelineSelector(chain, target).Select(baseId is null ? null : candidates[^1].Base);
+        var timeline = TimelineOf(chain, number, target.Timeline);
+        if (target is RecoveryTarget.End && EndOfEmpty(chain, timeline) is { } fork) return Plan(chain, fork, baseId);
         var onTimeline = candidates.Where(each => timeline.Covers(each.Base.Timeline, each.Base.Stop)).ToList();
         if (onTimeline.Count == 0) throw new HoldfastException(ErrorKind.Conflict, "database.timeline-unknown", $"No base backup leads to timeline {timeline.Timeline}.", "Name another with --timeline, or another base with --base.");
 
@@ -29,16 +31,28 @@ public static class PostgresRestorePlanner
         }
 
         var (snapshot, chosen) = before[^1];
+        if (target is RecoveryTarget.Consistent) timeline = TimelineOf(chain, chosen.Timeline, target.Timeline);
         var log = LogOf(chain, chosen, timeline, target);
         var histories = chain.Histories.Values.Where(each => each.History.Timeline == timeline.Timeline || timeline.Switches.Any(step => step.Timeline == each.History.Timeline))
             .OrderBy(each => each.History.Timeline).Select(each => each.File);
-        return new(snapshot, chosen, timeline, [.. histories, .. log]);
+        return new(snapshot, chosen, timeline, [.. histories, .. log], target);
     }
 
-    private static TimelineHistory TimelineOf(PostgresChain chain, uint? wanted)
+    /// <summary>A timeline that archived only its history ends where it forked. Null for any other.</summary>
+    private static RecoveryTarget? EndOfEmpty(PostgresChain chain, TimelineHistory timeline)
     {
-        var newest = chain.Bases.Select(each => each.Base.Timeline).Concat(chain.Histories.Keys).Concat(chain.Segments.Keys.Select(segment => segment.Timeline)).Max();
-        var number = wanted ?? newest;
+        if (timeline.Switches is not [.., var fork] || HasSegments(chain, timeline.Timeline)) return null;
+        var bytes = chain.Bases[0].Base.SegmentBytes;
+        if (chain.Segments.ContainsKey(new(fork.Timeline, fork.Until.SegmentNumber(bytes))))
+            return new RecoveryTarget.Place(fork.Until.ToString()) { Timeline = fork.Timeline, IsExclusive = true };
+        return chain.Segments.ContainsKey(new(fork.Timeline, fork.Until.LastSegmentNumber(bytes)))
+            ? RecoveryTarget.Latest with { Timeline = fork.Timeline } : null;
+    }
+
+    private static bool HasSegments(PostgresChain chain, uint timeline) => chain.Segments.Keys.Any(segment => segment.Timeline == timeline);
+
+    private static TimelineHistory TimelineOf(PostgresChain chain, uint number, uint? wanted)
+    {
         if (number == 1) return TimelineHistory.First;
         return chain.Histories.TryGetValue(number, out var known) ? known.History
             : throw new HoldfastException(ErrorKind.Conflict, "database.timeline-unknown", $"The history of timeline {number} ({WalFiles.HistoryName(number)}) is not in the vault.",
@@ -72,6 +86,9 @@ public static class PostgresRestorePlanner
             RecoveryTarget.Place place => PlaceOf(place).LastSegmentNumber(bytes),
             _ => Math.Max(end, consistent),
         };
+        // Recovery stops at the first record that starts at or after an LSN, and that may end in the next segment.
+        if (target is RecoveryTarget.Place && Find(chain, timeline, last + 1, bytes) is not null) last++;
+
         List<StoredLogFile> log = [];
         List<string> missing = [];
         var reached = default(DateTimeOffset);
@@ -102,6 +119,8 @@ public static class PostgresRestorePlanner
         foreach (var candidate in timeline.TimelinesOf(number, bytes))
         {
             if (chain.Segments.GetValueOrDefault(new(candidate, number)) is { } file) return file;
+            // Past the fork, the parent's segment holds other commits: it cannot stand in for a lost one.
+            if (HasSegments(chain, candidate)) break;
         }
 
         return null;

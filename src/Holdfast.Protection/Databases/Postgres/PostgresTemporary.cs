@@ -12,6 +12,7 @@ internal sealed class PostgresTemporary : ITemporaryInstance
     private readonly string _role;
     private readonly FileOwner _owner;
     private readonly TemporaryServer _server;
+    private Lsn? _replayed;
 
     private PostgresTemporary(PostgresOptions options, string programs, string role, FileOwner owner, TemporaryServer server) =>
         (_options, _programs, _role, _owner, _server) = (options, programs, role, owner, server);
@@ -22,7 +23,7 @@ internal sealed class PostgresTemporary : ITemporaryInstance
     {
         var programs = PostgresPrograms.Find(PostgresPrograms.MajorOf(restored.Folder), options.Programs);
         var owner = FileOwner.Of(restored.Folder);
-        var settings = await SettingsAsync(programs, owner, restored, cancellationToken);
+        var settings = Settings(restored);
         var server = TemporaryServer.Start("holdfast-pg-", owner, folder =>
         {
             WriteConfiguration(restored.Folder, folder, settings, owner);
@@ -31,34 +32,33 @@ internal sealed class PostgresTemporary : ITemporaryInstance
         });
         var instance = new PostgresTemporary(options, programs, PostgresBase.Of(restored.Base).Role, owner, server);
         await server.UntilReadyAsync(() => instance.TryAskAsync(cancellationToken), options.RecoveryLimit, options.Time, instance.Failed, cancellationToken);
-        return instance;
+        if (restored.LastRecord is not { } last || instance._replayed > last) return instance;
+
+        // PostgreSQL takes a damaged record for the end of the WAL and opens the database.
+        await instance.DisposeAsync();
+        throw instance.Failed([$"replay stopped at {instance._replayed}, but the WAL continues to {last}"]);
     }
 
-    public Task DumpAsync(DatabaseDumpRequest request, CancellationToken cancellationToken) => DatabaseProgram.WriteAsync(_owner, Path.Combine(_programs, "pg_dump"),
-        ["-h", _server.Folder, "-U", _role, "-w", "-d", request.Database, request.AsText ? "-Fp" : "-Fc", .. request.Tables.SelectMany(table => (string[])["-t", table])],
-        request.Output, "database.dump-failed", cancellationToken);
+    public Task DumpAsync(DatabaseDumpRequest request, CancellationToken cancellationToken) =>
+        new PostgresDump(_options.Name, _programs, _owner, new PostgresAddress(_server.Folder, Port), _role).RunAsync(request, cancellationToken);
 
     public Task<IReadOnlyList<DatabaseCheck>> CheckAsync(CancellationToken cancellationToken) =>
         new PostgresChecks(_options.Name, _programs, _owner, new PostgresAddress(_server.Folder, Port), _role).RunAsync(cancellationToken);
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
-    /// <summary>Recovery wants some settings to be no lower than they were on the server that wrote the log; the control file has them.</summary>
-    private static async Task<IReadOnlyDictionary<string, string>> SettingsAsync(string programs, FileOwner owner, RestoredDatabase restored, CancellationToken cancellationToken)
+    /// <summary>Recovery wants some settings to be no lower than they were on the server that wrote the log.</summary>
+    private static Dictionary<string, string> Settings(RestoredDatabase restored)
     {
         var settings = new Dictionary<string, string>(restored.Settings, StringComparer.Ordinal)
         {
             // The log that it reads is the copy's own; whether it is kept is decided with the folder.
             ["archive_mode"] = "off", ["fsync"] = "off", ["listen_addresses"] = "", ["unix_socket_permissions"] = "0700", ["port"] = Port.ToString(CultureInfo.InvariantCulture),
             ["autovacuum"] = "off", ["logging_collector"] = "off", ["hot_standby"] = "off", ["max_wal_size"] = "4GB", ["shared_preload_libraries"] = "", ["lc_messages"] = "C",
+            ["max_logical_replication_workers"] = "0", // A subscription would consume changes that are meant for the source.
         };
         settings.Remove("recovery_end_command");
-        var control = await DatabaseProgram.RunAsync(owner, Path.Combine(programs, "pg_controldata"), ["-D", restored.Folder], "database.recovery-failed", cancellationToken);
-        foreach (var line in control.Split('\n'))
-        {
-            if (line.Split(" setting:", 2) is [var name, var value] && name is "max_connections" or "max_worker_processes" or "max_wal_senders" or "max_prepared_xacts" or "max_locks_per_xact") settings[name switch { "max_prepared_xacts" => "max_prepared_transactions", "max_locks_per_xact" => "max_locks_per_transaction", _ => name }] = line.Split(':')[1].Trim();
-        }
-
+        foreach (var (limit, value) in RecoveryLimits.All.Zip(restored.Limits)) settings[limit.Name] = Math.Max(value, limit.Default).ToString(CultureInfo.InvariantCulture);
         return settings;
     }
 
@@ -78,8 +78,9 @@ internal sealed class PostgresTemporary : ITemporaryInstance
         // A connection for each question is dear; before the socket is there, there is nobody to ask.
         if (!File.Exists(Path.Combine(_server.Folder, $".s.PGSQL.{Port}"))) return false;
         var (exit, answer, _) = await DatabaseProgram.TryAsync(_owner, Path.Combine(_programs, "psql"),
-            ["-X", "-q", "-A", "-t", "-w", "-h", _server.Folder, "-U", _role, "-d", "postgres", "-c", "select not pg_is_in_recovery(), pg_current_wal_insert_lsn(), pg_last_xact_replay_timestamp() at time zone 'UTC'"], cancellationToken);
-        if (exit != 0 || answer.Split('|') is not ["t", var place, var time]) return false;
+            ["-X", "-q", "-A", "-t", "-w", "-h", _server.Folder, "-U", _role, "-d", PsqlSession.ConnectionString("postgres"), "-c", "select not pg_is_in_recovery(), pg_current_wal_insert_lsn(), pg_last_wal_replay_lsn(), pg_last_xact_replay_timestamp() at time zone 'UTC'"], cancellationToken);
+        if (exit != 0 || answer.Split('|') is not ["t", var place, var replayed, var time]) return false;
+        _replayed = Lsn.TryParse(replayed);
         time = time.Trim();
         ReachedPoint = time.Length == 0 ? place : $"{place}, {time}Z";
         return true;
@@ -88,7 +89,8 @@ internal sealed class PostgresTemporary : ITemporaryInstance
     private HoldfastException Failed(IReadOnlyList<string>? lastWords)
     {
         var said = lastWords is null ? $"it did not come to its target in {_options.RecoveryLimit}"
-            : lastWords.FirstOrDefault(line => line.Contains("FATAL:", StringComparison.Ordinal) || line.Contains("PANIC:", StringComparison.Ordinal)) ?? lastWords.LastOrDefault() ?? "it said nothing";
+            : lastWords.Where(line => !line.Contains("the database system is", StringComparison.Ordinal))
+                .FirstOrDefault(line => line.Contains("FATAL:", StringComparison.Ordinal) || line.Contains("PANIC:", StringComparison.Ordinal)) ?? lastWords.LastOrDefault() ?? "it said nothing";
         return new(ErrorKind.Conflict, "database.recovery-failed", $"A server on the restored files of '{_options.Name}' did not come to its target: {said}", "Choose another target or another base with --base.");
     }
 }

@@ -26,11 +26,14 @@ internal sealed class PsqlSession : IAsyncDisposable
     public static async Task<PsqlSession> OpenAsync(string name, string programs, FileOwner owner, PostgresAddress address, string role, string database, CancellationToken cancellationToken)
     {
         var process = DatabaseProgram.Launch(DatabaseProgram.Start(owner, Path.Combine(programs, "psql"), [
-            "-X", "-q", "-A", "-t", "-w", "-v", "ON_ERROR_STOP=1", "-h", address.Host, "-p", address.Port.ToString(CultureInfo.InvariantCulture), "-U", role, "-d", database]));
+            "-X", "-q", "-A", "-t", "-w", "-v", "ON_ERROR_STOP=1", "-h", address.Host, "-p", address.Port.ToString(CultureInfo.InvariantCulture), "-U", role, "-d", ConnectionString(database)]));
         var session = new PsqlSession(name, process);
         try
         {
-            await session.AskAsync("select 1", cancellationToken);
+            // Older servers do not know these two and would refuse them in the connection string.
+            await session.AskAsync(
+                "select set_config(name, '0', false) from pg_settings where name in ('idle_session_timeout', 'transaction_timeout'); "
+                + "set client_encoding = 'UTF8'; set standard_conforming_strings = on; set search_path = pg_catalog", cancellationToken);
             return session;
         }
         catch
@@ -70,6 +73,12 @@ internal sealed class PsqlSession : IAsyncDisposable
         using var document = JsonDocument.Parse(await AskAsync(statement, cancellationToken));
         return document.RootElement.Clone();
     }
+
+    /// <summary>Names a database literally, and overrides the server's timeouts and default role for the session.</summary>
+    public static string ConnectionString(string database) =>
+        $"dbname='{database.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("'", @"\'", StringComparison.Ordinal)}' "
+        + "options='-c statement_timeout=0 -c lock_timeout=0 -c idle_in_transaction_session_timeout=0 "
+        + "-c default_transaction_read_only=off -c role=none'";
 
     /// <summary>A text as a literal of SQL.</summary>
     public static string Literal(string text) => "'" + text.Replace("'", "''", StringComparison.Ordinal) + "'";

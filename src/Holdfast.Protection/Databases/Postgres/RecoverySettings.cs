@@ -27,6 +27,7 @@ public static class RecoverySettings
                 break;
             case RecoveryTarget.Place place:
                 settings["recovery_target_lsn"] = place.Position;
+                if (place.IsExclusive) settings["recovery_target_inclusive"] = "off";
                 break;
             case RecoveryTarget.Transaction transaction:
                 // The setting takes the transaction's number without the epoch before it.

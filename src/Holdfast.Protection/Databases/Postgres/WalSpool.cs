@@ -18,6 +18,8 @@ public sealed class WalSpool(string folder)
     {
         name ??= Path.GetFileName(file);
         if (!WalFiles.IsArchived(name)) throw new HoldfastException(ErrorKind.Invalid, "database.archive-name", $"'{name}' is no name of a file that PostgreSQL archives.", "Write: archive_command = 'holdfast database archive --spool FOLDER %p'");
+        var dataFolder = Path.GetFullPath(Path.Combine(file, "..", ".."));
+        if (CopyMarker.SourceOf(dataFolder) is not null) throw CopyMarker.Refusal(dataFolder);
         var target = Path.Combine(Folder, name);
         // Hidden, and its own for each attempt: one that died leaves a file that nobody takes for a segment.
         var partial = Path.Combine(Folder, $".{name}.{Environment.ProcessId}");
@@ -48,6 +50,15 @@ public sealed class WalSpool(string folder)
     /// <summary>The files that are whole, in the order of their names: timeline by timeline, segment by segment.</summary>
     public IReadOnlyList<string> List() =>
         Directory.Exists(Folder) ? [.. Directory.EnumerateFiles(Folder).Select(path => Path.GetFileName(path)).Where(WalFiles.IsArchived).Order(StringComparer.Ordinal)] : [];
+
+    /// <summary>Refuses a missing spool: a disk that is not mounted must not look like an idle database.</summary>
+    /// <exception cref="HoldfastException"><c>database.spool-missing</c></exception>
+    public void RequireExists()
+    {
+        if (Directory.Exists(Folder)) return;
+        throw new HoldfastException(ErrorKind.NotFound, "database.spool-missing", $"The WAL spool '{Folder}' does not exist.",
+            "Check that archive_command names the same directory and that its disk is mounted.");
+    }
 
     /// <summary>Where a file of the spool is.</summary>
     public string PathOf(string name) => Path.Combine(Folder, name);

@@ -213,6 +213,9 @@ export interface DatabaseWanted {
   id?: string;
   time?: string;
   immediate?: boolean;
+  timeline?: number;
+  untilSnapshot?: string;
+  replaceSource?: boolean;
   base?: string;
   /** The one database of the server to write as a dump. */
   only?: string;

@@ -32,3 +32,13 @@ it('it goes to a folder of a node, never to the root', () => {
   expect(isPlaced({ ...draft, node: 'a', target: '/' })).toBe(false);
   expect(isPlaced({ ...draft, node: '', target: '/srv' })).toBe(false);
 });
+
+it('a restore replaces the source only when that is chosen, and a dump never does', () => {
+  expect(wantedOf({ ...draft, replaceSource: true }, [orders])?.replaceSource).toBe(true);
+  expect(wantedOf({ ...draft, replaceSource: true, dump: true, only: 'a' }, [orders])).not.toHaveProperty('replaceSource');
+});
+
+it('a timeline is a positive number', () => {
+  expect(wantedOf({ ...draft, timeline: '2', untilSnapshot: 'aa' }, [orders])).toMatchObject({ timeline: 2, untilSnapshot: 'aa' });
+  expect(wantedOf({ ...draft, timeline: 'two' }, [orders])).toBeNull();
+});

@@ -8,6 +8,10 @@ export interface DatabaseDraft {
   /** As a `datetime-local` field has it, in the reader's zone. */
   time: string;
   base: string;
+  /** These three are missing in drafts that an older console saved. */
+  timeline?: string;
+  untilSnapshot?: string;
+  replaceSource?: boolean;
   /** A dump of one database instead of the server's folder. */
   dump: boolean;
   only: string;
@@ -20,6 +24,8 @@ export const emptyDraft: DatabaseDraft = { key: '', point: 'latest', time: '', b
 
 /** Two databases may have had one name. */
 export const keyOf = (database: DatabaseInVault) => `${database.engine}/${database.name}/${database.id}`;
+
+export const isTimeline = (text: string) => /^[1-9]\d{0,8}$/.test(text);
 
 /** What is asked of the service; null as long as something is missing. */
 export function wantedOf(draft: DatabaseDraft, databases: DatabaseInVault[]): DatabaseWanted | null {
@@ -36,6 +42,12 @@ export function wantedOf(draft: DatabaseDraft, databases: DatabaseInVault[]): Da
     wanted.base = draft.base;
     wanted.immediate = true;
   }
+  if (draft.timeline) {
+    if (!isTimeline(draft.timeline)) return null;
+    wanted.timeline = Number(draft.timeline);
+    if (draft.untilSnapshot) wanted.untilSnapshot = draft.untilSnapshot;
+  }
+  if (draft.replaceSource && !draft.dump) wanted.replaceSource = true;
   if (draft.dump) {
     if (draft.only.trim() === '') return null;
     wanted.only = draft.only.trim();

@@ -1,0 +1,84 @@
+using System.Text;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Protection.Databases.Postgres;
+
+/// <summary>Builds a <see cref="PostgresChain"/> from a database's snapshots, oldest first.</summary>
+internal sealed class PostgresChainReader(IBlobSource vault)
+{
+    private readonly StoredFiles _files = new(vault);
+    private readonly List<(DatabaseSnapshot Snapshot, PostgresBase Base)> _bases = [];
+    private readonly Dictionary<WalSegment, StoredLogFile?> _segments = [];
+    private readonly Dictionary<uint, (TimelineHistory History, StoredLogFile File)> _histories = [];
+    private readonly List<TimelineReuse> _reused = [];
+    private string _previous = "";
+
+    public async Task<PostgresChain> ReadAsync(IReadOnlyList<DatabaseSnapshot> chain, CancellationToken cancellationToken)
+    {
+        foreach (var entry in chain)
+        {
+            try
+            {
+                await AddAsync(entry, cancellationToken);
+            }
+            catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
+            {
+                foreach (var segment in PostgresLog.SegmentsOf(entry)) _segments.TryAdd(segment, null);
+            }
+
+            if (entry.IsBase) _bases.Add((entry, PostgresBase.Of(entry)));
+            _previous = entry.Snapshot.ShortId;
+        }
+
+        return new()
+        {
+            Bases = _bases,
+            Segments = _segments,
+            Histories = _histories,
+            Reused = _reused,
+            Reservations = [.. chain.Select(TimelineReservation.Of).OfType<TimelineReservation>()],
+        };
+    }
+
+    private async Task AddAsync(DatabaseSnapshot entry, CancellationToken cancellationToken)
+    {
+        var folder = await _files.FindAsync(entry.Snapshot.Tree, entry.IsBase ? "data/pg_wal" : "wal", cancellationToken);
+        if (folder?.Subtree is not { } tree || !PostgresLog.TrySegmentBytes(entry.Facts, out var segmentBytes))
+            throw DatabaseErrors.Damaged(entry, "its WAL is missing");
+
+        // By name, a timeline's history comes before its segments.
+        foreach (var node in (await Tree.LoadAsync(vault, tree, cancellationToken)).Nodes)
+        {
+            var file = new StoredLogFile(node, entry.Snapshot.ShortId);
+            if (WalSegment.TryParse(node.Name, segmentBytes) is { } segment)
+            {
+                if (await IsNewAsync(_segments.GetValueOrDefault(segment), node, segment)) _segments[segment] = file;
+            }
+            else if (WalFiles.HistoryOf(node.Name) is { } timeline
+                && await IsNewAsync(_histories.GetValueOrDefault(timeline).File, node, new(timeline, 0)))
+            {
+                var text = Encoding.UTF8.GetString(await _files.ReadAsync(node, cancellationToken));
+                _histories[timeline] = (TimelineHistory.Parse(timeline, text), file);
+            }
+        }
+
+        async Task<bool> IsNewAsync(StoredLogFile? known, Node node, WalSegment from)
+        {
+            if (known is null) return true;
+            if (await WalConflicts.AreSameAsync(_files, known.Node, node, cancellationToken)) return false;
+            DropEarlierServer(from, entry);
+            return true;
+        }
+    }
+
+    /// <summary>WAL of two servers must never be mixed, so the later one takes the timeline from here on.</summary>
+    private void DropEarlierServer(WalSegment from, DatabaseSnapshot entry)
+    {
+        foreach (var segment in _segments.Keys.Where(IsReplaced).ToList()) _segments.Remove(segment);
+        _bases.RemoveAll(each => each.Base.OwnSegments.Any(IsReplaced));
+        _reused.Add(new(from.Timeline, entry.Snapshot.Time, _previous));
+
+        bool IsReplaced(WalSegment segment) => segment.Timeline == from.Timeline && segment.Number >= from.Number;
+    }
+}

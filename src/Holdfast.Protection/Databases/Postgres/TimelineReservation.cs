@@ -1,0 +1,75 @@
+using System.Globalization;
+using Holdfast.Protection.Backups;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Protection.Databases.Postgres;
+
+/// <summary>
+/// The record that a restore replaces the source. It takes a timeline number before the server has archived anything.
+/// It is stored as a WAL snapshot without files, which older versions read and retention keeps.
+/// </summary>
+/// <param name="Timeline">The timeline that the replacement starts.</param>
+/// <param name="Time">When it was restored.</param>
+/// <param name="Known">The last segment of each timeline at that time: the WAL that the user chose from.</param>
+public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IReadOnlyList<WalSegment> Known)
+{
+    private const string TimelineFact = "reserved-timeline";
+    private const string KnownFact = "known-wal";
+
+    /// <summary>Reads it; null for any other snapshot.</summary>
+    public static TimelineReservation? Of(DatabaseSnapshot entry) =>
+        uint.TryParse(entry.Facts.Detail(TimelineFact), CultureInfo.InvariantCulture, out var timeline)
+        && PostgresLog.TrySegmentBytes(entry.Facts, out var bytes)
+            ? new(timeline, entry.Snapshot.Time,
+                [.. entry.Facts.AllDetails(KnownFact).Select(name => WalSegment.TryParse(name, bytes)).OfType<WalSegment>()])
+            : null;
+
+    /// <summary>The lowest timeline number above all that the snapshots hold or reserve.</summary>
+    internal static uint NextTimeline(IEnumerable<DatabaseSnapshot> chain) =>
+        1 + chain.SelectMany(entry => PostgresLog.SegmentsOf(entry).Select(segment => segment.Timeline)
+            .Concat(entry.Facts.AllDetails("file").Select(name => WalFiles.HistoryOf(name) ?? 1))
+            .Append(Of(entry)?.Timeline ?? 1)).Max();
+
+    /// <summary>Reserves the next free timeline, no lower than <paramref name="least"/>.</summary>
+    internal static async Task<uint> ReserveAsync(
+        VaultRepository vault, PostgresChain chain, PostgresRestorePlan plan, uint least,
+        TimeProvider time, CancellationToken cancellationToken)
+    {
+        await using var held = await VaultLock.ShareAsync(vault, time, cancellationToken);
+        var (now, bytes, source) = (time.GetLocalNow(), plan.Base.SegmentBytes, plan.Snapshot.Facts);
+        var empty = await Tree.Empty.SaveAsync(vault, cancellationToken);
+        var wal = TreeEditor.Folder(plan.Log[0].Node, "wal", empty.Id, now);
+        var root = await new Tree([wal]).SaveAsync(vault, cancellationToken);
+        await vault.FlushAsync(cancellationToken);
+        var known = chain.Segments.Keys.GroupBy(segment => segment.Timeline)
+            .Select(timeline => KeyValuePair.Create(KnownFact, timeline.MaxBy(segment => segment.Number).Name(bytes)))
+            .ToList();
+
+        var current = await ListAsync();
+        while (true)
+        {
+            var timeline = Math.Max(least, NextTimeline(current));
+            var facts = source with
+            {
+                Type = DatabaseBackupType.Log,
+                Details =
+                [
+                    .. new PostgresLog { SegmentBytes = bytes, Segments = [] }.Format(),
+                    new(TimelineFact, timeline.ToString(CultureInfo.InvariantCulture)),
+                    .. known,
+                ],
+            };
+            var snapshot = DatabaseSnapshots.Make(facts, new(root.Id, new(), true), ["/wal"], null, now, now);
+            await new SnapshotRecorder().WriteAsync(vault, held, snapshot, cancellationToken);
+
+            // Of two restores that race for a number, at least one sees the other's record and moves on.
+            current = await ListAsync();
+            if (current.Count(entry => Of(entry)?.Timeline == timeline) <= 1) return timeline;
+        }
+
+        async Task<IReadOnlyList<DatabaseSnapshot>> ListAsync() =>
+            DatabaseCatalog.ChainOf(await DatabaseCatalog.ListAsync(vault, cancellationToken), source.Name, source.Id);
+    }
+}

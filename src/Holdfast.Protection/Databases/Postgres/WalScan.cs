@@ -1,0 +1,76 @@
+using Holdfast.Vault.Trees;
+using static System.Buffers.Binary.BinaryPrimitives;
+
+namespace Holdfast.Protection.Databases.Postgres;
+
+/// <summary>Collects what a restore must know about the WAL records that recovery will replay.</summary>
+internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
+{
+    // Resource managers (rmgrlist.h) and their record types.
+    private const byte Xlog = 0, Transaction = 1, Tablespace = 5;
+    private const int ParameterChange = 0x60, Create = 0x00, Commit = 0x00, Abort = 0x20;
+
+    private static readonly DateTimeOffset Epoch = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    private readonly Lsn? _stop = target switch
+    {
+        RecoveryTarget.Consistent => backup.Stop,
+        RecoveryTarget.Place place => Lsn.TryParse(place.Position),
+        _ => null,
+    };
+
+    private bool _reachedTarget;
+
+    /// <summary>Gets the locations of new tablespaces. Replay writes to exactly these paths.</summary>
+    public List<string> NewTablespaces { get; } = [];
+
+    /// <summary>Gets the highest value of each of <see cref="RecoveryLimits.All"/>.</summary>
+    public int[] Limits { get; } = new int[RecoveryLimits.All.Count];
+
+    /// <summary>Gets the start of the last record before the target.</summary>
+    public Lsn? LastRecord { get; private set; }
+
+    /// <summary>Gets the first record that the next one does not link to. PostgreSQL takes it for the end.</summary>
+    public Lsn? BrokenAfter { get; private set; }
+
+    public void Add(Lsn position, ReadOnlySpan<byte> record)
+    {
+        if (_reachedTarget || position < backup.Start) return;
+        if (LastRecord is { } last && ReadUInt64LittleEndian(record[8..]) != last.Value) BrokenAfter ??= last;
+
+        var (manager, type) = (record[17], record[16] & 0xF0);
+        var data = MainData(record[WalRecordReader.RecordHeaderBytes..]);
+        if (manager == Tablespace && type == Create && data.Length > 5)
+        {
+            NewTablespaces.Add(ByteText.Decode(data[4..^1])); // An OID, then a terminated path.
+        }
+        else if (manager == Xlog && type == ParameterChange && data.Length >= Limits.Length * sizeof(int))
+        {
+            for (var i = 0; i < Limits.Length; i++)
+                Limits[i] = Math.Max(Limits[i], ReadInt32LittleEndian(data[(i * sizeof(int))..]));
+        }
+        else if (manager == Transaction && (type & 0x70) is Commit or Abort && data.Length >= sizeof(long))
+        {
+            _reachedTarget = target switch
+            {
+                RecoveryTarget.Moment moment =>
+                    ReadInt64LittleEndian(data) > (moment.Time - Epoch).Ticks / TimeSpan.TicksPerMicrosecond,
+                RecoveryTarget.Transaction wanted => ReadUInt32LittleEndian(record[4..]) == (uint)wanted.Id,
+                _ => false,
+            };
+        }
+
+        _reachedTarget |= position >= _stop;
+        if (!_reachedTarget) LastRecord = position;
+    }
+
+    /// <summary>The payload of a record without block references; empty for any other.</summary>
+    private static ReadOnlySpan<byte> MainData(ReadOnlySpan<byte> body) => body switch
+    {
+        [255, _, .. var data] => data, // XLR_BLOCK_ID_DATA_SHORT
+        [254, _, _, _, _, .. var data] => data, // XLR_BLOCK_ID_DATA_LONG
+        [253, _, _, .. var rest] => MainData(rest), // XLR_BLOCK_ID_ORIGIN
+        [252, _, _, _, _, .. var rest] => MainData(rest), // XLR_BLOCK_ID_TOPLEVEL_XID
+        _ => [],
+    };
+}

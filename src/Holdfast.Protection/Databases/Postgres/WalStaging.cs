@@ -1,0 +1,64 @@
+namespace Holdfast.Protection.Databases.Postgres;
+
+/// <summary>Puts the WAL for a recovery into the restored data directory and builds the settings that read it.</summary>
+internal sealed class WalStaging(DatabaseRestoreRequest request, PostgresRestorePlan plan, string folder, FileOwner owner)
+{
+    // Relative to the data directory. With an absolute path, moving the directory would look like the end of the WAL.
+    private const string Staged = DataFolderFilter.OwnFolder + "/wal";
+    private const string ScannedList = "scanned";
+
+    /// <summary>Scans all WAL of the plan and writes it, except segments that the server fetches on demand.</summary>
+    public async Task<WalScan> WriteAsync(CancellationToken cancellationToken)
+    {
+        StoredFiles.MakeFolderWithin(PathOf(""), owner);
+        var files = new StoredFiles(request.Vault);
+        var scan = new WalScan(plan.Base, plan.Target);
+        var reader = new WalRecordReader(scan.Add);
+        foreach (var node in plan.Log.Select(file => file.Node))
+        {
+            if (request.FetchCommand is not null && WalSegment.IsName(node.Name))
+            {
+                reader.Read(await files.ReadAsync(node, cancellationToken));
+                continue;
+            }
+
+            await files.LayDownAsync(node, PathOf(node.Name), owner, cancellationToken);
+            reader.Read(await File.ReadAllBytesAsync(PathOf(node.Name), cancellationToken));
+        }
+
+        if (request.FetchCommand is not null)
+            RestoreFiles.Write(PathOf(ScannedList), string.Concat(plan.Log.Select(file => file.Node.Name + "\n")), owner);
+        return scan;
+    }
+
+    /// <summary>PostgreSQL takes the first number above the recovered timeline that has no history file.</summary>
+    public void SetNextTimeline(uint timeline)
+    {
+        for (var taken = plan.Timeline.Timeline + 1; taken < timeline; taken++)
+            RestoreFiles.Write(PathOf(WalFiles.HistoryName(taken)), "# This timeline number is taken.\n", owner);
+    }
+
+    public async Task<IReadOnlyDictionary<string, string>> SettingsAsync(string? programs, CancellationToken cancellationToken)
+    {
+        // A copy fetches only WAL that was scanned: later WAL could create a tablespace in the source's directory.
+        var otherwise = request.FetchCommand is not { } fetch ? "exit 1"
+            : request.ReplaceSource ? fetch
+            : $"grep -qxF %f {Staged}/{ScannedList} && {fetch}";
+        // Exit codes up to 125 mean "end of WAL", which a failed copy is not.
+        var command = $"if test -f {Staged}/%f; then cp {Staged}/%f \"%p\" || exit 255; else {otherwise}; fi";
+        var target = await IsEndOfWalAsync(programs, cancellationToken) ? RecoveryTarget.Latest : plan.Target;
+        return RecoverySettings.For(target, plan.Timeline.Timeline, command, $"rm -rf {Staged}", request.Pause);
+    }
+
+    /// <summary>PostgreSQL rejects a target time with no commit after it. The end of the WAL is that target.</summary>
+    private async Task<bool> IsEndOfWalAsync(string? programs, CancellationToken cancellationToken)
+    {
+        if (plan.Target is not RecoveryTarget.Moment moment || programs is null || request.FetchCommand is not null) return false;
+        var late = plan.Log
+            .Where(file => WalSegment.IsName(file.Node.Name) && file.WrittenAt > moment.Time)
+            .Select(file => PathOf(file.Node.Name));
+        return await CommitTimes.AnyAfterAsync(programs, owner, [.. late], moment.Time, cancellationToken) == false;
+    }
+
+    private string PathOf(string name) => Path.Combine(folder, Staged, name);
+}

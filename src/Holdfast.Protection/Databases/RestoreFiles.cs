@@ -1,0 +1,30 @@
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Protection.Databases;
+
+/// <summary>File operations that the restores of all engines share.</summary>
+internal static class RestoreFiles
+{
+    /// <exception cref="HoldfastException"><c>database.folder-not-empty</c></exception>
+    public static void RequireEmpty(string directory)
+    {
+        if (!IsEmpty(directory)) throw DatabaseErrors.FolderNotEmpty(directory);
+    }
+
+    public static bool IsEmpty(string directory) =>
+        Directory.Exists(directory) ? !Directory.EnumerateFileSystemEntries(directory).Any() : !File.Exists(directory);
+
+    /// <summary>Replaces a file that only its owner can read. A symlink of that name is never followed.</summary>
+    public static void Write(string path, string text, FileOwner owner)
+    {
+        File.Delete(path);
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        };
+        using (var file = new FileStream(path, options)) file.Write(ByteText.Encode(text));
+        owner.Take(path);
+    }
+}
