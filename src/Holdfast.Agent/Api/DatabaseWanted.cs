@@ -2,18 +2,18 @@ using System.Globalization;
 
 namespace Holdfast.Agent.Api;
 
-/// <summary>A database that is restored from a vault, and to which point: at most one of <paramref name="Time"/>, <paramref name="Lsn"/>, <paramref name="Transaction"/> and
-/// <paramref name="Immediate"/>; none of them for the latest that the vault has.</summary>
-/// <param name="Name">What the server is called in the vault.</param>
-/// <param name="Id">Its identifier; needed when several had the name.</param>
-/// <param name="Time">As it was then.</param>
-/// <param name="Lsn">As it was at a place in the log, such as <c>16/B374D848</c>.</param>
-/// <param name="Transaction">As it was right after a transaction.</param>
-/// <param name="Immediate">As it was at the end of the base backup.</param>
+/// <summary>The database to restore and its recovery target: at most one of <paramref name="Time"/>, <paramref name="Lsn"/>, <paramref name="Transaction"/> and
+/// <paramref name="Immediate"/>; omit all for the latest state.</summary>
+/// <param name="Name">The server's name in the vault.</param>
+/// <param name="Id">Its system identifier, if several databases share the name.</param>
+/// <param name="Time">Recover to this time.</param>
+/// <param name="Lsn">Recover to a WAL position (LSN), such as <c>16/B374D848</c>.</param>
+/// <param name="Transaction">Recover up to and including this transaction.</param>
+/// <param name="Immediate">Recover only to the end of the base backup.</param>
 /// <param name="Timeline">The timeline to follow; required when timelines have diverged.</param>
-/// <param name="Base">The base backup to begin with; null for the newest before the point.</param>
-/// <param name="Only">The one database of that server to write as a dump, from a server that runs for a while on a copy; null for the server's whole data folder.</param>
-/// <param name="Tables">Of a dump: only these tables; all when it is empty.</param>
+/// <param name="Base">The base backup to start from; null for the newest before the target.</param>
+/// <param name="Only">The database to dump; null to restore the whole data directory.</param>
+/// <param name="Tables">The tables to dump; empty for all.</param>
 /// <param name="ReplaceSource">Whether the restored server replaces the source and continues its backups. By default it is an isolated copy.</param>
 /// <param name="UntilSnapshot">Ignore the backups after this one. Needed when two servers wrote the same timeline.</param>
 public sealed record DatabaseWanted(
@@ -37,9 +37,9 @@ public sealed record DatabaseWanted(
     /// <summary>Why it cannot be meant, as a field and a sentence; null when it can.</summary>
     public (string Field, string Reason)? WhyNot() =>
         string.IsNullOrEmpty(Name) ? ("name", "is missing.")
-        : (Time is null ? 0 : 1) + (Lsn is null ? 0 : 1) + (Transaction is null ? 0 : 1) + (Immediate ? 1 : 0) > 1 ? ("time", "is one of several points: name one of time, lsn, transaction and immediate.")
-        : Only is { Length: 0 } ? ("only", "is empty: name a database, or leave it out for all of them.")
-        : Only is null && Tables is { Count: > 0 } ? ("tables", "are named without the database that has them: name it as only.")
+        : (Time is null ? 0 : 1) + (Lsn is null ? 0 : 1) + (Transaction is null ? 0 : 1) + (Immediate ? 1 : 0) > 1 ? ("time", "conflicts with another target: set only one of time, lsn, transaction and immediate.")
+        : Only is { Length: 0 } ? ("only", "is empty: name a database, or omit it to restore the whole server.")
+        : Only is null && Tables is { Count: > 0 } ? ("tables", "needs the field only, which names the database to dump.")
         : Only is not null && ReplaceSource ? ("replaceSource", "does not apply to a dump.")
         : null;
 

@@ -24,20 +24,20 @@ internal sealed class DiskFreezes(NodeName node, ClusterFeed feed, ILeash leash,
     public async Task FreezeAsync(RoleName name, PeerFreezeRequest request, CancellationToken cancellationToken)
     {
         if (feed.Current?.View is not { } view || OnlineHere(view, name, request.Epoch) is not { } placement)
-            throw new HoldfastException(ErrorKind.Conflict, "rehearsal.not-owner", $"{name} is not online on {node} at epoch {request.Epoch}, so its disks cannot be held still there.", $"See 'holdfast role explain {name}', and try again.");
+            throw new HoldfastException(ErrorKind.Conflict, "rehearsal.not-owner", $"{name} is not online on {node} at epoch {request.Epoch}, so its disks cannot be frozen there.", $"See 'holdfast role explain {name}', and try again.");
         var warrant = new Warrant(name.Value, placement.OwnerIncarnation, placement.Epoch.ToLeash());
         string[] units = [.. view.Roles[name].Value.Resources.Where(resource => resource is { Type: "disk", Desired: DesiredState.Online }).Select(resource => $"{name}/{resource.Name}")];
         var held = new Held(name, units, time);
         lock (_held)
         {
             if (_held.TryGetValue(name, out var earlier) && earlier.Until > time.GetTimestamp())
-                throw new HoldfastException(ErrorKind.Conflict, "rehearsal.busy", $"The disks of {name} are held still already, for another rehearsal.", "Try again in a while.");
+                throw new HoldfastException(ErrorKind.Conflict, "rehearsal.busy", $"The disks of {name} are already frozen for another rehearsal.", "Retry later.");
             _held[name] = held;
         }
 
         try
         {
-            foreach (var unit in units) await leash.FreezeAsync(new FreezeRequest(unit, warrant, TimeSpan.FromMilliseconds(request.LimitMs)), cancellationToken).AsEffectOf("rehearsal-no-freeze", "A disk could not be held still");
+            foreach (var unit in units) await leash.FreezeAsync(new FreezeRequest(unit, warrant, TimeSpan.FromMilliseconds(request.LimitMs)), cancellationToken).AsEffectOf("rehearsal-no-freeze", "A disk could not be frozen");
             await KeepAsync(name, cancellationToken); // The first may have ended while the last was frozen.
         }
         catch
@@ -53,7 +53,7 @@ internal sealed class DiskFreezes(NodeName node, ClusterFeed feed, ILeash leash,
     /// <exception cref="HoldfastException">Code <c>rehearsal.thawed</c>.</exception>
     public async Task KeepAsync(RoleName name, CancellationToken cancellationToken)
     {
-        if (Find(name) is not { Ended: null } held) throw Thawed("nobody holds them");
+        if (Find(name) is not { Ended: null } held) throw Thawed("no freeze is active");
         try
         {
             foreach (var unit in held.Units) await leash.KeepFrozenAsync(unit, cancellationToken);
@@ -64,12 +64,12 @@ internal sealed class DiskFreezes(NodeName node, ClusterFeed feed, ILeash leash,
             throw Thawed(refused.Message.TrimEnd('.'));
         }
 
-        HoldfastException Thawed(string why) => new(ErrorKind.Conflict, "rehearsal.thawed", $"The disks of {name} are not held still any more: {why}.");
+        HoldfastException Thawed(string why) => new(ErrorKind.Conflict, "rehearsal.thawed", $"The disks of {name} are no longer frozen: {why}.");
     }
 
     /// <summary>Lets writers go on, and tells whether they had waited without a break.</summary>
     public async Task<PeerThawAnswer> ThawAsync(RoleName name) =>
-        Find(name) is { } held ? await EndAsync(held, null) : new PeerThawAnswer(false, 0, "its agent was started anew");
+        Find(name) is { } held ? await EndAsync(held, null) : new PeerThawAnswer(false, 0, "its agent restarted");
 
     /// <param name="because">Why this node ends it; null when who rehearses has asked.</param>
     private async Task<PeerThawAnswer> EndAsync(Held held, string? because)
@@ -90,7 +90,7 @@ internal sealed class DiskFreezes(NodeName node, ClusterFeed feed, ILeash leash,
             }
         }
 
-        if (held.Ended is null) journal.Add("role.thawed", $"The disks of {held.Role} were held still for a rehearsal; who wrote waited for up to {took.TotalMilliseconds:0} ms.", held.Role.Value);
+        if (held.Ended is null) journal.Add("role.thawed", $"The disks of {held.Role} were frozen for a rehearsal. Writes waited for up to {took.TotalMilliseconds:0} ms.", held.Role.Value);
         held.Ended ??= time.GetTimestamp();
         return new PeerThawAnswer(whole && held.Because is null, took.TotalMilliseconds, held.Because ?? why);
     }
@@ -126,7 +126,7 @@ internal sealed class DiskFreezes(NodeName node, ClusterFeed feed, ILeash leash,
         {
         }
 
-        if (held.Ended is null) await EndAsync(held, "the role was to leave or to restart");
+        if (held.Ended is null) await EndAsync(held, "the role began to move or restart");
     }
 
     /// <summary>One time that the disks of a role are held still.</summary>

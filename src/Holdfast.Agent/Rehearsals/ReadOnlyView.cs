@@ -50,7 +50,7 @@ internal sealed partial class ReadOnlyView : IDisposable
             if (ioctl(loop, Configure, (nint)configuration) == 0) return new ReadOnlyView(node, loop);
             var error = Marshal.GetLastPInvokeError();
             loop.Dispose();
-            if (error != Busy) throw new Win32Exception(error, $"{device} cannot be put behind a loop device: {Marshal.GetPInvokeErrorMessage(error)}"); // Busy: somebody else took it between the two calls.
+            if (error != Busy) throw new Win32Exception(error, $"Cannot attach {device} to a loop device: {Marshal.GetPInvokeErrorMessage(error)}"); // Busy: somebody else took it between the two calls.
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed partial class ReadOnlyView : IDisposable
     private static void MakeNode(string path, uint kind, int major, int minor)
     {
         File.Delete(path);
-        if (mknod(path, kind | Owner, ((ulong)(minor >> 8) << 20) | (uint)(major << 8) | (byte)minor) != 0) throw Failure($"Cannot make {path}");
+        if (mknod(path, kind | Owner, ((ulong)(minor >> 8) << 20) | (uint)(major << 8) | (byte)minor) != 0) throw Failure($"Cannot create {path}");
     }
 
     private static SafeFileHandle OpenFile(string path, int flags) =>

@@ -25,7 +25,7 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
     /// <returns>The outcome, as JSON in one line.</returns>
     public static async Task<string> OfEnvironmentAsync(string? script, CancellationToken cancellationToken)
     {
-        if (script is null) throw new HoldfastException(ErrorKind.Invalid, "rehearsal.no-script", "There is nothing to rehearse.", "The agent starts this; use 'holdfast rehearse ROLE'.");
+        if (script is null) throw new HoldfastException(ErrorKind.Invalid, "rehearsal.no-script", "There is nothing to rehearse.", "This command is internal. Use 'holdfast rehearse ROLE'.");
         using var run = new RehearsalRun(JsonSerializer.Deserialize(script, RehearsalJson.Default.RehearsalScript)!);
         return JsonSerializer.Serialize(await run.RunAsync(cancellationToken), RehearsalJson.Default.RehearsalOutcome);
     }
@@ -55,7 +55,7 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
             if (await dependency is { Outcome: not "online" } missing) return Told(resource, "skipped", $"It needs {missing.Name}, which was {(missing.Outcome == "failed" ? "not online" : "skipped")}.");
         }
 
-        if (resource.Desired == DesiredState.Offline) return Told(resource, "skipped", "It is wanted offline.");
+        if (resource.Desired == DesiredState.Offline) return Told(resource, "skipped", "Its desired state is offline.");
         if (WhyNot(resource) is { } why) return Told(resource, "skipped", why);
         var begun = Stopwatch.GetTimestamp();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -92,9 +92,9 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
     {
         "ip-address" => null,
         "process" or "script" when RunAs.Of(resource, new NodeName(script.Node)).User is var user && Account.Find(user) is not { IsRoot: false } =>
-            $"It runs as {user}, which could reach out of the isolation, or is no account here.",
+            $"Its user, {user}, is root or does not exist on this node. Root processes cannot be isolated.",
         "process" or "script" => null,
-        "disk" when script.Disks.GetValueOrDefault(resource.Name.Value) is null => "Its owner is using it, or it is not reachable here. Have the owner hold it still for the rehearsal with --freeze 5s, or stop the role first.",
+        "disk" when script.Disks.GetValueOrDefault(resource.Name.Value) is null => "The disk is in use by the owner or unreachable from this node. Use --freeze 5s, or stop the role first.",
         "disk" => null,
         var type => $"Resources of type {type} cannot be rehearsed.",
     };
@@ -105,7 +105,7 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
         {
             case "ip-address":
                 await RequireAsync(["ip", "addr", "add", resource.RequiredText("address"), "dev", "lo"], cancellationToken);
-                return (null, "It was put on the loopback interface, where nobody else hears it.");
+                return (null, "Added to the rehearsal's isolated loopback interface.");
             case "disk":
                 return (null, await CopyOnWriteAsync(script.Disks[resource.Name.Value]!, resource.RequiredText("target"), cancellationToken));
             case "script":
@@ -130,16 +130,16 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
         await RequireAsync(["mount", "-t", "overlay", "rehearsal", "-o", $"lowerdir={copy}/disk,upperdir={copy}/up,workdir={copy}/work", target], cancellationToken);
         // The top folder of the copy is new; programs care whose it is.
         await RequireAsync(["sh", "-c", "chown --reference=\"$1\" \"$2\" && chmod --reference=\"$1\" \"$2\"", "sh", $"{copy}/disk", target], cancellationToken);
-        return "It was mounted read-only, with what is written kept in memory.";
+        return "Mounted read-only, with writes kept in memory.";
     }
 
     /// <summary>How its file system can be read as it is, without a replay of the journal, which would write.</summary>
     private string OptionsFor(string device, string view) => DiskHeader.Read(view).FileSystem switch
     {
-        "ext2" or "ext3" or "ext4" => ExtJournal.NeedsReplay(view) is false ? "ro,noload" : throw new InvalidOperationException($"{device} was not unmounted: without a replay of its journal, which would write to it, it cannot be read as it is."),
+        "ext2" or "ext3" or "ext4" => ExtJournal.NeedsReplay(view) is false ? "ro,noload" : throw new InvalidOperationException($"{device} was not unmounted cleanly. Replaying its journal would write to it."),
         // Held still, everything is in its place. Otherwise its header does not tell whether it was unmounted.
         "xfs" => script.Frozen ? "ro,norecovery,nouuid" : throw new InvalidOperationException($"{device} holds xfs, which can be rehearsed only while the role is online, with --freeze."),
-        _ => throw new InvalidOperationException($"{device} holds neither ext nor xfs; of other file systems it is not known how they could be read as they are."),
+        _ => throw new InvalidOperationException($"{device} has an unsupported file system. Only ext and xfs can be rehearsed."),
     };
 
     private async Task<string?> AskAsync(ResourceSpec resource, ProbeSpec probe, CancellationToken cancellationToken)
@@ -191,7 +191,7 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
     /// <summary>A program and the last line that it printed.</summary>
     private sealed class OutputOf : IDisposable
     {
-        private volatile string _last = "it printed nothing";
+        private volatile string _last = "no output";
 
         public OutputOf(string[] command, string? directory, string[] environment)
         {

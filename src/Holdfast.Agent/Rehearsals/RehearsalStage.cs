@@ -69,13 +69,13 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
     /// <exception cref="HoldfastException">Codes <c>role.not-found</c>, <c>rehearsal.*</c>.</exception>
     public async Task<RehearsalAnswer> RunAsync(RoleName name, TimeSpan? freeze, CancellationToken cancellationToken)
     {
-        if (options.Development) throw new HoldfastException(ErrorKind.Conflict, "rehearsal.needs-root", "A rehearsal needs a network and mounts of its own, which only root can make.", "Rehearse on a real node.");
+        if (options.Development) throw new HoldfastException(ErrorKind.Conflict, "rehearsal.needs-root", "A rehearsal needs root to create network and mount namespaces.", "Rehearse on a real node.");
         var (view, _) = runtime.Operations.Situation();
         if (!view.Roles.TryGetValue(name, out var role)) throw new HoldfastException(ErrorKind.NotFound, "role.not-found", $"There is no role {name}.", "See 'holdfast role list'.");
         var placement = view.Placements.TryGetValue(name, out var placed) ? placed.Value : Placement.Unplaced(name);
         if (!placement.IsFree && placement.Owner == runtime.Node)
-            throw new HoldfastException(ErrorKind.Conflict, "rehearsal.owner", $"{runtime.Node} owns {name}; what it does there needs no rehearsal.", $"Name another node with --on; 'holdfast role standby {name}' shows which there are.");
-        if (!await _one.WaitAsync(0, cancellationToken)) throw new HoldfastException(ErrorKind.Conflict, "rehearsal.busy", $"{runtime.Node} is rehearsing already.", "Try again in a while.");
+            throw new HoldfastException(ErrorKind.Conflict, "rehearsal.owner", $"{runtime.Node} already owns {name}. A rehearsal runs on a standby node.", $"Choose another node with --on. 'holdfast role standby {name}' lists them.");
+        if (!await _one.WaitAsync(0, cancellationToken)) throw new HoldfastException(ErrorKind.Conflict, "rehearsal.busy", $"A rehearsal is already running on {runtime.Node}.", "Retry later.");
         try
         {
             // Without a disk, or without an owner, nobody has to wait.
@@ -142,13 +142,13 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
         if (frozen && thawed is { Held: false }) throw Void(role.Name, thawed.Reason);
         var last = result.Output.TrimEnd().Split('\n')[^1];
         if (result.ExitCode != 0 || !last.StartsWith('{'))
-            throw new HoldfastException(ErrorKind.Conflict, "rehearsal.failed", $"The rehearsal of {role.Name} {(result.TimedOut ? $"did not end within {Limit.TotalSeconds:0} s" : $"ended with {result.ExitCode}")}: {ResourceFailure.LastLine(result.Output)}", "See that unshare, findmnt, ip and setpriv are there, and that the role is not being started.");
+            throw new HoldfastException(ErrorKind.Conflict, "rehearsal.failed", $"The rehearsal of {role.Name} {(result.TimedOut ? $"did not end within {Limit.TotalSeconds:0} s" : $"ended with {result.ExitCode}")}: {ResourceFailure.LastLine(result.Output)}", "Check that unshare, findmnt, ip and setpriv are installed and that the role is not starting.");
         return (JsonSerializer.Deserialize(last, RehearsalJson.Default.RehearsalOutcome)!, thawed);
     }
 
     private static HoldfastException Void(RoleName role, string reason) => new(
-        ErrorKind.Conflict, "rehearsal.void", $"The rehearsal of {role} counts for nothing: its owner held the disks still only until {reason}, so what was rehearsed on may be of no one moment. {role} itself goes on.",
-        $"Rehearse again; when it took too long, allow more with --freeze, up to {Durations.Format(LongestFreeze)}.");
+        ErrorKind.Conflict, "rehearsal.void", $"The rehearsal of {role} is invalid: the disks were frozen only until {reason}, so it may have read inconsistent data. {role} itself is not affected.",
+        $"Retry. If the rehearsal needs more time, raise --freeze (at most {Durations.Format(LongestFreeze)}).");
 
     /// <summary>Has the owner hold the disks still as soon as the rehearsal is ready for them, until it is over. Returns whether it did so, and else why not.</summary>
     private async Task<(bool Frozen, HoldfastException? Problem)> HoldDisksAsync(RoleName role, string unit, Placement placement, NodeRecord owner, TimeSpan limit, RehearsalDoor door, CancellationToken over)
@@ -157,7 +157,7 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
         try
         {
             await door.WaitAsync(over);
-            var peers = runtime.Peers ?? throw new HoldfastException(ErrorKind.Conflict, "rehearsal.no-freeze", "This node has no others to ask.");
+            var peers = runtime.Peers ?? throw new HoldfastException(ErrorKind.Conflict, "rehearsal.no-freeze", "This node has no peers.");
             await peers.FreezeAsync(owner, role, new PeerFreezeRequest(placement.Epoch.ToString(), limit.TotalMilliseconds), over);
             frozen = true;
             door.Open();
@@ -175,7 +175,7 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
         {
             // What goes on would read a disk that is being written.
             await runtime.Leash.StopAsync(unit, 9, TimeSpan.Zero, CancellationToken.None);
-            return (frozen, frozen ? null : failed as HoldfastException ?? new HoldfastException(ErrorKind.Unavailable, "rehearsal.no-freeze", $"{owner.Name} did not hold the disks of {role} still in time.", "See its log, and try again."));
+            return (frozen, frozen ? null : failed as HoldfastException ?? new HoldfastException(ErrorKind.Unavailable, "rehearsal.no-freeze", $"{owner.Name} did not freeze the disks of {role} in time.", "Check that node's log and retry."));
         }
     }
 
@@ -189,7 +189,7 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
         }
         catch (Exception failed) when (failed is HoldfastException or OperationCanceledException)
         {
-            return new PeerThawAnswer(false, 0, $"{owner.Name} did not answer any more");
+            return new PeerThawAnswer(false, 0, $"{owner.Name} stopped responding");
         }
     }
 

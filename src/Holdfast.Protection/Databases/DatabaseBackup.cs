@@ -55,7 +55,7 @@ public sealed class DatabaseBackup(VaultRepository vault, TimeProvider time, Sna
         if (!saved.Result.IsComplete)
         {
             throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"The backup of '{identity.Name}' is not complete{(loss is null ? "" : $": {loss.Path}: {loss.Message}")}.",
-                "Nothing is recorded. See that the data folder can be read, and start again.");
+                "No snapshot was saved. Check that the data directory is readable and retry.");
         }
 
         await engine.RequireFitsAsync(vault, before, saved, cancellationToken);

@@ -26,8 +26,8 @@ public static class DatabaseCatalog
         return ids.Count switch
         {
             1 => named,
-            0 => throw new HoldfastException(ErrorKind.NotFound, "database.not-found", $"The vault has no backup of a database '{name}'{(id is null ? "" : $" with the identifier {id}")}.", "See what there is: holdfast database list"),
-            _ => throw new HoldfastException(ErrorKind.Conflict, "database.ambiguous", $"{ids.Count} databases were backed up as '{name}': {string.Join(", ", ids.Select(each => each.Id))}.", "Say which with --id."),
+            0 => throw new HoldfastException(ErrorKind.NotFound, "database.not-found", $"The vault has no backup of a database '{name}'{(id is null ? "" : $" with the identifier {id}")}.", "List the backups: holdfast database list"),
+            _ => throw new HoldfastException(ErrorKind.Conflict, "database.ambiguous", $"{ids.Count} databases were backed up as '{name}': {string.Join(", ", ids.Select(each => each.Id))}.", "Choose one with --id."),
         };
     }
 

@@ -33,7 +33,7 @@ internal static class DatabaseProgram
     public static async Task<string> RunAsync(FileOwner owner, string program, IEnumerable<string> arguments, string failureCode, CancellationToken cancellationToken)
     {
         var (exit, output, error) = await TryAsync(owner, program, arguments, cancellationToken);
-        return exit == 0 ? output : throw new HoldfastException(ErrorKind.Unavailable, failureCode, $"'{Path.GetFileName(program)}' ended with {exit}: {LastLines(error, output)}");
+        return exit == 0 ? output : throw new HoldfastException(ErrorKind.Unavailable, failureCode, $"'{Path.GetFileName(program)}' exited with {exit}: {LastLines(error, output)}");
     }
 
     /// <summary>Runs a program to its end.</summary>
@@ -60,7 +60,7 @@ internal static class DatabaseProgram
             }
 
             await process.WaitForExitAsync(cancellationToken);
-            if (process.ExitCode != 0) throw new HoldfastException(ErrorKind.Conflict, failureCode, $"'{Path.GetFileName(program)}' ended with {process.ExitCode}: {LastLines(await error)}", "See that databases and tables are named as they were then.");
+            if (process.ExitCode != 0) throw new HoldfastException(ErrorKind.Conflict, failureCode, $"'{Path.GetFileName(program)}' exited with {process.ExitCode}: {LastLines(await error)}", "Check that the database and tables had these names at the recovery target.");
         }
         catch
         {
@@ -80,11 +80,11 @@ internal static class DatabaseProgram
         }
         catch (Win32Exception missing) when (missing.NativeErrorCode is 2 or 13)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "tool.missing", $"'{start.FileName}' cannot be run: {missing.Message}", "Install the package that has it, or name its folder with --programs.", missing);
+            throw new HoldfastException(ErrorKind.Unavailable, "tool.missing", $"'{start.FileName}' cannot be run: {missing.Message}", "Install its package, or set its directory with --programs.", missing);
         }
     }
 
     /// <summary>The last lines of what a program said, on one.</summary>
     public static string LastLines(params string[] texts) =>
-        texts.Select(text => string.Join(" / ", text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).TakeLast(3))).FirstOrDefault(text => text.Length > 0) ?? "it said nothing";
+        texts.Select(text => string.Join(" / ", text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).TakeLast(3))).FirstOrDefault(text => text.Length > 0) ?? "no output";
 }

@@ -22,7 +22,7 @@ public readonly record struct FileOwner(uint User, uint Group)
         }
         catch (LinuxError error)
         {
-            throw new HoldfastException(ErrorKind.NotFound, "database.folder-missing", $"'{path}' cannot be looked at: {error.Message}", "Name the database's data folder.", error);
+            throw new HoldfastException(ErrorKind.NotFound, "database.folder-missing", $"Cannot access '{path}': {error.Message}", "Check the path of the data directory.", error);
         }
     }
 

@@ -75,7 +75,7 @@ internal sealed class StoredFiles(IBlobSource source)
     /// <exception cref="HoldfastException"><c>database.backup-damaged</c>.</exception>
     public static void MakeFolderWithin(string path, FileOwner owner, UnixFileMode mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute)
     {
-        if (new FileInfo(path).LinkTarget is { } elsewhere) throw new HoldfastException(ErrorKind.Conflict, "database.backup-damaged", $"The backup has a link to '{elsewhere}' where '{path}' is to be a folder.", "Take another base with --base.");
+        if (new FileInfo(path).LinkTarget is { } elsewhere) throw new HoldfastException(ErrorKind.Conflict, "database.backup-damaged", $"The backup has a symlink to '{elsewhere}' in place of the directory '{path}'.", "Choose another base with --base.");
         MakeFolder(path, owner, mode);
     }
 
@@ -89,7 +89,7 @@ internal sealed class StoredFiles(IBlobSource source)
             // A tree from elsewhere may hold any name: one that leads out of the folder, or the same one for a link and for what would be written through it.
             if (!NodeNames.IsSafe(node.Name) || !names.Add(node.Name))
             {
-                throw new HoldfastException(ErrorKind.Conflict, "tree.damaged", $"The tree {tree} has a node with a name that none can have, or twice: '{ByteText.ToPrintable(node.Name)}'.", "Find out who wrote this snapshot, and take another base.");
+                throw new HoldfastException(ErrorKind.Conflict, "tree.damaged", $"The tree {tree} has an invalid or duplicate name: '{ByteText.ToPrintable(node.Name)}'.", "Find out who wrote this snapshot, and choose another base with --base.");
             }
 
             var path = Path.Combine(folder, node.Name);

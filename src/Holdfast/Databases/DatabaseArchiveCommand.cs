@@ -9,9 +9,9 @@ internal static class DatabaseArchiveCommand
 {
     public static Verb Create()
     {
-        var file = new Argument<string>("FILE") { Description = "The file: %p." };
-        var spool = new Option<string>("--spool") { Description = "The folder to copy it to, on a disk that survives what the data survives.", HelpName = "FOLDER", Required = true };
-        return new Verb("archive", "PostgreSQL's archive_command: copy a piece of log durably into a spool, for 'holdfast database log'. The same file again is success, another one of its name is not.",
+        var file = new Argument<string>("FILE") { Description = "The WAL file (%p)." };
+        var spool = new Option<string>("--spool") { Description = "The spool directory. Use storage that is as durable as the data directory.", HelpName = "DIRECTORY", Required = true };
+        return new Verb("archive", "Copy a WAL file into the spool, as PostgreSQL's archive_command. A different file with the same name is refused.",
             "holdfast database archive --spool /var/lib/postgresql/15/spool pg_wal/000000010000000000000003") { file, spool }
             .Does((run, _) =>
             {

@@ -13,10 +13,10 @@ internal static class DatabaseBackupCommand
     {
         var access = new VaultAccess();
         var engine = new EngineOptions();
-        var name = new Argument<string>("NAME") { Description = "What the database is called in the vault; its chain goes on under this name wherever it runs." };
-        var type = new Option<string>("--type") { Description = "full reads everything; differential reads what changed since the last full; incremental, since the last backup. After a start of the server the first reads everything. Each can be restored alone.", HelpName = "TYPE", DefaultValueFactory = _ => "incremental" };
+        var name = new Argument<string>("NAME") { Description = "The database's name in the vault. Use the same name on every node." };
+        var type = new Option<string>("--type") { Description = "full reads all files, differential those changed since the last full backup, incremental those changed since the last backup. The first backup after a server start is full. Each can be restored on its own.", HelpName = "TYPE", DefaultValueFactory = _ => "incremental" };
         type.AcceptOnlyFromAmong("full", "differential", "incremental");
-        return access.AddTo(engine.AddTo(new Verb("backup", "Back up a database server while it runs.",
+        return access.AddTo(engine.AddTo(new Verb("backup", "Take a base backup of a running database server.",
             "holdfast database backup orders --data /var/lib/postgresql/15/main --vault /srv/vault --password-file /etc/vault.password",
             "holdfast database backup orders --data /var/lib/postgresql/15/main --type full --vault rest:https://backup.example:8000/office/",
             "holdfast database backup shop --engine mariadb --data /var/lib/mysql --vault /srv/vault") { name, type }))
@@ -30,7 +30,7 @@ internal static class DatabaseBackupCommand
                     () => backup.RunAsync(server, wanted, issue => { if (issue.IsLoss) display.Line(() => run.Report.Warn($"{issue.Path}: {issue.Message}")); }, cancellationToken), () => backup.Progress);
                 DatabaseTexts.Warn(run.Report, DatabaseTexts.Warnings(result));
                 run.Report.Result(DatabaseTexts.Info(result), DatabasesJson.Default.DatabaseBackupInfo, saved => run.Report.Line(
-                    $"'{saved.Database}' is in snapshot {saved.Snapshot[..8]} ({saved.Type}): {SizeText.Format(saved.Bytes)}, of which {SizeText.Format(saved.ReadBytes)} were read and {SizeText.Format(saved.AddedBytes)} added."));
+                    $"Saved '{saved.Database}' as snapshot {saved.Snapshot[..8]} ({saved.Type}): {SizeText.Format(saved.Bytes)}, {SizeText.Format(saved.ReadBytes)} read, {SizeText.Format(saved.AddedBytes)} added."));
             });
     }
 }

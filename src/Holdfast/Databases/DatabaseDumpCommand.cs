@@ -14,14 +14,14 @@ internal static class DatabaseDumpCommand
         var access = new VaultAccess();
         var engine = new EngineOptions();
         var point = new TargetOptions();
-        var name = new Argument<string>("NAME") { Description = "What the server is called in the vault." };
-        var database = new Argument<string>("DATABASE") { Description = "The database in it." };
-        var tables = Arguments.List("--table", "Only this table, or those that fit the pattern.", "TABLE");
+        var name = new Argument<string>("NAME") { Description = "The server's name in the vault." };
+        var database = new Argument<string>("DATABASE") { Description = "The database to dump." };
+        var tables = Arguments.List("--table", "Dump only this table. PostgreSQL also accepts patterns.", "TABLE");
         var output = new Option<string>("--output") { Description = "The file to write.", HelpName = "FILE", Required = true };
-        var custom = new Option<bool>("--custom") { Description = "Write pg_dump's own format, from which pg_restore takes parts, instead of text." };
+        var custom = new Option<bool>("--custom") { Description = "Write pg_dump's custom format for pg_restore instead of SQL text." };
         var scratch = ScratchOption();
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only say what it would be taken from." };
-        return access.AddTo(point.AddTo(engine.AddProgramsTo(new Verb("dump", "Write one database, or one table, as it was at a point: from a temporary server on a copy, which nobody else can reach and which is gone afterwards.",
+        var dryRun = new Option<bool>("--dry-run") { Description = "Show which backups would be used and write nothing." };
+        return access.AddTo(point.AddTo(engine.AddProgramsTo(new Verb("dump", "Dump a database or tables from a backup, using an isolated temporary server.",
             "holdfast database dump orders shop --output shop.sql --vault /srv/vault --password-file /etc/vault.password",
             "holdfast database dump orders shop --table customers --target-time '2026-11-21 13:05:00' --output customers.sql --vault /srv/vault") { name, database, tables, output, custom, scratch, dryRun })))
             .Does(async (run, cancellationToken) =>
@@ -36,11 +36,11 @@ internal static class DatabaseDumpCommand
                 var info = new DatabaseDumpInfo(run.Get(database), file, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, run.Get(dryRun) ? restored.Bytes : new FileInfo(file).Length, run.Get(dryRun), restored.Warnings);
                 DatabaseTexts.Warn(run.Report, restored.Warnings);
                 run.Report.Result(info, DatabasesJson.Default.DatabaseDumpInfo, done => run.Report.Line(done.DryRun
-                    ? $"'{done.Database}' would be in {done.File}, from base {done.Base[..8]} and {Phrases.Count(done.Logs, "file", "files")} of log: {SizeText.Format(done.Bytes)} for a while. Nothing was written."
-                    : $"'{done.Database}' is in {done.File}: {SizeText.Format(done.Bytes)}."));
+                    ? $"Would dump '{done.Database}' to {done.File} from base {done.Base[..8]} and {Phrases.Count(done.Logs, "file", "files")} of WAL, using {SizeText.Format(done.Bytes)} of scratch space. Nothing was written."
+                    : $"Dumped '{done.Database}' to {done.File}: {SizeText.Format(done.Bytes)}."));
             });
     }
 
     /// <summary>Where a copy is laid down for a while.</summary>
-    public static Option<string> ScratchOption() => new("--scratch") { Description = "A folder with room for the whole server's files.", HelpName = "FOLDER", DefaultValueFactory = _ => "/var/tmp" };
+    public static Option<string> ScratchOption() => new("--scratch") { Description = "A directory with space for a copy of the whole server.", HelpName = "DIRECTORY", DefaultValueFactory = _ => "/var/tmp" };
 }

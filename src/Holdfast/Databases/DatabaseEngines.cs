@@ -30,6 +30,6 @@ internal static class DatabaseEngines
     {
         PostgresEngine.EngineName => new PostgresEngine(new() { Name = facts.Name, Programs = programs, Time = time }),
         MariaDbEngine.EngineName => new MariaDbEngine(new() { Name = facts.Name, Time = time }),
-        _ => throw new HoldfastException(ErrorKind.Invalid, "database.engine-unknown", $"'{facts.Name}' was backed up by an engine that this version does not have: {facts.Engine}.", "Use the version that made the backup."),
+        _ => throw new HoldfastException(ErrorKind.Invalid, "database.engine-unknown", $"'{facts.Name}' was backed up with an engine that this version does not support: {facts.Engine}.", "Use the version that made the backup."),
     };
 }

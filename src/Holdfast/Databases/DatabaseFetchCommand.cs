@@ -14,11 +14,11 @@ internal static class DatabaseFetchCommand
     public static Verb Create()
     {
         var access = new VaultAccess();
-        var name = new Argument<string>("NAME") { Description = "What the database is called in the vault." };
-        var file = new Argument<string>("FILE") { Description = "The piece of log that is wanted: %f." };
-        var target = new Argument<string>("TARGET") { Description = "The file to write: %p." };
-        var id = Arguments.Text("--id", "The database's identifier, when several had the name.", "ID");
-        return access.AddTo(new Verb("fetch", "PostgreSQL's restore_command: write a piece of log from the vault. Each call opens the vault, about a second; a restore without --on-demand needs none.",
+        var name = new Argument<string>("NAME") { Description = "The database's name in the vault." };
+        var file = new Argument<string>("FILE") { Description = "The name of the WAL file (%f)." };
+        var target = new Argument<string>("TARGET") { Description = "The path to write (%p)." };
+        var id = Arguments.Text("--id", "The database's system identifier, if several databases share the name.", "ID");
+        return access.AddTo(new Verb("fetch", "Fetch a WAL file from the vault, as PostgreSQL's restore_command. Used by 'database restore --on-demand'.",
             "holdfast database fetch orders 000000010000000000000003 pg_wal/RECOVERYXLOG --vault /srv/vault --password-file /etc/vault.password") { name, file, target, id })
             .Does(async (run, cancellationToken) =>
             {

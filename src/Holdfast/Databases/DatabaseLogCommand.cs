@@ -12,9 +12,9 @@ internal static class DatabaseLogCommand
     public static Verb Create()
     {
         var access = new VaultAccess();
-        var name = new Argument<string>("NAME") { Description = "What the database is called in the vault." };
-        var spool = new Option<string>("--spool") { Description = "The folder that 'holdfast database archive' writes to.", HelpName = "FOLDER", Required = true };
-        return access.AddTo(new Verb("log", "Store the log that was archived, and remove from the spool what is verified to be in the vault. Needs no running server.",
+        var name = new Argument<string>("NAME") { Description = "The database's name in the vault." };
+        var spool = new Option<string>("--spool") { Description = "The directory that 'holdfast database archive' writes to.", HelpName = "DIRECTORY", Required = true };
+        return access.AddTo(new Verb("log", "Move archived WAL from the spool into the vault. The server does not need to be running.",
             "holdfast database log orders --spool /var/lib/postgresql/15/spool --vault /srv/vault --password-file /etc/vault.password") { name, spool })
             .Does(async (run, cancellationToken) =>
             {
@@ -23,8 +23,8 @@ internal static class DatabaseLogCommand
                 source.RequireExists();
                 var result = await new PostgresLogBackup(vault.Repository, run.Surroundings.Time).RunAsync(run.Get(name), source, cancellationToken);
                 if (result is null) ArchiveHealth.RequireWorking(run.Get(name), await DatabaseCatalog.ListAsync(vault.Repository, cancellationToken), run.Surroundings.Time.GetUtcNow());
-                if (result is null) run.Report.Line("There is nothing in the spool.");
-                else run.Report.Result(DatabaseTexts.Info(result), DatabasesJson.Default.DatabaseBackupInfo, saved => run.Report.Line($"The log of '{saved.Database}' is in snapshot {saved.Snapshot[..8]}: {saved.Position}."));
+                if (result is null) run.Report.Line("The spool has no new WAL.");
+                else run.Report.Result(DatabaseTexts.Info(result), DatabasesJson.Default.DatabaseBackupInfo, saved => run.Report.Line($"Saved the WAL of '{saved.Database}' as snapshot {saved.Snapshot[..8]}: {saved.Position}."));
             });
     }
 }

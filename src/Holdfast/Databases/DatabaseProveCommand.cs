@@ -14,9 +14,9 @@ internal static class DatabaseProveCommand
         var access = new VaultAccess();
         var engine = new EngineOptions();
         var point = new TargetOptions();
-        var name = new Argument<string>("NAME") { Description = "What the database is called in the vault." };
+        var name = new Argument<string>("NAME") { Description = "The database's name in the vault." };
         var scratch = DatabaseDumpCommand.ScratchOption();
-        var verb = access.AddTo(point.AddTo(engine.AddProgramsTo(new Verb("prove", "Restore to scratch, start a server on it, check every table and index and count every row, and take it all away again. Ends with 4 when it is no proof.",
+        var verb = access.AddTo(point.AddTo(engine.AddProgramsTo(new Verb("prove", "Verify a backup: restore it to a temporary server and check its tables and indexes. Exits with 4 if verification fails.",
             "holdfast database prove orders --vault /srv/vault --password-file /etc/vault.password", "holdfast database prove orders --scratch /srv/scratch --json --vault /srv/vault") { name, scratch })))
             .Does(async (run, cancellationToken) =>
             {

@@ -16,14 +16,14 @@ internal static class DatabaseRestoreCommand
         var access = new VaultAccess();
         var engine = new EngineOptions();
         var point = new TargetOptions();
-        var name = new Argument<string>("NAME") { Description = "What the database is called in the vault." };
-        var target = new Option<string>("--target") { Description = "The folder that becomes the data folder; empty, or not there.", HelpName = "FOLDER", Required = true };
+        var name = new Argument<string>("NAME") { Description = "The database's name in the vault." };
+        var target = new Option<string>("--target") { Description = "The new data directory. It must be empty or not exist.", HelpName = "DIRECTORY", Required = true };
         var replace = new Option<bool>("--replace-source") { Description = "The restored server replaces the source and continues its backups. Without this option it is an isolated copy that does not archive WAL." };
-        var pause = new Option<bool>("--pause") { Description = "Stop at the target and wait, to look; the server goes on with: select pg_wal_replay_resume()" };
-        var onDemand = new Option<bool>("--on-demand") { Description = "Let the server fetch its log from the vault while it recovers, instead of laying it down now." };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only say what would be laid down." };
-        var tablespaces = Arguments.Repeated("--tablespace", "Where a tablespace goes: ID=FOLDER or OLDFOLDER=FOLDER. The default is beside the target.", "FROM=FOLDER");
-        return access.AddTo(point.AddTo(engine.AddProgramsTo(new Verb("restore", "Lay down a data folder that recovers to a point when a server is started on it. What is missing is said before anything is written.",
+        var pause = new Option<bool>("--pause") { Description = "Pause recovery at the target. Resume with: select pg_wal_replay_resume()" };
+        var onDemand = new Option<bool>("--on-demand") { Description = "Fetch WAL from the vault during recovery instead of storing it in the data directory." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would be restored and write nothing." };
+        var tablespaces = Arguments.Repeated("--tablespace", "Relocate a tablespace: OID=DIRECTORY or OLD=NEW. The default is TARGET.tablespaces/OID.", "FROM=DIRECTORY");
+        return access.AddTo(point.AddTo(engine.AddProgramsTo(new Verb("restore", "Restore a data directory for point-in-time recovery and print the command that starts it.",
             "holdfast database restore orders --target /srv/restored --vault /srv/vault --password-file /etc/vault.password",
             "holdfast database restore orders --target /srv/restored --target-time '2026-11-21 13:05:00' --vault /srv/vault",
             "holdfast database restore orders --target /srv/restored --tablespace /fast/orders=/srv/fast --immediate --vault /srv/vault") { name, target, replace, pause, onDemand, tablespaces, dryRun })))
@@ -64,7 +64,7 @@ internal static class DatabaseRestoreCommand
     }
 
     private static (string From, string To) Pair(string text) => text.LastIndexOf('=') is > 0 and var at && at < text.Length - 1 ? (text[..at], text[(at + 1)..])
-        : throw new UsageException("tablespace", $"--tablespace '{text}' names no two places.", "Write FROM=FOLDER.");
+        : throw new UsageException("tablespace", $"--tablespace '{text}' needs a source and a destination.", "Write FROM=DIRECTORY.");
 
     /// <summary>What the server will run: this program, with what it needs to open the vault. The password's file is named, never the password.</summary>
     /// <summary>The options by which the server reaches the vault. They stand in its settings, and in the list of processes while it fetches: no password may be in them.</summary>
@@ -73,11 +73,11 @@ internal static class DatabaseRestoreCommand
         var url = access.Url(run);
         if (VaultUrl.Parse(url) is VaultUrl.Rest { Password: not null })
         {
-            throw new UsageException("password-in-url", "--on-demand would write the vault server's password into the settings of the database.", "Leave it out of --vault, and set RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD here and for the server.");
+            throw new UsageException("password-in-url", "--on-demand would write the vault server's password into the settings of the database.", "Remove it from --vault, and set RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD here and in the server's environment.");
         }
 
         var file = run.Get(access.PasswordFile) ?? run.Surroundings.Environment("HOLDFAST_PASSWORD_FILE")
-            ?? throw new UsageException("password-missing", "--on-demand needs the password in a file that the server can read.", "Name it with --password-file.");
+            ?? throw new UsageException("password-missing", "--on-demand needs the password in a file that the server can read.", "Set it with --password-file.");
         return $"--vault {Quote(url.Contains(':', StringComparison.Ordinal) ? url : Path.GetFullPath(url))} --password-file {Quote(Path.GetFullPath(file))}";
     }
 

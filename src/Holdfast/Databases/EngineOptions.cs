@@ -9,10 +9,10 @@ namespace Holdfast.Cli.Databases;
 internal sealed class EngineOptions
 {
     private readonly Option<string> _engine = new("--engine") { Description = "postgresql or mariadb.", HelpName = "ENGINE", DefaultValueFactory = _ => PostgresEngine.EngineName };
-    private readonly Option<string?> _data = Arguments.Text("--data", "The server's data folder.", "FOLDER");
+    private readonly Option<string?> _data = Arguments.Text("--data", "The server's data directory.", "DIRECTORY");
     private readonly Option<string?> _user = Arguments.Text("--user", "The superuser to connect as. The default is postgres, or root for MariaDB.", "USER");
-    private readonly Option<string?> _socket = Arguments.Text("--socket", "MariaDB's socket. PostgreSQL's is found from its data folder.", "FILE");
-    private readonly Option<string?> _programs = Arguments.Text("--programs", "The folder of PostgreSQL's programs. The default is where distributions put that version.", "FOLDER");
+    private readonly Option<string?> _socket = Arguments.Text("--socket", "MariaDB's socket. PostgreSQL's socket is detected from its data directory.", "FILE");
+    private readonly Option<string?> _programs = Arguments.Text("--programs", "PostgreSQL's bin directory. The default is the distribution's directory for that version.", "DIRECTORY");
 
     public EngineOptions() => _engine.AcceptOnlyFromAmong([.. DatabaseEngines.Names]);
 
@@ -44,5 +44,5 @@ internal sealed class EngineOptions
     /// <exception cref="HoldfastException"><c>database.engine-unknown</c></exception>
     public IDatabaseEngine Of(Invocation run, DatabaseFacts facts) => DatabaseEngines.Of(facts, run.Get(_programs), run.Surroundings.Time);
 
-    private string Data(Invocation run) => run.Get(_data) ?? throw new UsageException("option-missing", "--data is missing: the server's data folder.", "Ask the server: show data_directory");
+    private string Data(Invocation run) => run.Get(_data) ?? throw new UsageException("option-missing", "--data is required: the server's data directory.", "Find it with: show data_directory");
 }

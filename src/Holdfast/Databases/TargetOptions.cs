@@ -12,7 +12,7 @@ internal sealed class TargetOptions
 {
     private readonly Option<DateTimeOffset?> _time = new("--target-time")
     {
-        Description = "As it was then: 2026-11-21 13:05:00, in this machine's zone, or 2026-11-21T13:05:00+01:00.", HelpName = "TIME",
+        Description = "Recover to a time: 2026-11-21 13:05:00 (local time) or 2026-11-21T13:05:00+01:00.", HelpName = "TIME",
         CustomParser = result =>
         {
             if (TimeInput.TryParse(result.Tokens[0].Value, TimeZoneInfo.Local, TimeProvider.System, out var time, out var problem)) return time;
@@ -21,13 +21,13 @@ internal sealed class TargetOptions
         },
     };
 
-    private readonly Option<string?> _place = Arguments.Text("--target-lsn", "As it was at a place in the log, such as 16/B374D848.", "LSN");
-    private readonly Option<ulong?> _transaction = new("--target-xid") { Description = "As it was right after a transaction.", HelpName = "XID" };
-    private readonly Option<bool> _immediate = new("--immediate") { Description = "As it was at the end of the base backup. The default is the latest point that the vault has." };
-    private readonly Option<uint?> _timeline = new("--timeline") { Description = "The timeline to follow. The default is the newest.", HelpName = "N" };
-    private readonly Option<string?> _base = Arguments.Text("--base", "The base backup to begin with. The default is the newest before the target.", "SNAPSHOT");
+    private readonly Option<string?> _place = Arguments.Text("--target-lsn", "Recover to a WAL position (LSN), such as 16/B374D848.", "LSN");
+    private readonly Option<ulong?> _transaction = new("--target-xid") { Description = "Recover up to and including a transaction.", HelpName = "XID" };
+    private readonly Option<bool> _immediate = new("--immediate") { Description = "Recover only to the end of the base backup. The default is the latest state in the vault." };
+    private readonly Option<uint?> _timeline = new("--timeline") { Description = "The timeline to follow. Required when timelines have diverged.", HelpName = "N" };
+    private readonly Option<string?> _base = Arguments.Text("--base", "The base backup to start from. The default is the newest before the target.", "SNAPSHOT");
     private readonly Option<string?> _until = Arguments.Text("--until-snapshot", "Ignore the backups after this one. Needed when two servers wrote the same timeline.", "SNAPSHOT");
-    private readonly Option<string?> _id = Arguments.Text("--id", "The database's identifier, when several had the name.", "ID");
+    private readonly Option<string?> _id = Arguments.Text("--id", "The database's system identifier, if several databases share the name.", "ID");
 
     public T AddTo<T>(T command)
         where T : Command
@@ -62,7 +62,7 @@ internal sealed class TargetOptions
         if (run.Get(_place) is { } place) named.Add(new RecoveryTarget.Place(place));
         if (run.Get(_transaction) is { } transaction) named.Add(new RecoveryTarget.Transaction(transaction));
         if (run.Get(_immediate)) named.Add(RecoveryTarget.Immediate);
-        if (named.Count > 1) throw new UsageException("target-twice", "Two targets are named.", "Name one of --target-time, --target-lsn, --target-xid and --immediate.");
+        if (named.Count > 1) throw new UsageException("target-twice", "More than one recovery target is set.", "Use only one of --target-time, --target-lsn, --target-xid and --immediate.");
         return (named.Count == 1 ? named[0] : RecoveryTarget.Latest) with { Timeline = run.Get(_timeline) };
     }
 }

@@ -60,7 +60,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : IWorker
     {
         var engine = DatabaseEngines.Running(
             assignment.Text("engine") ?? PostgresEngine.EngineName, name, assignment.Needed("data"), assignment.Text("superuser"), assignment.Text("socket"), assignment.Text("programs"), time);
-        if (assignment.Attempt > 1) talk.Log($"begins again, attempt {assignment.Attempt}: an online backup cannot be gone on with by another session; what was stored is found in the vault");
+        if (assignment.Attempt > 1) talk.Log($"attempt {assignment.Attempt} restarts the base backup, which cannot be resumed; data already in the vault is not uploaded again");
         var backup = new DatabaseBackup(opened.Repository, time, assignment.RecorderTo(talk, HeldVolumes.OfDatabase(assignment.Attached, assignment.Needed("data"))));
         return await talk.WhileTellingAsync(() => backup.Progress, time, () => backup.RunAsync(engine, type, issue => talk.Log($"{issue.Path}: {issue.Message}"), opened.Working));
     }

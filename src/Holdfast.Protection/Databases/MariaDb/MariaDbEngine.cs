@@ -31,12 +31,12 @@ public sealed class MariaDbEngine(MariaDbOptions options) : IDatabaseEngine
     /// <exception cref="HoldfastException"><c>database.target-unsupported</c>, <c>database.folder-not-empty</c>, <c>database.prepare-failed</c>.</exception>
     public async Task<RestoredDatabase> RestoreAsync(DatabaseRestoreRequest request, CancellationToken cancellationToken)
     {
-        if (request.Target is not (RecoveryTarget.End or RecoveryTarget.Consistent)) throw new HoldfastException(ErrorKind.Invalid, "database.target-unsupported", "A MariaDB database can be restored only as it was at the end of a backup.", "Choose the backup with --base.");
+        if (request.Target is not (RecoveryTarget.End or RecoveryTarget.Consistent)) throw new HoldfastException(ErrorKind.Invalid, "database.target-unsupported", "MariaDB can be restored only to the end of a backup.", "Choose the backup with --base.");
         var folder = Path.GetFullPath(request.Folder);
         RestoreFiles.RequireEmpty(folder);
         var chosen = request.Chain.LastOrDefault(entry => entry.IsBase && (request.Base is null || entry.Snapshot.Id.StartsWith(request.Base, StringComparison.Ordinal)))
-            ?? throw new HoldfastException(ErrorKind.NotFound, "database.no-base", "There is no such base backup of this database.", "See what there is: holdfast database list");
-        var stream = await new StoredFiles(request.Vault).FindAsync(chosen.Snapshot.Tree, StreamName, cancellationToken) ?? throw DatabaseErrors.Damaged(chosen, "the stream is not in it");
+            ?? throw new HoldfastException(ErrorKind.NotFound, "database.no-base", "There is no such base backup of this database.", "List the backups: holdfast database list");
+        var stream = await new StoredFiles(request.Vault).FindAsync(chosen.Snapshot.Tree, StreamName, cancellationToken) ?? throw DatabaseErrors.Damaged(chosen, "the mariadb-backup stream is missing");
 
         var owner = FileOwner.OfRestored(chosen.Facts.Detail("owner") ?? "mysql", FileOwner.Self);
         var restored = MariaDbConfiguration.WithInstructions(
@@ -70,7 +70,7 @@ public sealed class MariaDbEngine(MariaDbOptions options) : IDatabaseEngine
             }
 
             await process.WaitForExitAsync(cancellationToken);
-            if (process.ExitCode != 0) throw new HoldfastException(ErrorKind.Unavailable, "database.unpack-failed", $"'mbstream' ended with {process.ExitCode}: {DatabaseProgram.LastLines(await said)}");
+            if (process.ExitCode != 0) throw new HoldfastException(ErrorKind.Unavailable, "database.unpack-failed", $"'mbstream' exited with {process.ExitCode}: {DatabaseProgram.LastLines(await said)}");
         }
         catch
         {

@@ -16,7 +16,7 @@ internal sealed class MariaDbOnlineBackup(MariaDbOptions options) : IOnlineBacku
 
     public async Task<SavedDatabase> SaveAsync(VaultRepository vault, DatabaseSnapshot? parent, Action<FileIssue>? onIssue, CancellationToken cancellationToken)
     {
-        var folder = options.DataFolder ?? throw new HoldfastException(ErrorKind.Invalid, "database.folder-missing", $"The data folder of '{options.Name}' is not named.", "Name it with --data.");
+        var folder = options.DataFolder ?? throw new HoldfastException(ErrorKind.Invalid, "database.folder-missing", $"The data directory of '{options.Name}' is not set.", "Set it with --data.");
         var owner = FileOwner.Of(folder);
         var settings = await MariaDbConfiguration.QueryAsync(options, cancellationToken);
         // As this process: it reads the files itself, and the socket knows root.
@@ -30,7 +30,7 @@ internal sealed class MariaDbOnlineBackup(MariaDbOptions options) : IOnlineBacku
             var result = await _backup.RunAsync(process.StandardOutput.BaseStream, MariaDbEngine.StreamName, new BackupRequest { Sources = [], Zone = TimeZoneInfo.Utc }, cancellationToken);
             await process.WaitForExitAsync(cancellationToken);
             // A stream that was cut off looks like one that has ended.
-            if (process.ExitCode != 0) throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"'mariadb-backup' ended with {process.ExitCode}: {DatabaseProgram.LastLines(await said)}", "Nothing is recorded. Set it right, and start again.");
+            if (process.ExitCode != 0) throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"'mariadb-backup' exited with {process.ExitCode}: {DatabaseProgram.LastLines(await said)}", "No snapshot was saved. Fix the cause and retry.");
             return new(result, ["/" + MariaDbEngine.StreamName], [new("owner", new AccountNames().User(owner.User)), .. settings]);
         }
         catch

@@ -44,7 +44,7 @@ internal sealed class MariaDbTemporary : ITemporaryInstance
         request.AsText
             ? DatabaseProgram.WriteAsync(_owner, "mariadb-dump", [.. Login, "--single-transaction", "--routines", "--triggers", "--hex-blob", "--max-allowed-packet=1G",
                 request.Tables.Count == 0 ? "--events" : "--skip-events", "--", request.Database, .. request.Tables], request.Output, "database.dump-failed", cancellationToken)
-            : throw new HoldfastException(ErrorKind.Invalid, "database.format-unsupported", "MariaDB writes databases out as text only.", "Leave out --custom.");
+            : throw new HoldfastException(ErrorKind.Invalid, "database.format-unsupported", "MariaDB dumps are always SQL text.", "Omit --custom.");
 
     public async Task<IReadOnlyList<DatabaseCheck>> CheckAsync(CancellationToken cancellationToken)
     {
@@ -65,7 +65,7 @@ internal sealed class MariaDbTemporary : ITemporaryInstance
 
     private HoldfastException Failed(IReadOnlyList<string>? lastWords)
     {
-        var said = lastWords is null ? $"it did not start in {_options.StartLimit}" : lastWords.LastOrDefault(line => line.Contains("[ERROR]", StringComparison.Ordinal)) ?? "it ended";
-        return new(ErrorKind.Conflict, "database.recovery-failed", $"A server on the restored files of '{_options.Name}' did not start: {said}", "Choose another base with --base.");
+        var said = lastWords is null ? $"timed out after {_options.StartLimit}" : lastWords.LastOrDefault(line => line.Contains("[ERROR]", StringComparison.Ordinal)) ?? "the server exited";
+        return new(ErrorKind.Conflict, "database.recovery-failed", $"The temporary server for '{_options.Name}' did not start: {said}", "Choose another base with --base.");
     }
 }

@@ -14,7 +14,7 @@ internal sealed partial record BackupLabel(Lsn Start, uint Timeline)
         var start = Lsn.TryParse(StartLine().Match(text).Groups[1].Value);
         var timeline = TimelineLine().Match(text).Groups[1].Value;
         return start is { } place && uint.TryParse(timeline, out var number) ? new(place, number)
-            : throw new HoldfastException(ErrorKind.Conflict, "database.label-damaged", "The backup's label does not say where the log begins.");
+            : throw new HoldfastException(ErrorKind.Conflict, "database.label-damaged", "backup_label has no start WAL position.");
     }
 
     [GeneratedRegex(@"^START WAL LOCATION: (\S+) ", RegexOptions.Multiline | RegexOptions.CultureInvariant)]

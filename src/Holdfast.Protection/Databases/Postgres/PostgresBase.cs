@@ -55,7 +55,7 @@ public sealed record PostgresBase
                 Timeline = timeline, Start = start, Stop = stop, StopTime = stopTime, ReadFrom = readFrom, ServerStart = TryTime(facts.Detail("server-start"), out var serverStart) ? serverStart : null,
                 NextTransaction = next, SegmentBytes = segmentBytes, Role = facts.Detail("role") ?? "postgres",
             }
-            : throw DatabaseErrors.Damaged(snapshot, "its snapshot does not say where in the log it lies");
+            : throw DatabaseErrors.Damaged(snapshot, "its snapshot records no WAL position");
     }
 
     /// <summary>As details of the snapshot's facts.</summary>

@@ -24,7 +24,7 @@ internal sealed class PostgresChecks(string name, string programs, FileOwner own
         // The extension is installed where it is missing: the files are a copy.
         var (exit, output, error) = await DatabaseProgram.TryAsync(owner, Path.Combine(programs, "pg_amcheck"),
             ["--all", "--install-missing", "--heapallindexed", "-w", "-h", address.Host, "-p", address.Port.ToString(CultureInfo.InvariantCulture), "-U", role], cancellationToken);
-        return new(What, exit == 0, exit == 0 ? "nothing wrong" : DatabaseProgram.LastLines(output, error));
+        return new(What, exit == 0, exit == 0 ? "no corruption found" : DatabaseProgram.LastLines(output, error));
     }
 
     private async Task<DatabaseCheck> CountAsync(string database, CancellationToken cancellationToken)

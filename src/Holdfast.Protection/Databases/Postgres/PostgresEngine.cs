@@ -54,7 +54,7 @@ public sealed class PostgresEngine(PostgresOptions options) : IDatabaseEngine
         await WalConflicts.RequireNoneAsync(vault, chain, wal!.Subtree!.Value, cancellationToken);
     }
 
-    private string DataFolder => Options.DataFolder ?? throw new HoldfastException(ErrorKind.Invalid, "database.folder-missing", $"The data folder of '{Options.Name}' is not named.", "Name it with --data.");
+    private string DataFolder => Options.DataFolder ?? throw new HoldfastException(ErrorKind.Invalid, "database.folder-missing", $"The data directory of '{Options.Name}' is not set.", "Set it with --data.");
 
     private async Task<PsqlSession> OpenAsync(CancellationToken cancellationToken)
     {

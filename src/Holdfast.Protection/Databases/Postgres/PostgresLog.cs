@@ -23,13 +23,13 @@ public sealed record PostgresLog
     /// <exception cref="HoldfastException"><c>database.backup-damaged</c></exception>
     public static PostgresLog Of(DatabaseSnapshot snapshot)
     {
-        if (!TrySegmentBytes(snapshot.Facts, out var segmentBytes)) throw DatabaseErrors.Damaged(snapshot, "its snapshot does not say how long a segment is");
+        if (!TrySegmentBytes(snapshot.Facts, out var segmentBytes)) throw DatabaseErrors.Damaged(snapshot, "its snapshot records no WAL segment size");
         List<WalSegment> segments = [];
         foreach (var range in snapshot.Facts.AllDetails("wal"))
         {
             if (range.Length != (2 * NameLength) + 1 || WalSegment.TryParse(range[..NameLength], segmentBytes) is not { } first || WalSegment.TryParse(range[(NameLength + 1)..], segmentBytes) is not { } last)
             {
-                throw DatabaseErrors.Damaged(snapshot, $"'{range}' is no range of segments");
+                throw DatabaseErrors.Damaged(snapshot, $"'{range}' is not a valid range of WAL segments");
             }
 
             for (var number = first.Number; number <= last.Number; number++) segments.Add(first with { Number = number });

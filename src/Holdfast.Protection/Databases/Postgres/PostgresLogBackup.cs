@@ -36,7 +36,7 @@ public sealed class PostgresLogBackup(VaultRepository vault, TimeProvider time, 
         var start = time.GetLocalNow();
         var result = await new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), time).RunAsync(
             new BackupRequest { Sources = [.. names.Select(file => new BackupSource("/" + file) { ReadFrom = spool.PathOf(file) })], Zone = TimeZoneInfo.Utc }, cancellationToken);
-        if (!result.IsComplete) throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"Not all of '{spool.Folder}' could be read.", "Nothing was removed. See that its files can be read, and start again.");
+        if (!result.IsComplete) throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"Some files in the spool '{spool.Folder}' cannot be read.", "Nothing was removed. Check the file permissions and retry.");
         await WalConflicts.RequireNoneAsync(vault, earlier.Where(entry => entry.Facts.Id == contents.SystemId), result.Tree, cancellationToken);
         await VerifyAsync(spool, names, result.Tree, cancellationToken);
 
@@ -59,7 +59,7 @@ public sealed class PostgresLogBackup(VaultRepository vault, TimeProvider time, 
         {
             if (stored.Find(name) is not { Content: { } content } || !await IsSameAsync(spool.PathOf(name), content, token))
             {
-                throw new HoldfastException(ErrorKind.Conflict, "database.log-unverified", $"'{name}' is not in the vault as it is in '{spool.Folder}'.", "Nothing was removed. Run: holdfast vault check");
+                throw new HoldfastException(ErrorKind.Conflict, "database.log-unverified", $"WAL file '{name}' was read back from the vault and differs from the file in '{spool.Folder}'.", "Nothing was removed. Run: holdfast vault check");
             }
         });
     }

@@ -34,7 +34,7 @@ public sealed class PostgresLogFetch(VaultRepository vault)
 
         // Nobody knows whether it was in there: that is not the end of the log.
         if (damaged is not null) throw damaged;
-        throw new HoldfastException(ErrorKind.NotFound, NotFound, $"The vault has no '{file}' of '{name}'.");
+        throw new HoldfastException(ErrorKind.NotFound, NotFound, $"The vault has no WAL file '{file}' for '{name}'.");
     }
 
     private static bool MayHave(DatabaseSnapshot entry, string file)

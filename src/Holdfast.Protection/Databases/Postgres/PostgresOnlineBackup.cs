@@ -34,7 +34,7 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         var server = ServerFacts.Of(await session.AskJsonAsync(ServerFacts.Statement, cancellationToken));
         if (server.IsStandby)
         {
-            throw new HoldfastException(ErrorKind.Conflict, "database.is-standby", $"The server of '{options.Name}' is a standby.", "Back up the primary: the chain is the same wherever it runs.");
+            throw new HoldfastException(ErrorKind.Conflict, "database.is-standby", $"The server of '{options.Name}' is a standby.", "Back up the primary instead.");
         }
 
         await session.AskAsync("select pg_create_physical_replication_slot('holdfast_' || pg_backend_pid(), true, true)", cancellationToken);
@@ -73,7 +73,7 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         {
             Timeline = label.Timeline,
             Start = label.Start,
-            Stop = Lsn.TryParse(stop.GetProperty("lsn").GetString()) ?? throw new HoldfastException(ErrorKind.Conflict, "database.label-damaged", "The server does not say where the backup ends."),
+            Stop = Lsn.TryParse(stop.GetProperty("lsn").GetString()) ?? throw new HoldfastException(ErrorKind.Conflict, "database.label-damaged", "The server reported no end position for the backup."),
             StopTime = DateTimeOffset.Parse(stop.GetProperty("time").GetString()!, CultureInfo.InvariantCulture),
             ReadFrom = _readFrom,
             ServerStart = _server.Start,

@@ -8,7 +8,7 @@ internal static class PostgresPrograms
     /// <param name="named">The folder that somebody named, or null.</param>
     /// <exception cref="HoldfastException"><c>database.programs-missing</c></exception>
     public static string Find(string major, string? named) => TryFind(major, named)
-        ?? throw new HoldfastException(ErrorKind.Unavailable, "database.programs-missing", $"The programs of PostgreSQL {major} are not in {string.Join(" or ", Folders(major, named))}.", "Install that version, or name their folder with --programs.");
+        ?? throw new HoldfastException(ErrorKind.Unavailable, "database.programs-missing", $"The PostgreSQL {major} binaries were not found in {string.Join(" or ", Folders(major, named))}.", "Install that version, or set its bin directory with --programs.");
 
     /// <summary>The folder of a major version's programs, or null.</summary>
     public static string? TryFind(string major, string? named) => Folders(major, named).FirstOrDefault(folder => File.Exists(Path.Combine(folder, "postgres")));
@@ -26,7 +26,7 @@ internal static class PostgresPrograms
         }
         catch (Exception missing) when (missing is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.NotFound, "database.folder-missing", $"'{dataFolder}' is no data folder of PostgreSQL: {missing.Message}", "Name the folder that has PG_VERSION in it.", missing);
+            throw new HoldfastException(ErrorKind.NotFound, "database.folder-missing", $"'{dataFolder}' is not a PostgreSQL data directory: {missing.Message}", "Use the directory that contains PG_VERSION.", missing);
         }
     }
 }

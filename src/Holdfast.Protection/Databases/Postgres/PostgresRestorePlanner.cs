@@ -15,19 +15,19 @@ public static class PostgresRestorePlanner
     /// <c>database.timeline-unknown</c>, <c>database.timelines-diverged</c>, <c>database.target-invalid</c>.</exception>
     public static PostgresRestorePlan Plan(PostgresChain chain, RecoveryTarget target, string? baseId)
     {
-        if (chain.Bases.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "database.no-base", "The vault has log of this database, but no base backup.", "Take one: holdfast database backup");
+        if (chain.Bases.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "database.no-base", "The vault has WAL for this database, but no base backup.", "Take one: holdfast database backup");
         var candidates = chain.Bases.Where(each => baseId is null || each.Snapshot.Snapshot.Id.StartsWith(baseId, StringComparison.Ordinal)).ToList();
-        if (candidates.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "database.no-base", $"No base backup of this database has an id that begins with '{baseId}'.", "See what there is: holdfast database list");
+        if (candidates.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "database.no-base", $"No base backup of this database has an id that begins with '{baseId}'.", "List the backups: holdfast database list");
         var number = target.Timeline ?? new TimelineSelector(chain, target).Select(baseId is null ? null : candidates[^1].Base);
         var timeline = TimelineOf(chain, number, target.Timeline);
         if (target is RecoveryTarget.End && EndOfEmpty(chain, timeline) is { } fork) return Plan(chain, fork, baseId);
         var onTimeline = candidates.Where(each => timeline.Covers(each.Base.Timeline, each.Base.Stop)).ToList();
-        if (onTimeline.Count == 0) throw new HoldfastException(ErrorKind.Conflict, "database.timeline-unknown", $"No base backup leads to timeline {timeline.Timeline}.", "Name another with --timeline, or another base with --base.");
+        if (onTimeline.Count == 0) throw new HoldfastException(ErrorKind.Conflict, "database.timeline-unknown", $"No base backup leads to timeline {timeline.Timeline}.", "Choose another timeline with --timeline or another base backup with --base.");
 
         var before = onTimeline.Where(each => IsBefore(each.Base, target)).ToList();
         if (before.Count == 0)
         {
-            throw new HoldfastException(ErrorKind.Conflict, "database.target-too-early", $"The target lies before the end of the oldest base backup ({Text(onTimeline[0].Base.StopTime)}, {onTimeline[0].Base.Stop}).", "Choose a later target.");
+            throw new HoldfastException(ErrorKind.Conflict, "database.target-too-early", $"The recovery target is before the end of the oldest base backup ({Text(onTimeline[0].Base.StopTime)}, {onTimeline[0].Base.Stop}).", "Choose a later target.");
         }
 
         var (snapshot, chosen) = before[^1];
@@ -56,7 +56,7 @@ public static class PostgresRestorePlanner
         if (number == 1) return TimelineHistory.First;
         return chain.Histories.TryGetValue(number, out var known) ? known.History
             : throw new HoldfastException(ErrorKind.Conflict, "database.timeline-unknown", $"The history of timeline {number} ({WalFiles.HistoryName(number)}) is not in the vault.",
-                wanted is null ? $"Run a log backup where the database runs, or follow an older timeline: --timeline {number - 1}" : "Name another with --timeline.");
+                wanted is null ? $"Run 'holdfast database log' on the database's node, or follow an older timeline: --timeline {number - 1}" : "Choose another timeline with --timeline.");
     }
 
     private static bool IsBefore(PostgresBase candidate, RecoveryTarget target) => target switch
@@ -69,7 +69,7 @@ public static class PostgresRestorePlanner
     };
 
     private static Lsn PlaceOf(RecoveryTarget.Place place) => Lsn.TryParse(place.Position)
-        ?? throw new HoldfastException(ErrorKind.Invalid, "database.target-invalid", $"'{place.Position}' is no place in the log.", "Write it as PostgreSQL does: 16/B374D848");
+        ?? throw new HoldfastException(ErrorKind.Invalid, "database.target-invalid", $"'{place.Position}' is not a valid WAL position (LSN).", "Use PostgreSQL's format, such as 16/B374D848.");
 
     /// <summary>The segments from the base's start as far as the target needs, without a gap.</summary>
     private static List<StoredLogFile> LogOf(PostgresChain chain, PostgresBase chosen, TimelineHistory timeline, RecoveryTarget target)
@@ -110,7 +110,7 @@ public static class PostgresRestorePlanner
         }
 
         if (missing.Count > 0) throw Missing(missing, reached, target, chain.Segments.Values.Contains(null));
-        if (target is RecoveryTarget.Moment late && late.Time > reached) throw new HoldfastException(ErrorKind.Conflict, "database.target-too-late", $"The log in the vault ends at {Text(reached)}, before {Text(late.Time)}.", "Run a log backup where the database runs, choose an earlier time, or restore to the latest.");
+        if (target is RecoveryTarget.Moment late && late.Time > reached) throw new HoldfastException(ErrorKind.Conflict, "database.target-too-late", $"The WAL in the vault ends at {Text(reached)}, before {Text(late.Time)}.", "Run 'holdfast database log' on the database's node, choose an earlier time, or omit the target time.");
         return log;
     }
 
@@ -128,9 +128,9 @@ public static class PostgresRestorePlanner
 
     private static HoldfastException Missing(List<string> names, DateTimeOffset reached, RecoveryTarget target, bool isDamaged) => new(ErrorKind.Conflict, "database.wal-missing",
         target is RecoveryTarget.Place && reached == default
-            ? $"The vault does not have the log up to there: {names[0]} is missing."
-            : $"The log has a gap: {string.Join(", ", names.Take(NamedGaps))}{(names.Count > NamedGaps ? " and more are" : names.Count > 1 ? " are" : " is")} not in the vault{(isDamaged ? ", or cannot be read" : "")}.",
-        reached == default ? "Choose another base with --base." : $"Run a log backup where the database runs, choose a target before {Text(reached)}, or another base with --base.");
+            ? $"The WAL in the vault does not reach the target: {names[0]} is missing."
+            : $"The WAL has a gap: {string.Join(", ", names.Take(NamedGaps))}{(names.Count > NamedGaps ? " and more are" : names.Count > 1 ? " are" : " is")} not in the vault{(isDamaged ? ", or cannot be read" : "")}.",
+        reached == default ? "Choose another base with --base." : $"Run 'holdfast database log' on the database's node, choose a target before {Text(reached)}, or choose another base with --base.");
 
     private static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 }

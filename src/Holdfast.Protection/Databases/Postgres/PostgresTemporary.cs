@@ -88,9 +88,9 @@ internal sealed class PostgresTemporary : ITemporaryInstance
 
     private HoldfastException Failed(IReadOnlyList<string>? lastWords)
     {
-        var said = lastWords is null ? $"it did not come to its target in {_options.RecoveryLimit}"
+        var said = lastWords is null ? $"timed out after {_options.RecoveryLimit}"
             : lastWords.Where(line => !line.Contains("the database system is", StringComparison.Ordinal))
-                .FirstOrDefault(line => line.Contains("FATAL:", StringComparison.Ordinal) || line.Contains("PANIC:", StringComparison.Ordinal)) ?? lastWords.LastOrDefault() ?? "it said nothing";
-        return new(ErrorKind.Conflict, "database.recovery-failed", $"A server on the restored files of '{_options.Name}' did not come to its target: {said}", "Choose another target or another base with --base.");
+                .FirstOrDefault(line => line.Contains("FATAL:", StringComparison.Ordinal) || line.Contains("PANIC:", StringComparison.Ordinal)) ?? lastWords.LastOrDefault() ?? "no output";
+        return new(ErrorKind.Conflict, "database.recovery-failed", $"The temporary server for '{_options.Name}' did not reach the recovery target: {said}", "Choose another target or another base with --base.");
     }
 }

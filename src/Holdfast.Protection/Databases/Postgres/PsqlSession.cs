@@ -105,7 +105,7 @@ internal sealed class PsqlSession : IAsyncDisposable
         var said = DatabaseProgram.LastLines(await _error);
         // psql ends with 2 when it has no connection, with 3 when a statement failed.
         return _process.ExitCode == 3
-            ? new HoldfastException(ErrorKind.Unavailable, "database.refused", $"The server of '{_name}' refused: {said}")
+            ? new HoldfastException(ErrorKind.Unavailable, "database.refused", $"A statement failed on the server of '{_name}': {said}")
             : DatabaseErrors.Unreachable(_name, said);
     }
 }

@@ -23,7 +23,7 @@ internal sealed record SpoolContents(string SystemId, PostgresLog Log)
             }
 
             var path = spool.PathOf(name);
-            if (ReadHeader(path) is not { } header) throw Damaged(path, "it is no segment");
+            if (ReadHeader(path) is not { } header) throw Damaged(path, "it is not a WAL segment");
             if (system is { } other && other != header.SystemId) throw Foreign(spool, $"it has segments of the databases {other} and {header.SystemId}");
             (system, segmentBytes) = (header.SystemId, header.SegmentBytes);
             var written = new DateTimeOffset(File.GetLastWriteTimeUtc(path), TimeSpan.Zero);
@@ -34,7 +34,7 @@ internal sealed record SpoolContents(string SystemId, PostgresLog Log)
                 continue;
             }
 
-            if (WalSegment.TryParse(name, segmentBytes) is not { } segment || header.Address.Value != segment.Number * (ulong)segmentBytes) throw Damaged(path, "its name is not that of the place that it says it has");
+            if (WalSegment.TryParse(name, segmentBytes) is not { } segment || header.Address.Value != segment.Number * (ulong)segmentBytes) throw Damaged(path, "its name does not match the position in its header");
             if (new FileInfo(path).Length != segmentBytes) throw Damaged(path, $"it is not {segmentBytes} bytes long");
             segments.Add(segment);
         }
@@ -42,7 +42,7 @@ internal sealed record SpoolContents(string SystemId, PostgresLog Log)
         // Histories alone do not say whose they are: the chain does, when there is only one.
         var ids = earlier.Select(entry => entry.Facts.Id).Distinct().ToList();
         var id = system?.ToString(System.Globalization.CultureInfo.InvariantCulture) ?? (ids.Count == 1 ? ids[0] : null)
-            ?? throw new HoldfastException(ErrorKind.Conflict, "database.log-unknown", $"Nothing in '{spool.Folder}' says which database it belongs to.", "Wait for the first segment, or take a base backup first.");
+            ?? throw new HoldfastException(ErrorKind.Conflict, "database.log-unknown", $"The spool '{spool.Folder}' has no WAL segment that identifies its database.", "Wait for the first segment, or take a base backup first.");
         if (ids.Count > 0 && !ids.Contains(id)) throw Foreign(spool, $"it belongs to the database {id}, but the backups of that name are of {string.Join(", ", ids)}");
         if (segmentBytes == 0) segmentBytes = earlier.Select(entry => PostgresLog.TrySegmentBytes(entry.Facts, out var bytes) ? bytes : 0).FirstOrDefault(bytes => bytes > 0, 16 << 20);
         return new(id, new() { SegmentBytes = segmentBytes, Segments = segments, Others = others, Until = until });
@@ -56,8 +56,8 @@ internal sealed record SpoolContents(string SystemId, PostgresLog Log)
     }
 
     private static HoldfastException Damaged(string path, string what) =>
-        new(ErrorKind.Conflict, "database.log-damaged", $"'{path}' cannot be stored: {what}.", "Nothing was removed. Move it away, and take a base backup: the log has a gap there.");
+        new(ErrorKind.Conflict, "database.log-damaged", $"'{path}' cannot be stored: {what}.", "Nothing was removed. Move the file out of the spool and take a base backup, because the WAL has a gap there.");
 
     private static HoldfastException Foreign(WalSpool spool, string what) =>
-        new(ErrorKind.Conflict, "database.log-foreign", $"'{spool.Folder}' cannot be stored: {what}.", "Give each database a spool and a name of its own.");
+        new(ErrorKind.Conflict, "database.log-foreign", $"'{spool.Folder}' cannot be stored: {what}.", "Give each database its own spool and name.");
 }

@@ -20,7 +20,7 @@ public sealed record TimelineHistory(uint Timeline, IReadOnlyList<(uint Timeline
             var fields = line.Split(['\t', ' '], StringSplitOptions.RemoveEmptyEntries);
             if (fields.Length < 2 || !uint.TryParse(fields[0], NumberStyles.None, CultureInfo.InvariantCulture, out var before) || Lsn.TryParse(fields[1]) is not { } until)
             {
-                throw new HoldfastException(ErrorKind.Conflict, "database.history-damaged", $"The history of timeline {timeline} has a line that says nothing: '{line}'.");
+                throw new HoldfastException(ErrorKind.Conflict, "database.history-damaged", $"The history file of timeline {timeline} has an invalid line: '{line}'.");
             }
 
             switches.Add((before, until));

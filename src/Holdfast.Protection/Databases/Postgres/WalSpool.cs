@@ -17,7 +17,7 @@ public sealed class WalSpool(string folder)
     public void Archive(string file, string? name = null)
     {
         name ??= Path.GetFileName(file);
-        if (!WalFiles.IsArchived(name)) throw new HoldfastException(ErrorKind.Invalid, "database.archive-name", $"'{name}' is no name of a file that PostgreSQL archives.", "Write: archive_command = 'holdfast database archive --spool FOLDER %p'");
+        if (!WalFiles.IsArchived(name)) throw new HoldfastException(ErrorKind.Invalid, "database.archive-name", $"'{name}' is not the name of a WAL file.", "Set archive_command = 'holdfast database archive --spool DIRECTORY %p'");
         var dataFolder = Path.GetFullPath(Path.Combine(file, "..", ".."));
         if (CopyMarker.SourceOf(dataFolder) is not null) throw CopyMarker.Refusal(dataFolder);
         var target = Path.Combine(Folder, name);
@@ -43,7 +43,7 @@ public sealed class WalSpool(string folder)
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "database.archive-failed", $"'{name}' cannot be copied to '{Folder}': {failed.Message}", "PostgreSQL keeps the file and asks again.", failed);
+            throw new HoldfastException(ErrorKind.Unavailable, "database.archive-failed", $"'{name}' cannot be copied to '{Folder}': {failed.Message}", "PostgreSQL keeps the file and retries.", failed);
         }
     }
 
@@ -108,5 +108,5 @@ public sealed class WalSpool(string folder)
     }
 
     private HoldfastException Differs(string name) =>
-        new(ErrorKind.Conflict, "database.archive-differs", $"'{name}' is in '{Folder}' already with another content.", "Two servers write the same timeline, or the spool is another database's: give each its own folder.");
+        new(ErrorKind.Conflict, "database.archive-differs", $"'{name}' already exists in '{Folder}' with different content.", "Two servers write the same timeline or share this spool. Give each its own spool.");
 }
