@@ -369,10 +369,10 @@ public sealed class StepTests(Browser browser)
         await window.PressAsync("Next");
         await ChooseAsync(page, "Target node", (await browser.Service.Admin.GetAsync("nodes"))[0].GetProperty("name").GetString()!);
         var target = Path.Combine(vault.Folder, "restored");
-        await page.GetByRole(AriaRole.Textbox, new() { Name = "Folder" }).FillAsync(target);
+        await page.GetByRole(AriaRole.Textbox, new() { Name = "Directory" }).FillAsync(target);
         await window.PressAsync("Next");
         await window.PressAsync("Dry run");
-        await window.SeesAsync("shop is laid down from the base backup");
+        await window.SeesAsync("shop is restored from base backup");
         await window.KeepAsync("restore-database-dry-run");
         Assert.False(Directory.Exists(target));
         await page.GetByRole(AriaRole.Button, new() { Name = "Restore", Exact = true }).ClickAsync();

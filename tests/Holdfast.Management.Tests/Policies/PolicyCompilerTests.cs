@@ -205,6 +205,17 @@ public sealed class PolicyCompilerTests
     }
 
     [Fact]
+    public void A_spool_is_emptied_into_one_vault_only()
+    {
+        var database = new PolicyThing { Kind = ThingKind.Database, Name = "orders", With = "db", Server = new() { Data = "/srv/pg", Spool = "/srv/wal" } };
+
+        var compiled = PolicySamples.Compile(PolicySamples.Gold with { Things = [database], Retention = new(), Vaults = ["office", "far"] });
+
+        Assert.Equal("office", Assert.Single(compiled.Jobs, job => job.Purpose == "log").Vault);
+        Assert.Contains(compiled.Warnings, warning => warning.ToString().Contains("WAL is stored only in the first", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Rules_that_count_are_refused_for_a_database_whose_log_is_kept()
     {
         var database = new PolicyThing { Kind = ThingKind.Database, Name = "orders", With = "db", Server = new() { Data = "/var/lib/postgresql/15/main", Spool = "/var/spool/wal" } };

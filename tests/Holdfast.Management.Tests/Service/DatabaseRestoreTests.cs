@@ -23,7 +23,9 @@ public sealed class DatabaseRestoreTests(DevService dev)
         var plan = await dev.Admin.PostAsync("restores", Asked(node, folder, new { name = "shop" }, dryRun: true));
         Assert.True(plan.GetProperty("figures").GetProperty("bytes").GetInt64() > 1 << 20, plan.GetRawText());
         Assert.False(Directory.Exists(folder));
-        await CompletedAsync(await dev.Admin.PostAsync("restores", Asked(node, folder, new { name = "shop" })));
+        Assert.Contains("isolated copy", plan.GetProperty("reason").GetString(), StringComparison.Ordinal);
+        await CompletedAsync(await dev.Admin.PostAsync("restores", Asked(node, folder, new { name = "shop", replaceSource = true })));
+        Assert.DoesNotContain("archive_mode", await File.ReadAllTextAsync(Path.Combine(folder, "postgresql.auto.conf")), StringComparison.Ordinal);
         Assert.True(File.Exists(Path.Combine(folder, "recovery.signal")));
         Assert.Equal((HttpStatusCode.Conflict, "database.folder-not-empty"), await dev.Admin.RefusedAsync(HttpMethod.Post, "restores", Asked(node, folder, new { name = "shop" })));
 
