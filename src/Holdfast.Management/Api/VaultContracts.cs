@@ -52,7 +52,8 @@ public sealed record VaultFigures(long Snapshots, long RestoreBytes, long Restor
 /// <param name="Target">Where to, on the node: a folder; of a database one that is empty or not there, of a dump a file.</param>
 /// <param name="DryRun">Only says what would be done.</param>
 /// <param name="Database">The database, and to which point; null for files.</param>
-public sealed record RestoreAsked(string Vault, string? Snapshot, IReadOnlyList<string>? Paths, string Target, string Node, bool DryRun = false, DatabaseWanted? Database = null);
+/// <param name="Overwrite">Confirms that files in the target may be overwritten. The target / implies it.</param>
+public sealed record RestoreAsked(string Vault, string? Snapshot, IReadOnlyList<string>? Paths, string Target, string Node, bool DryRun = false, DatabaseWanted? Database = null, bool Overwrite = false);
 
 /// <summary>GET /api/v1/databases: a database in a vault.</summary>
 /// <param name="Name">What its server is called.</param>
@@ -88,7 +89,7 @@ public sealed record RestoreAnswer(string? Operation, string? Job, string Reason
 public sealed record RestoreStep(string Path, string Action, long? Size);
 
 // What the commands print, as far as it is used here.
-internal sealed record ListedSnapshot(string Id, DateTimeOffset Time, string Hostname, string[] Paths, string[] Tags, string? Type, long? DeltaBytes, long? UsedBytes, bool Held, string[]? SharedVolumes = null, string? Node = null, string? Original = null, DateTimeOffset? DeleteAfter = null);
+internal sealed record ListedSnapshot(string Id, DateTimeOffset Time, string Hostname, string[] Paths, string[] Tags, string? Type, long? DeltaBytes, long? UsedBytes, bool Held, string[]? SharedVolumes = null, string? Node = null, string? Original = null, DateTimeOffset? DeleteAfter = null, bool Incomplete = false);
 
 internal sealed record ListedDatabase(string Snapshot, string Database, string Engine, string Id, string Type, DateTimeOffset Time, long Bytes);
 
@@ -102,4 +103,5 @@ internal sealed record ListedFile(string Path, string Type, long? Size, int? Mod
 
 internal sealed record PreviewLine(
     [property: JsonPropertyName("message_type")] string MessageType, string? Action, string? Path, long? Bytes,
-    [property: JsonPropertyName("files_restored")] long? FilesRestored, [property: JsonPropertyName("bytes_restored")] long? BytesRestored, [property: JsonPropertyName("deleted")] long? Deleted);
+    [property: JsonPropertyName("files_restored")] long? FilesRestored, [property: JsonPropertyName("bytes_restored")] long? BytesRestored, [property: JsonPropertyName("deleted")] long? Deleted,
+    string[]? Unmatched = null);

@@ -62,6 +62,7 @@ public static class PolicyCompiler
 
     private static JobText Files(Policy policy, ProtectedThing thing, PolicyVault vault, string name) =>
         Begin(policy, thing, vault, name, "backup").AddPlace(thing, policy.Schedule).Add(policy.Schedule)
+            .Add("allow-empty", thing.AllowEmpty ? "on" : null)
             .Add("paths", thing.Paths).Add("one-file-system", thing.Kind == ThingKind.Tree ? null : "on").Add("exclude", thing.Exclude).Add("tags", [$"hf:thing={thing.Key.Replace(',', '_')}"]); // A comma separates tags.
 
     private static JobText Image(Policy policy, ProtectedThing thing, PolicyVault vault, string name) =>

@@ -148,6 +148,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     // Whole or not at all: what follows was possible a moment ago.
     private async Task<ApplyResponse> TakeAsync(PolicyBatch batch, Person by, CancellationToken cancellationToken)
     {
+        await RequireFormatAsync(batch, cancellationToken);
         await TryAsync(batch, by.Caller, cancellationToken);
         var names = batch.Policies.Select(policy => policy.Name).ToHashSet(StringComparer.Ordinal);
         await documents.ChangeAsync(
@@ -160,6 +161,16 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         var applied = batch.Declaration.Length == 0 ? new ApplyResponse([]) : await ApplyAsync(batch.Declaration, dryRun: false, by.Caller, cancellationToken);
         await RetireAsync(batch.Retiring, by, cancellationToken);
         return applied;
+    }
+
+    // The service can move to a node of record format 1, which would refuse the stored policy.
+    private async Task RequireFormatAsync(PolicyBatch batch, CancellationToken cancellationToken)
+    {
+        var items = batch.Policies.SelectMany(policy => policy.Things);
+        if (items.FirstOrDefault(item => item is { AllowEmpty: true } or { Kind: ThingKind.Tree, Name: [_, .., '/'] }) is not { } newer) return;
+        if ((await agent.GetAsync("v1/upgrade", ApiJson.Default.UpgradeStatus, cancellationToken)).Format >= 2) return;
+        throw new HoldfastException(ErrorKind.Conflict, "format.not-yet", $"{newer.Name}: allow-empty and a trailing slash need record format 2. Nothing was changed.",
+            "Upgrade every node, then run 'holdfast cluster upgrade --finish'.");
     }
 
     private async Task<ApplyResponse> TryAsync(PolicyBatch batch, string? caller, CancellationToken cancellationToken) =>

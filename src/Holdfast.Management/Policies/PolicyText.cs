@@ -76,7 +76,8 @@ public static class PolicyText
 
     private static YamlBuilder WriteThing(PolicyThing thing)
     {
-        var node = new YamlBuilder().Add(ProtectedThing.KindWord(thing.Kind), thing.Name).Add("node", thing.Node).Add("with", thing.With).Add("exclude", thing.Exclude).Add("file-systems", thing.FileSystems);
+        var node = new YamlBuilder().Add(ProtectedThing.KindWord(thing.Kind), thing.Name).Add("node", thing.Node).Add("with", thing.With).Add("exclude", thing.Exclude).Add("file-systems", thing.FileSystems)
+            .Add("allow-empty", thing.AllowEmpty == true ? "on" : null);
         if (thing.Server is { } server)
             node.Add("server", new YamlBuilder().Add("engine", server.Engine).Add("data", server.Data).Add("spool", server.Spool).Add("user", server.User).Add("socket", server.Socket));
         return node;
@@ -175,6 +176,7 @@ public static class PolicyText
         var thing = new PolicyThing
         {
             Kind = kind ?? default, Name = name ?? "", Node = node, With = fields.TakeText("with"), Exclude = Texts(fields, "exclude"), FileSystems = Texts(fields, "file-systems"),
+            AllowEmpty = fields.TakeParsed("allow-empty", false, text => text switch { "on" or "true" => (true, null), "off" or "false" => (false, null), _ => (false, $"is '{text}'; it must be on or off.") }),
             Server = Within(fields, "server", reading) is { } server ? ReadServer(server) : null,
         };
         fields.RefuseRest("thing");

@@ -20,6 +20,9 @@ public sealed record PolicyThing
     /// <summary>Gets patterns of what is left out.</summary>
     public ImmutableArray<string> Exclude { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Gets whether a backup may find it without data. Null means no.</summary>
+    public bool? AllowEmpty { get; init => field = value == true ? true : null; }
+
     /// <summary>Gets the file systems that a volume must have to be meant (<c>ext4</c>); empty means any.</summary>
     public ImmutableArray<string> FileSystems { get; init => field = value.IsDefault ? [] : value; } = [];
 

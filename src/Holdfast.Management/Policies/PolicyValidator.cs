@@ -60,13 +60,14 @@ public static partial class PolicyValidator
         var isPath = thing.Kind is ThingKind.Tree or ThingKind.Volume or ThingKind.Image;
         if (thing.Kind == ThingKind.Tree && Pattern.IsPattern(thing.Name)) wrong($"{field}.name", "cannot be a pattern. Specify the parent directory and use exclude.");
         else if (thing.Kind == ThingKind.Image && Pattern.IsPattern(thing.Name)) wrong($"{field}.name", "cannot be a pattern. Specify one device or image file.");
-        else if (isPath && !Pattern.IsPattern(thing.Name) && !IsCleanPath(thing.Name)) wrong($"{field}.name", $"is '{thing.Name}'; it must be an absolute path without '..', '//' or a trailing slash.");
+        else if (isPath && !Pattern.IsPattern(thing.Name) && !IsCleanPath(thing is { Kind: ThingKind.Tree, Name: [.., not '/', '/'] } ? thing.Name[..^1] : thing.Name)) wrong($"{field}.name", $"is '{thing.Name}'; it must be an absolute path without '..', '//' or a trailing slash.");
         if (thing.With is not null && thing.Kind is not (ThingKind.Tree or ThingKind.Image or ThingKind.Database)) wrong($"{field}.with", $"applies only to directories, images and databases; a {ProtectedThing.KindWord(thing.Kind)} is located automatically.");
         if (thing is { With: not null, Node: not null }) wrong($"{field}.with", "cannot be combined with 'node'.");
         if (thing.Kind == ThingKind.SharedVolume && thing.Node is not null) wrong($"{field}.node", "does not apply to a shared volume, which is backed up on its current owner.");
         if (thing.Kind == ThingKind.Node && thing.Node is not null) wrong($"{field}.node", "does not apply here; the item's name is the node.");
         if (!thing.FileSystems.IsEmpty && thing.Kind is not (ThingKind.Volume or ThingKind.SharedVolume or ThingKind.Node)) wrong($"{field}.fileSystems", "applies only to volumes.");
         if (thing.Kind == ThingKind.Database && !thing.Exclude.IsEmpty) wrong($"{field}.exclude", "does not apply to databases.");
+        if (thing is { Kind: ThingKind.Image or ThingKind.Database, AllowEmpty: true }) wrong($"{field}.allowEmpty", "applies only to file backups.");
         if (thing.Kind == ThingKind.Image && !thing.Exclude.IsEmpty) wrong($"{field}.exclude", "does not apply to images.");
         if (thing is { Kind: ThingKind.Image, With: null, Node: null }) wrong($"{field}.node", "is missing; set 'node' to the node that has the image, or 'with' to its role.");
         if (thing.Server is not { } server) return;

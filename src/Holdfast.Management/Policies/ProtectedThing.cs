@@ -12,6 +12,9 @@ namespace Holdfast.Management.Policies;
 /// <param name="Server">How to reach a database.</param>
 public sealed record ProtectedThing(ThingKind Kind, string Name, string? Node, string? Role, ImmutableArray<string> Paths, ImmutableArray<string> Exclude, DatabaseServer? Server = null)
 {
+    /// <summary>Gets whether a backup may find it without data.</summary>
+    public bool AllowEmpty { get; init; }
+
     /// <summary>Gets what tells it from every other thing, whichever policy protects it: <c>tree:/srv@a</c>.</summary>
     public string Key => $"{KindWord(Kind)}:{Name}{(Node is not null ? $"@{Node}" : Role is not null && Kind is ThingKind.Tree or ThingKind.Image or ThingKind.Database ? $"@role/{Role}" : "")}";
 

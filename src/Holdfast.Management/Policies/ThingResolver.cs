@@ -38,7 +38,7 @@ internal static class ThingResolver
             {
                 if (one.Node is { } at && inventory.Nodes.FirstOrDefault(known => known.Name == at) is { RunsJobs: false })
                     problems.Add(new(field, $"matches {one.Key}, but {at} cannot run jobs; remove the item, or make {at} a member."));
-                found[one.Key] = one;
+                found[one.Key] = one with { AllowEmpty = thing.AllowEmpty == true };
             }
         }
 
@@ -58,7 +58,7 @@ internal static class ThingResolver
 
     private static IEnumerable<ProtectedThing> Find(PolicyThing thing, PolicyInventory inventory) => thing.Kind switch
     {
-        ThingKind.Tree => Places(thing, inventory).Select(place => new ProtectedThing(ThingKind.Tree, thing.Name, place.Node, place.Role, [thing.Name], Excludes(thing, [thing.Name]))),
+        ThingKind.Tree => Places(thing, inventory).Select(place => new ProtectedThing(ThingKind.Tree, Path.TrimEndingDirectorySeparator(thing.Name), place.Node, place.Role, [thing.Name], Excludes(thing, [thing.Name]))),
         ThingKind.Node => inventory.Nodes.Where(node => Pattern.Matches(thing.Name, node.Name)).SelectMany(node => WholeNode(thing, node.Name, inventory)),
         ThingKind.Image => Places(thing, inventory).Select(place => new ProtectedThing(ThingKind.Image, thing.Name, place.Node, place.Role, [thing.Name], [])),
         ThingKind.Database when thing.Server is { } server => Places(thing, inventory).Select(place => new ProtectedThing(ThingKind.Database, thing.Name, place.Node, place.Role, [], [], server)),

@@ -118,7 +118,7 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
             await repository.Snapshots.ReplaceCatalogueAsync(vault.Location, [.. snapshots.Select(snapshot => new CatalogueEntry
             {
                 Id = snapshot.Id, Taken = snapshot.Time, Host = snapshot.Hostname, Node = snapshot.Node ?? snapshot.Hostname, Paths = [.. snapshot.Paths], Tags = [.. snapshot.Tags], Original = snapshot.Original,
-                Status = snapshot.DeleteAfter is not null ? "forgotten" : snapshot.Held ? "held" : "complete", Type = snapshot.Type, DeltaBytes = snapshot.DeltaBytes, UsedBytes = snapshot.UsedBytes, SharedVolumes = snapshot.SharedVolumes is { } attached ? [.. attached] : null,
+                Status = snapshot.DeleteAfter is not null ? "forgotten" : snapshot.Held ? "held" : snapshot.Incomplete ? "partial" : "complete", Type = snapshot.Type, DeltaBytes = snapshot.DeltaBytes, UsedBytes = snapshot.UsedBytes, SharedVolumes = snapshot.SharedVolumes is { } attached ? [.. attached] : null,
             })], listed, cancellationToken);
             _trouble.TryRemove(vault.Name, out _);
             return snapshots.Count(snapshot => snapshot.DeleteAfter is null);

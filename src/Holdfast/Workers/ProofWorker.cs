@@ -26,10 +26,10 @@ internal sealed class ProofWorker(TimeProvider time) : IWorker
         return await opened.WhileLockedAsync(async () =>
         {
             await opened.Repository.LoadIndexAsync(opened.Working);
-            var all = await SnapshotFiles.ListAsync(opened.Repository, (file, error) => talk.Log($"{file} is left out: {error.Message}"), opened.Working);
+            var all = await SnapshotFiles.ListAsync(opened.Repository, (file, error) => talk.Log($"skipped {file}: {error.Message}"), opened.Working);
             var filter = new SnapshotFilter { Hosts = assignment.Text("host") is { } host ? [host] : [], TagLists = assignment.List("tags").ToList() is { Count: > 0 } tags ? [tags] : [] };
-            var newest = all.LastOrDefault(filter.Matches) ?? throw new HoldfastException(ErrorKind.NotFound, "proof.nothing", "The vault has no snapshot to prove.", "Back something up first, or see host and tags in the job's declaration.");
-            talk.Log($"proves snapshot {newest.ShortId} of {newest.Hostname}, {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
+            var newest = all.LastOrDefault(filter.Matches) ?? throw new HoldfastException(ErrorKind.NotFound, "proof.nothing", "The vault has no snapshot to verify.", "Run a backup first, or check the job's host and tags.");
+            talk.Log($"verifying snapshot {newest.ShortId} of {newest.Hostname}, {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
             return DatabaseFacts.Of(newest) is { } database
                 ? await ProveAsync(opened, DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), database.Name, database.Id), newest, scratch, assignment, talk)
                 : await ProveAsync(opened, newest, scratch, sample, talk);
@@ -38,7 +38,7 @@ internal sealed class ProofWorker(TimeProvider time) : IWorker
 
     /// <summary>How much is restored; null for all.</summary>
     internal static long? SampleOf(WorkerAssignment assignment) => assignment.Text("sample") is not { } text || text == "all" ? null
-        : ByteSize.TryParse(text, out var bytes) && bytes > 0 ? bytes : throw new HoldfastException(ErrorKind.Invalid, "proof.bad-sample", $"sample is '{text}'.", "Write a size such as 500M, or all.");
+        : ByteSize.TryParse(text, out var bytes) && bytes > 0 ? bytes : throw new HoldfastException(ErrorKind.Invalid, "proof.bad-sample", $"sample is '{text}'.", "Use a size such as 500M, or all.");
 
     private async Task<WorkerMessage.Result> ProveAsync(WorkerVault opened, Snapshot snapshot, string scratch, long? sample, WorkerTalk talk)
     {
@@ -49,9 +49,9 @@ internal sealed class ProofWorker(TimeProvider time) : IWorker
         var figures = FiguresOf(snapshot, begun).Add("files", found.Files).Add("bytes", found.Bytes).Add("verified", found.VerifiedFiles).Add("sourceSame", found.SourceSame)
             .Add("sourceChanged", found.SourceChanged).Add("sourceDiffers", found.SourceDiffers).Add("failures", found.Failures);
         return found.IsProven
-            ? new WorkerMessage.Result(Completed: true, $"{what} was restored and is what was backed up: {Phrases.Count((int)found.Files, "file", "files")}, {SizeText.Format(found.Bytes)}", Figures: figures, Proved: snapshot.LastingId)
+            ? new WorkerMessage.Result(Completed: true, $"{what} was restored and verified: {Phrases.Count((int)found.Files, "file", "files")}, {SizeText.Format(found.Bytes)}", Figures: figures, Proved: snapshot.LastingId)
             : new WorkerMessage.Result(
-                Completed: false, found.Files == 0 ? $"{what} holds no file: that proves nothing" : $"{what} could not be restored as it was: {found.Failures} failed, {found.SourceDiffers} differ from their source; see the job's log", ErrorClass.Permanent,
+                Completed: false, found.Files == 0 ? $"{what} has no files to verify" : $"{what} failed verification: {found.Failures} failed, {found.SourceDiffers} differ from their source; see the job's log", ErrorClass.Permanent,
                 Figures: figures, Proved: snapshot.LastingId);
     }
 

@@ -115,6 +115,7 @@ export interface PolicyThing {
   node?: string | null;
   with?: string | null;
   exclude?: string[];
+  allowEmpty?: boolean;
 }
 
 export interface Policy {
@@ -204,6 +205,7 @@ export interface RestoreRequest {
   target: string;
   node: string;
   dryRun: boolean;
+  overwrite?: boolean;
   database?: DatabaseWanted;
 }
 

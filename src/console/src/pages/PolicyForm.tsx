@@ -101,6 +101,10 @@ function ThingFields({ at, thing, problem, onChange, onRemove }: ThingProps) {
         <Button variant="default" onClick={onRemove} aria-label={`Remove item ${at + 1}`}>Remove</Button>
       </SimpleGrid>
       {thing.kind !== 'database' && thing.kind !== 'image' && <TagsInput label="Exclude" placeholder={thing.exclude?.length ? undefined : '*.tmp'} value={thing.exclude ?? []} onChange={value => onChange({ ...thing, exclude: value })} />}
+      {((thing.kind !== 'database' && thing.kind !== 'image') || thing.allowEmpty) && (
+        <Switch label="Allow empty" description="Otherwise a backup fails when this item suddenly has no data."
+          checked={thing.allowEmpty ?? false} onChange={event => onChange({ ...thing, allowEmpty: event.currentTarget.checked })} />
+      )}
     </Stack>
   );
 }

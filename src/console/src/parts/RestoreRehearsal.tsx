@@ -25,8 +25,9 @@ export function RestoreRehearsal({ request, facts, overwrites, done }: Props) {
   const dry = useChange<RestoreAnswer>();
   const real = useChange<RestoreAnswer>(['/operations', '/jobs']);
   const [asking, setAsking] = useState(false);
+  const overwrite = overwrites === true || (dry.data?.figures?.overwritten ?? 0) > 0;
   const restore = async () => {
-    const answer = await real.mutateAsync({ method: 'POST', path: '/restores', body: { ...request, dryRun: false } });
+    const answer = await real.mutateAsync({ method: 'POST', path: '/restores', body: { ...request, overwrite, dryRun: false } });
     done();
     if (!told(answer, 'Restore started.')) return go('/approvals');
     const operation = answer?.operation;
@@ -37,7 +38,7 @@ export function RestoreRehearsal({ request, facts, overwrites, done }: Props) {
       <Facts of={facts} />
       <Group gap="xs">
         <Button variant="default" loading={dry.isPending} onClick={() => dry.mutate({ method: 'POST', path: '/restores', body: { ...request, dryRun: true } })}>Dry run</Button>
-        <Button disabled={!dry.data} loading={real.isPending} onClick={() => (overwrites ? setAsking(true) : void restore().catch(() => undefined))}>Restore</Button>
+        <Button disabled={!dry.data} loading={real.isPending} onClick={() => (overwrite ? setAsking(true) : void restore().catch(() => undefined))}>Restore</Button>
       </Group>
       <div aria-live="polite">
         <ProblemNote error={dry.error ?? real.error} />
