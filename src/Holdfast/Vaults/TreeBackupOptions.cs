@@ -1,13 +1,13 @@
 using System.CommandLine;
-using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Cluster.Calendars;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Hooks;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Sources;
-using Holdfast.Protection.Volumes;
 using Holdfast.Protection.VolumeSnapshots;
+using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Trees;
 
@@ -149,6 +149,6 @@ internal sealed class TreeBackupOptions
     private DateTimeOffset? TimeOf(Invocation run) => run.Get(_time) is { } time ? ParseTime(time) : null;
 
     private static DateTimeOffset ParseTime(string text) =>
-        DateTimeOffset.TryParseExact(text, ["yyyy-MM-dd HH:mm:ss", "yyyy-MM-dd'T'HH:mm:ssK"], CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out var time)
-            ? time : throw new UsageException("time", $"'{text}' is no time.", "Write it as 2012-11-01 22:08:41.");
+        TimeInput.TryParse(text, TimeZoneInfo.Local, TimeProvider.System, out var time, out var problem)
+            ? time : throw new UsageException("time", $"--time {problem}.", TimeInput.Hint);
 }

@@ -24,7 +24,8 @@ internal static class PostgresInstructions
             Notes =
             [
                 replacesSource
-                    ? "This server replaces the source and archives into its backups. Stop the source before you start it."
+                    ? "This server replaces the source and archives into its backups. "
+                        + "Stop the source before you start it, and take a base backup afterwards."
                     : "This is an isolated copy: WAL archiving and subscriptions are off. "
                         + "To put a restored server into production, restore with --replace-source.",
                 "The configuration is in the restored directory, with included files merged and the source's paths disabled.",
