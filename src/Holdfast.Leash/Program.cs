@@ -17,7 +17,7 @@ internal static class Program
           --run DIR            run directory [HOLDFAST_RUN, /run/holdfast]
           --state DIR          state directory [HOLDFAST_STATE, /var/lib/holdfast]
           --kill-time MS       time allowed to kill resources after lease expiry, until the agent sets it [120]
-          --stop-time SECONDS  time allowed for the agent to move its roles at shutdown [30]
+          --stop-time SECONDS  time allowed for the agent to move its roles at shutdown [100]
           --reset-when-stuck   reset the machine when a resource can still write after the kill time
           --watchdog DEVICE    reset the machine with this watchdog if the leash hangs. If the lease is too
                                short for the reset to precede a failover, the leash logs watchdog-late

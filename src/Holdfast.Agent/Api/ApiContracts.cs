@@ -64,6 +64,9 @@ public sealed record ClusterStatus
     /// <summary>Gets the shared volumes, and which node each is attached to; null when an older build told.</summary>
     public IReadOnlyList<SharedVolumeSummary>? SharedVolumes { get; init; }
 
+    /// <summary>Gets whether <c>cluster stop</c> keeps the roles offline.</summary>
+    public bool Stopped { get; init; }
+
     /// <summary>Gets the maintenance that the whole cluster is in; null when in none.</summary>
     public Maintenance? Maintenance { get; init; }
 

@@ -42,6 +42,8 @@ internal sealed class ClusterEndpoints(AgentHost host, TimeProvider time)
             AllowBody(http, BackupFile.LargestBytes * 2); // It is base64 on its way.
             return await Runtime.Backups.RestoreAsync(await BodyAsync(http, ApiJson.Default.RestoreRequest), http.RequestAborted);
         }));
+        app.MapPost("/v1/cluster/stop", http => DoneAsync(http, () => Runtime.Operations.SetStoppedAsync(true, http.RequestAborted)));
+        app.MapPost("/v1/cluster/start", http => DoneAsync(http, () => Runtime.Operations.SetStoppedAsync(false, http.RequestAborted)));
         app.MapPost("/v1/cluster/maintenance", http => DoneAsync(http, () => MaintainAsync(http, null)));
         app.MapDelete("/v1/cluster/maintenance", http => DoneAsync(http, () => Runtime.Operations.EndMaintenanceAsync(null, http.RequestAborted)));
 

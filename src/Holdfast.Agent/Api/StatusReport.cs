@@ -34,6 +34,7 @@ internal static class StatusReport
             Nodes = nodes,
             Roles = Roles(runtime, view, seen),
             SharedVolumes = SharedVolumes.Places(view, seen.Wall),
+            Stopped = view.Settings is { Stopped: true },
             Maintenance = view.Settings?.Maintenance is { } all && all.IsInEffect(seen.Wall) ? all : null,
             Warnings = [.. Warnings(runtime, view, seen, voters)],
         };
@@ -90,7 +91,7 @@ internal static class StatusReport
         if (spec.Mode == RoleMode.Everywhere && spec.Name.Node is null) return Everywhere(runtime, view, seen, spec);
         var placement = view.Placements.TryGetValue(spec.Name, out var placed) ? placed.Value : Placement.Unplaced(spec.Name);
         var status = view.Statuses.TryGetValue(spec.Name, out var said) && said.Value.Epoch == placement.Epoch ? said.Value : null;
-        var (state, reason) = State(runtime, spec, placement, status);
+        var (state, reason) = placement.Phase == PlacementPhase.Released && ClusterStop.Covers(view, spec.Name) ? ("offline", "the cluster is stopped") : State(runtime, spec, placement, status);
         return new RoleSummary(
             spec.Name.Value, placement.IsFree ? null : placement.Owner?.Value, placement.Epoch.ToString(), placement.Phase, state, reason, spec.Desired,
             placement.History.FirstOrDefault()?.Because.Sentence ?? "It has not been placed yet.",
@@ -125,6 +126,7 @@ internal static class StatusReport
     private static IEnumerable<string> Warnings(NodeRuntime runtime, ClusterView view, Observations seen, List<NodeStatus> voters)
     {
         if (runtime.Feed.Trouble is { } trouble) yield return $"The cluster store is unreachable: {trouble} Showing the last known state.";
+        if (view.Settings is { Stopped: true }) yield return "The cluster is stopped: roles and jobs, including backups, do not run. To start it: holdfast cluster start";
         if (runtime.MemberWaits is { } waits) yield return waits;
         if (!runtime.Keeper.Holds) yield return $"Node {runtime.Node} holds no lease: {runtime.Keeper.Standing.Reason}. It runs no roles.";
         var down = voters.Where(node => node.State != "up").Select(node => node.Name).ToList();

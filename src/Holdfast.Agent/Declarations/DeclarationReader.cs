@@ -97,6 +97,7 @@ public static class DeclarationReader
             reading.Report($"{path}.name", $"is '{text}', but the role is declared under '{name}'.", inner);
 
         var usual = new RoleSpec { Name = new RoleName(name) };
+        var quarantine = fields.TakeParsed("quarantine", (Time: usual.Quarantine, usual.ManualRetry), PolicyText.ReadQuarantine);
         var role = usual with
         {
             Mode = fields.TakeParsed("mode", usual.Mode, PolicyText.ReadMode),
@@ -107,7 +108,8 @@ public static class DeclarationReader
             Failback = fields.TakeParsed("failback", usual.Failback, PolicyText.ReadFailback),
             Restarts = fields.TakeParsed("restarts", usual.Restarts, PolicyText.ReadBudget),
             Failovers = fields.TakeParsed("failovers", usual.Failovers, PolicyText.ReadBudget),
-            Quarantine = fields.TakeParsed("quarantine", usual.Quarantine, PolicyText.ReadQuarantine),
+            Quarantine = quarantine.Time,
+            ManualRetry = quarantine.ManualRetry,
             StartTier = fields.TakeNumber("start-tier", usual.StartTier),
             Priority = fields.TakeNumber("priority", usual.Priority),
             Weight = fields.TakeNumber("weight", usual.Weight),

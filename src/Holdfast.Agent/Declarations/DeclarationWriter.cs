@@ -45,7 +45,7 @@ public static partial class DeclarationWriter
         if (role.Failback != usual.Failback) node.Add("failback", PolicyText.Format(role.Failback));
         if (role.Restarts != usual.Restarts) node.Add("restarts", PolicyText.Format(role.Restarts));
         if (role.Failovers != usual.Failovers) node.Add("failovers", PolicyText.Format(role.Failovers));
-        if (role.Quarantine != usual.Quarantine) node.Add("quarantine", PolicyText.Format(role.Quarantine));
+        if (role.Quarantine != usual.Quarantine || role.ManualRetry) node.Add("quarantine", PolicyText.FormatQuarantine(role));
         if (role.StartTier != usual.StartTier) node.Add("start-tier", Number(role.StartTier));
         if (role.Priority != usual.Priority) node.Add("priority", Number(role.Priority));
         if (role.Weight != usual.Weight) node.Add("weight", Number(role.Weight));

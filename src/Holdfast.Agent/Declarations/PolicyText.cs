@@ -40,12 +40,12 @@ public static partial class PolicyText
         _ => string.Create(CultureInfo.InvariantCulture, $"window {failback.From:HH\\:mm}-{failback.To:HH\\:mm}"),
     };
 
-    /// <summary>Reads <c>until-started</c> or a duration; the complaint is null when it could.</summary>
-    public static (TimeSpan? Quarantine, string? Complaint) ReadQuarantine(string text) =>
-        text == UntilStarted ? (null, null) : Durations.TryParse(text, out var time) ? (time, null) : (null, $"'{text}' is not a valid quarantine; use {UntilStarted} or a duration such as 30m.");
+    /// <summary>Reads <c>default</c>, <c>until-started</c> or a duration; the complaint is null when it could.</summary>
+    public static ((TimeSpan? Time, bool ManualRetry) Quarantine, string? Complaint) ReadQuarantine(string text) =>
+        text is UntilStarted or "default" ? ((null, text == UntilStarted), null) : Durations.TryParse(text, out var time) ? ((time, false), null) : (default, $"'{text}' is not a valid quarantine; use {UntilStarted} or a duration such as 30m.");
 
     /// <summary>Writes what <see cref="ReadQuarantine"/> reads.</summary>
-    public static string Format(TimeSpan? quarantine) => quarantine is { } time ? Durations.Format(time) : UntilStarted;
+    public static string FormatQuarantine(RoleSpec role) => role.Quarantine is { } time ? Durations.Format(time) : role.ManualRetry ? UntilStarted : "default";
 
     /// <summary>Reads <c>3 in 15m</c>; the complaint is null when it could.</summary>
     public static (Budget? Budget, string? Complaint) ReadBudget(string text)

@@ -36,7 +36,7 @@ public static class SpecDiff
         Add("failback", PolicyText.Format(role.Failback));
         Add("restarts", PolicyText.Format(role.Restarts));
         Add("failovers", PolicyText.Format(role.Failovers));
-        Add("quarantine", PolicyText.Format(role.Quarantine));
+        Add("quarantine", PolicyText.FormatQuarantine(role));
         Add("start-tier", role.StartTier.ToString(CultureInfo.InvariantCulture));
         Add("priority", role.Priority.ToString(CultureInfo.InvariantCulture));
         Add("weight", role.Weight.ToString(CultureInfo.InvariantCulture));

@@ -32,7 +32,7 @@ internal sealed class TimingCheck : ICheck
         Finding[] unfinished = context.Runtime is { Etcd: not null, StoreProfile.Name: var members } && members != context.Runtime.Profile.Name
             ? [context.Warning(Name, $"A timing profile change is unfinished: the local etcd member uses {members}, but leases use {context.Runtime.Profile.Name}.", $"Run 'holdfast cluster profile {context.Runtime.Profile.Name}', or give the other profile to switch to that one.")] : [];
         return misfits.Count == 0
-            ? [context.Ok(Name, $"Profile {context.Runtime.Profile.Name} fits: commit latency {measured.SlowCommit.TotalMilliseconds:0.0} ms (90th percentile), maximum scheduling delay {measured.Jitter.TotalMilliseconds:0.0} ms{(measured.WorstSweep == TimeSpan.Zero ? "" : $", maximum time to kill all resources {measured.WorstSweep.TotalMilliseconds:0.0} ms")}."), .. unfinished]
+            ? [context.Ok(Name, $"Profile {context.Runtime.Profile.Name} fits: commit latency {measured.SlowCommit.TotalMilliseconds:0.0} ms (90th percentile), maximum scheduling delay {measured.Jitter.TotalMilliseconds:0.0} ms{(measured.WorstSweep == TimeSpan.Zero ? "" : $", maximum time to kill all resources {measured.WorstSweep.TotalMilliseconds:0.0} ms")}. {TimingFit.Explain(context.Runtime.Profile)}"), .. unfinished]
             : [.. unfinished, .. misfits.Select(misfit => context.Problem(Name, misfit, better is null ? "This machine or the cluster store is too slow for any timing profile. Reduce its load." : $"Reduce the load, or use a slower profile: holdfast cluster profile {better.Name}"))];
     }
 

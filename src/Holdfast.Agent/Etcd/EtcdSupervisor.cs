@@ -147,6 +147,8 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
         // A declaration is applied as one, however many roles it has.
         "--max-txn-ops", StoreTransaction.MaxOperations.ToString(CultureInfo.InvariantCulture),
         "--auto-compaction-mode", "revision", "--auto-compaction-retention", "20000",
+        // Commits are durable in the WAL. Rewriting database pages every 100 ms, the default, is most of what an idle node writes.
+        "--backend-batch-interval", "2s",
         "--quota-backend-bytes", EtcdUpkeep.QuotaBytes.ToString(CultureInfo.InvariantCulture),
         "--logger", "zap", "--log-level", "warn",
     ];

@@ -202,11 +202,13 @@ public sealed class AgentHost : IAsyncDisposable
         if (followed is not null) Begin(followed);
         else if (NodeIdentity.Load(_options.StateDirectory) is { } identity) Begin(new StoreFollower(identity, _options));
         var running = RunNodeAsync(ending.Token);
-        var events = DispatchAsync(ending);
+        using var ended = new CancellationTokenSource(); // Roles that stop during the shutdown still need the leash's events.
+        var events = DispatchAsync(ending, ended.Token);
         _ = new LogKeeper(Path.Combine(_options.StateDirectory, "log"), _time, _loggers.CreateLogger<LogKeeper>()).RunAsync(ending.Token);
         try
         {
             Journal.Load();
+            ResetCheck.Announce(_options.StateDirectory, Journal);
             await using var local = await StartLocalAsync(_options.AgentSocket, ending.Token);
             var runtime = await _started.Task.WaitAsync(ending.Token);
             await using var remote = runtime.Keys is null ? null : BuildRemote(runtime);
@@ -222,6 +224,7 @@ public sealed class AgentHost : IAsyncDisposable
         }
 
         await ending.CancelAsync();
+        await ended.CancelAsync();
         await events;
         return 0;
     }
@@ -233,11 +236,11 @@ public sealed class AgentHost : IAsyncDisposable
         await runtime.RunAsync(cancellationToken);
     }
 
-    private async Task DispatchAsync(CancellationTokenSource ending)
+    private async Task DispatchAsync(CancellationTokenSource ending, CancellationToken ended)
     {
         try
         {
-            await foreach (var happened in Leash.Events.ReadAllAsync(ending.Token))
+            await foreach (var happened in Leash.Events.ReadAllAsync(ended))
             {
                 if (happened is LeashEvent.Disconnected) break;
                 Runtime?.On(happened);

@@ -24,8 +24,6 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
-using Holdfast.Cluster.Planning;
-using Holdfast.Cluster.Roles;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store;
 using Holdfast.Store.Embedded;
@@ -39,7 +37,6 @@ namespace Holdfast.Agent.Hosting;
 /// <summary>Everything that a node of a cluster runs, wired together; made when the machine has an identity.</summary>
 internal sealed partial class NodeRuntime : IAsyncDisposable
 {
-    private static readonly TimeSpan HandOverLimit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan SweepLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StoreLimit = TimeSpan.FromSeconds(30);
     private readonly AgentOptions _options;
@@ -250,8 +247,9 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         // The node's own names are a machine's matter; who only tries the product out leaves it as it is.
         if (Environment.IsPrivilegedProcess) loops.Add(KeepAsync("/etc/hosts", new HostsFile("/etc/hosts", Feed, _logger).RunAsync));
         _ = Admission.VoteAsync(ending.Token); // After the keeper has begun: it reads keys and makes a connection, and the lease does not wait.
+        if (!Identity.Client && held.Units.All(unit => unit.Role is null)) _ = Runner.WarmUpAsync(); // Adopting a role has the same effect.
         var failed = await Task.WhenAny([.. loops, _follower.Following, Task.Delay(Timeout.InfiniteTimeSpan, _time, stopping)]);
-        if (stopping.IsCancellationRequested) await HandOverAsync();
+        if (stopping.IsCancellationRequested) await new NodeShutdown(Node, Operations, Feed, Keeper, Runner, _time, _logger).RunAsync(hasPeers: Identity.Store != StoreKind.Embedded);
         await ending.CancelAsync();
         foreach (var loop in loops)
         {
@@ -434,8 +432,8 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
             var (state, holds) = (Feed.Current, Keeper.Holds);
             if (holds && state is not null && state.View.Nodes.TryGetValue(Node, out var record))
             {
-                if (!record.Value.ShuttingDown) break;
-                await Operations.UpdateNodeAsync(Node, node => node.ShuttingDown ? node with { ShuttingDown = false, Intent = NodeIntent.Active } : node, cancellationToken);
+                if (record.Value is { ShuttingDown: false, StoppingSince: null }) break;
+                await Operations.UpdateNodeAsync(Node, node => node with { ShuttingDown = false, StoppingSince = null, Intent = node.ShuttingDown ? NodeIntent.Active : node.Intent }, cancellationToken);
             }
 
             await WaitForTurnAsync(state, holds, cancellationToken);
@@ -443,34 +441,6 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
 
         await Task.Delay(Timeout.InfiniteTimeSpan, _time, cancellationToken);
     }
-
-    /// <summary>Gives its roles away before it goes, so that nobody has to wait for its lease to run out.</summary>
-    private async Task HandOverAsync()
-    {
-        using var limit = new CancellationTokenSource(HandOverLimit, _time);
-        try
-        {
-            if (Keeper.Holds && Identity.Store != StoreKind.Embedded)
-            {
-                await Operations.UpdateNodeAsync(Node, node => node.Intent == NodeIntent.Active ? node with { Intent = NodeIntent.Draining, ShuttingDown = true } : node, limit.Token);
-                while (Runner.Count > 0 && CanMove())
-                {
-                    await Feed.WaitForChangeAsync(Feed.Current, TimeSpan.FromMilliseconds(100), limit.Token);
-                }
-            }
-
-            await Keeper.EndCleanAsync(limit.Token);
-        }
-        catch (Exception exception) when (exception is OperationCanceledException or HoldfastException or LeashRefusedException)
-        {
-            Log.NotHandedOver(_logger, exception.Message);
-        }
-    }
-
-    /// <summary>Whether another node could take what runs here, or it is only taken offline; otherwise there is nothing to wait for.</summary>
-    private bool CanMove() => Planner.Situation() is var (view, seen) && view.Placements.Values.Any(placement =>
-        placement.Value.Owner == Node && !placement.Value.IsFree && view.TryFindRole(placement.Value.Role, out var role, out _) && MaintenanceMode.Of(view, role, seen.Wall) is null
-        && (role.Mode == RoleMode.Everywhere || Cluster.Planning.Planner.Candidates(view, seen, placement.Value.Role).Any(candidate => candidate.Eligible)));
 
     private HealthSample LookAtMachine()
     {
@@ -487,8 +457,5 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
 
         [LoggerMessage(2402, LogLevel.Critical, "{Left} could not be stopped after the lease ended")]
         public static partial void Left(ILogger logger, string left);
-
-        [LoggerMessage(2401, LogLevel.Warning, "Some roles could not be moved off this node: {Reason}")]
-        public static partial void NotHandedOver(ILogger logger, string reason);
     }
 }

@@ -120,6 +120,7 @@ internal sealed class JobOperations(NodeRuntime runtime, EventJournal journal, T
     private static string WhyNowhere(ClusterView view, RoleName job)
     {
         var role = view.Roles[job].Value;
+        if (ClusterStop.Covers(view, job)) return "the cluster is stopped (start it with 'holdfast cluster start')";
         if (role.Desired == DesiredState.Offline) return $"disabled (enable it with 'holdfast role start {job}')";
         if (view.Placements.TryGetValue(job, out var placement) && placement.Value.Phase == PlacementPhase.Failed) return "not assigned to a node: its role failed";
         if (role.Affinity.FirstOrDefault(other => other.Required) is { } company && (!view.Placements.TryGetValue(company.Role, out var there) || there.Value.IsFree)) return $"colocated role {company.Role} has no owner";

@@ -54,6 +54,8 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     /// <summary>Wants a role online; a failed one gets a new chance.</summary>
     public async Task<string> StartAsync(RoleName role, CancellationToken cancellationToken)
     {
+        if (ClusterStop.Covers(Situation().View, role))
+            throw new HoldfastException(ErrorKind.Conflict, "cluster.stopped", $"Role {role} cannot start while the cluster is stopped.", "Run 'holdfast cluster start' first.");
         await UpdateRoleAsync(role, spec => spec with { Desired = DesiredState.Online }, cancellationToken, byHand: true);
         static IEnumerable<RoleName> Failed(ClusterView view, RoleName role) => view.Placements.Values.Where(placement => placement.Value.Role.Role == role && placement.Value.Phase == PlacementPhase.Failed).Select(placement => placement.Value.Role);
         if (Failed(Situation().View, role).Any())
@@ -257,13 +259,30 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     }
 
     /// <summary>Has every node's leases use a timing from their next renewal on.</summary>
-    public async Task UseProfileAsync(string profile, CancellationToken cancellationToken)
+    public Task UseProfileAsync(string profile, CancellationToken cancellationToken) => UpdateSettingsAsync(settings => settings with { Profile = profile }, cancellationToken);
+
+    /// <summary>Takes every role but the management service offline, or lets them start again.</summary>
+    /// <exception cref="HoldfastException">Codes <c>role.in-maintenance</c>, <c>format.not-yet</c>.</exception>
+    public async Task<string> SetStoppedAsync(bool stopped, CancellationToken cancellationToken)
+    {
+        await feed.RefreshAsync(cancellationToken);
+        var (view, seen) = Situation();
+        foreach (var role in view.Roles.Keys.Where(role => stopped && role != ClusterStop.ExemptRole)) Planner.RequireNoMaintenance(view, role, seen.Wall);
+        await UpdateSettingsAsync(settings => settings with { Stopped = stopped }, cancellationToken);
+        var message = stopped ? "Cluster stop requested. Roles and jobs stay offline until 'holdfast cluster start'." : "Cluster start requested.";
+        journal.Add(stopped ? "cluster.stop-asked" : "cluster.start-asked", message);
+        return message;
+    }
+
+    private async Task UpdateSettingsAsync(Func<ClusterSettings, ClusterSettings> change, CancellationToken cancellationToken)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             var view = Situation().View;
             var settings = view.Settings ?? throw new StoreUnavailableException("The cluster is still being created.");
-            if (settings.Profile == profile || await TryAsync(await registry.PutAsync(RegistryKeys.Settings, settings with { Profile = profile }, RegistryJson.Default.ClusterSettings, view.SettingsRevision, cancellationToken), cancellationToken)) return;
+            var next = change(settings);
+            RecordFormat.Require(next, settings.Format, "This request");
+            if (next == settings || await TryAsync(await registry.PutAsync(RegistryKeys.Settings, next, RegistryJson.Default.ClusterSettings, view.SettingsRevision, cancellationToken), cancellationToken)) return;
         }
 
         throw Contended("the settings");

@@ -32,7 +32,8 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         var declared = DeclarationReader.Read(yaml, FileName, [.. view.Nodes.Values.Where(node => node.Value.Intent != NodeIntent.Evicted).Select(node => node.Value.Name)]);
         declared.ThrowIfInvalid();
         List<(RoleSpec? Before, RoleSpec After, long Revision)> roles = [];
-        foreach (var role in declared.Roles)
+        // Where failed roles are not retried, until-started is the default, and is stored as older builds stored it.
+        foreach (var role in declared.Roles.Select(role => view.Settings is { RetryFailedRoles: true } ? role : role with { ManualRetry = false }))
         {
             var present = view.Roles.TryGetValue(role.Name, out var known) ? known : (Versioned<RoleSpec>?)null;
             if (present is { Value.Deleting: true })

@@ -27,6 +27,9 @@ internal sealed partial class PlannerLoop(
     /// <summary>Gets whether this node, a client machine, leaves to others what is to be done: it may be slow, far away and asleep the next moment.</summary>
     public bool OnlyWatches { get; init; }
 
+    /// <summary>Gets or sets the roles that were online here when this node's lease last expired.</summary>
+    public ImmutableArray<Interruption> Interruptions { get; set; } = [];
+
     /// <summary>Gets why roles that are wanted online wait, as of the last plan.</summary>
     public ImmutableSortedDictionary<RoleName, Because> Waiting { get; private set; } = ImmutableSortedDictionary<RoleName, Because>.Empty;
 
@@ -37,7 +40,7 @@ internal sealed partial class PlannerLoop(
     public (ClusterView View, Observations Seen)? Situation()
     {
         if (feed.Current is not { } state) return null;
-        return (state.View, new Observations { Now = clock.Now, Wall = time.GetUtcNow(), Leases = state.Sightings });
+        return (state.View, new Observations { Now = clock.Now, Wall = time.GetUtcNow(), Interruptions = Interruptions, Leases = state.Sightings });
     }
 
     /// <summary>Plans until cancelled.</summary>

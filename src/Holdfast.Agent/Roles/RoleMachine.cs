@@ -34,7 +34,8 @@ internal abstract record RoleInput
     internal sealed record Readiness(ResourceName Resource, string? Problem) : RoleInput;
 
     /// <summary>It failed to start, or its probes failed.</summary>
-    internal sealed record Failed(ResourceName Resource, string Reason) : RoleInput;
+    /// <param name="WorksElsewhere">Another node is known not to have the cause, so waiting here only delays the failover.</param>
+    internal sealed record Failed(ResourceName Resource, string Reason, bool WorksElsewhere = false) : RoleInput;
 
     /// <summary>What the agent before left of it cannot be gone on with: it must restart, which is not counted.</summary>
     internal sealed record NotAdopted(ResourceName Resource) : RoleInput;

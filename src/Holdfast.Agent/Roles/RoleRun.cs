@@ -39,6 +39,7 @@ internal sealed class RoleRun
     private readonly ResourceWatch _watch;
     private readonly List<HeldUnit> _held;
     private readonly Dictionary<ResourceName, ResourceRun> _runs = [];
+    private readonly Dictionary<ResourceName, RestartBackoff> _backoffs = [];
     private readonly Channel<RoleInput> _inputs = Channel.CreateUnbounded<RoleInput>(new UnboundedChannelOptions { SingleReader = true });
     private readonly CancellationTokenSource _abandoned = new();
     private readonly Signal _offline = new();
@@ -119,7 +120,12 @@ internal sealed class RoleRun
             if (input is RoleInput.Noticed noticed) Tell(noticed);
             if (input is RoleInput.Readiness ready && before.Cells.TryGetValue(ready.Resource, out var was) && _machine.Cells[ready.Resource].IsReady != was.IsReady)
                 Tell(ready.Problem is null ? "resource.ready" : "resource.not-ready", ready.Resource, ready.Problem is null ? $"{ready.Resource} is ready again." : $"{ready.Resource} is running but not ready: {ready.Problem}.");
-            if (FailureIn(input, before, _machine) is var (resource, reason)) Tell("resource.failed", resource, $"{resource} failed: {reason}.");
+            if (FailureIn(input, before, _machine) is var (resource, reason))
+            {
+                Tell("resource.failed", resource, $"{resource} failed: {reason}.");
+                if (input is not RoleInput.Failed { WorksElsewhere: true }) BackoffOf(resource).OnFailure(_context.Clock.Now);
+            }
+
             foreach (var action in actions) Carry(action);
             if (_held.Count > 0 && _machine is { Observing: false, Leaving: false }) _ = EndUndeclaredAsync();
             Report();
@@ -155,7 +161,7 @@ internal sealed class RoleRun
                     break;
                 }
 
-                run.Watch = StartAsync(run, TakeHeld(spec));
+                run.Watch = StartAsync(run, TakeHeld(spec), BackoffOf(spec.Name).OnStart(_context.Clock.Now));
                 break;
             case RoleAction.Update update:
                 var changed = _machine.Cells[update.Resource].Spec;
@@ -169,6 +175,8 @@ internal sealed class RoleRun
                 break;
         }
     }
+
+    private RestartBackoff BackoffOf(ResourceName resource) => _backoffs.TryGetValue(resource, out var backoff) ? backoff : _backoffs[resource] = new();
 
     private HeldUnit? TakeHeld(ResourceSpec spec)
     {
@@ -208,11 +216,17 @@ internal sealed class RoleRun
     private static string UnitOf(RoleSpec role, ResourceName resource) => $"{role.Name}/{resource}";
 
     /// <summary>Brings a resource online and watches it until it fails or is stopped.</summary>
-    private async Task StartAsync(ResourceRun run, HeldUnit? held)
+    private async Task StartAsync(ResourceRun run, HeldUnit? held, TimeSpan delay)
     {
         var (name, stopped) = (run.Spec.Name, run.Stop.Token);
         try
         {
+            if (delay > TimeSpan.Zero)
+            {
+                Tell("resource.backoff", name, $"{name} keeps failing and will be restarted in {Durations.Format(delay)}.");
+                await Task.Delay(delay, _context.Time, stopped);
+            }
+
             using (var limit = new CancellationTokenSource())
             using (var linked = CancellationTokenSource.CreateLinkedTokenSource(stopped, limit.Token))
             {
@@ -262,7 +276,7 @@ internal sealed class RoleRun
         catch (Exception exception)
         {
             // Also what nobody thought of: a resource that is neither online nor failed could never be stopped or moved.
-            _inputs.Writer.TryWrite(new RoleInput.Failed(name, exception.Message.TrimEnd('.')));
+            _inputs.Writer.TryWrite(new RoleInput.Failed(name, exception.Message.TrimEnd('.'), WorksElsewhere: exception is HoldfastException { Code: "resource.interface-down" }));
         }
     }
 

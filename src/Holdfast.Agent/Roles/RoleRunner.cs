@@ -30,6 +30,7 @@ internal sealed partial class RoleRunner(
     private readonly Dictionary<string, LeashEvent.UnitExited> _ended = [];
     private ImmutableArray<HeldUnit> _held = [];
     private long _incarnation;
+    private bool _stopping;
     private readonly RecurringSignal _nudge = new();
 
     /// <summary>Gets how many roles run here.</summary>
@@ -37,6 +38,9 @@ internal sealed partial class RoleRunner(
 
     /// <summary>Hands over what the leash held when this agent started, to be adopted or ended.</summary>
     public void Adopt(IEnumerable<HeldUnit> held) => _held = [.. held.Where(unit => unit.Role is not null)];
+
+    /// <summary>Prepares this process for its first takeover.</summary>
+    public Task WarmUpAsync() => RoleWarmUp.RunAsync(context);
 
     /// <summary>A unit's main process ended by itself.</summary>
     public void OnExit(LeashEvent.UnitExited exited)
@@ -57,11 +61,29 @@ internal sealed partial class RoleRunner(
         lock (_runs)
         {
             if (incarnation != _incarnation) return;
-            foreach (var run in _runs.Values) run.Abandon();
-            _runs.Clear();
-            _reported.Clear();
+            AbandonRuns();
             _held = [];
         }
+    }
+
+    /// <summary>For a shutdown: stops every role in dependency order, without the store, and starts no more.</summary>
+    /// <returns>A task that ends when all are offline, or is cancelled when the lease expires first.</returns>
+    public Task StopAllAsync()
+    {
+        lock (_runs)
+        {
+            _stopping = true;
+            foreach (var run in _runs.Values) run.Leave();
+            return Task.WhenAll(_runs.Values.Select(run => run.Offline));
+        }
+    }
+
+    private void AbandonRuns()
+    {
+        if (_runs.Count > 0) planner.Interruptions = [.. _runs.Where(run => run.Value.IsWhole).Select(run => new Interruption(run.Key, run.Value.Epoch, context.Clock.Now))];
+        foreach (var run in _runs.Values) run.Abandon();
+        _runs.Clear();
+        _reported.Clear();
     }
 
     /// <summary>Follows the placements until cancelled.</summary>
@@ -104,9 +126,7 @@ internal sealed partial class RoleRunner(
         var incarnation = keeper.Standing.Incarnation;
         if (incarnation != _incarnation)
         {
-            foreach (var run in _runs.Values) run.Abandon();
-            _runs.Clear();
-            _reported.Clear();
+            AbandonRuns();
             _incarnation = incarnation;
         }
 
@@ -126,7 +146,7 @@ internal sealed partial class RoleRunner(
             if (!mine || placement.Value.IsFree || _straying.Contains(name) || !TryFindSpec(view, name, wall, out var spec)) continue;
             if (placement.Value.Phase == PlacementPhase.Assigned)
             {
-                if (run is null) Begin(view, spec, placement.Value, incarnation, leaving: false);
+                if (run is null) Begin(view, spec, placement.Value, incarnation, leaving: _stopping);
                 else if (run.Spec != spec) run.Declare(spec);
             }
             else

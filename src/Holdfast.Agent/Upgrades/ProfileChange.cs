@@ -26,6 +26,7 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
     public async Task<string> RunAsync(string name, Func<string, Task> tell, CancellationToken cancellationToken)
     {
         var target = TimingProfile.Find(name);
+        target.RequireFormat(Runtime.Operations.Format);
         if (target.BrokenRules() is [var broken, ..]) throw new HoldfastException(ErrorKind.Invalid, "profile.impossible", broken, "Choose another profile.");
         await RequireFitAsync(target, cancellationToken);
         await tell($"every node is fast enough for profile {name}");

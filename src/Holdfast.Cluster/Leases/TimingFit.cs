@@ -26,5 +26,18 @@ public static class TimingFit
     /// <summary>The quickest profile that fits; null when none does.</summary>
     public static TimingProfile? Suggest(MeasuredTiming measured) => TimingProfile.All.OrderBy(profile => profile.LeaseDuration).FirstOrDefault(profile => Misfits(profile, measured).Count == 0);
 
+    /// <summary>What a profile trades against what, and for a shorter one what the default would change.</summary>
+    public static string Explain(TimingProfile profile)
+    {
+        var standard = TimingProfile.Standard;
+        return profile.LeaseDuration >= standard.LeaseDuration
+            ? $"It {TradeOff(profile)}."
+            : $"It {TradeOff(profile)}. Profile {standard.Name}, the default for new clusters, {TradeOff(standard)}. "
+                + $"Prefer it on virtual or busy machines: holdfast cluster profile {standard.Name}";
+
+        static string TradeOff(TimingProfile of) => FormattableString.Invariant(
+            $"detects a failed node after {(of.LeaseDuration + of.Margin).TotalSeconds:0.#} s and tolerates a node pause of {of.ToleratedPause.TotalSeconds:0.#} s");
+    }
+
     private static string Milliseconds(TimeSpan time) => FormattableString.Invariant($"{time.TotalMilliseconds:0} ms");
 }

@@ -103,6 +103,16 @@ public sealed record TimingProfile
     public static TimingProfile Find(string name) => All.FirstOrDefault(profile => profile.Name == name)
         ?? throw new HoldfastException(ErrorKind.Invalid, "profile.unknown", $"There is no timing profile '{name}'.", $"Use one of {string.Join(", ", All.Select(profile => profile.Name))}.");
 
+    /// <summary>Refuses a profile that nodes of an older build would not know.</summary>
+    /// <exception cref="HoldfastException">Code <c>format.not-yet</c>.</exception>
+    public void RequireFormat(int format)
+    {
+        if (format >= SinceFormat) return;
+        throw new HoldfastException(ErrorKind.Conflict, "format.not-yet",
+            $"Profile {Name} needs record format {SinceFormat}, but the cluster uses format {format}. Nothing was changed.",
+            "Run 'holdfast cluster upgrade', then 'holdfast cluster upgrade --finish'.");
+    }
+
     /// <summary>These leases over members of etcd with the timing of another profile.</summary>
     public TimingProfile Over(TimingProfile members) => this with { EtcdHeartbeat = members.EtcdHeartbeat, EtcdElection = members.EtcdElection };
 

@@ -58,6 +58,10 @@ public sealed record NodeRecord
     /// <summary>Gets whether it drains only because it is shutting down; it makes itself active again when it is back.</summary>
     public bool ShuttingDown { get; init; }
 
+    /// <summary>Gets when its agent began to shut down, which will take its vote away; null while it runs.</summary>
+    [Upgrades.SinceFormat(2)]
+    public DateTimeOffset? StoppingSince { get; init; }
+
     /// <summary>Gets when its lease ran out lately, as far as that still counts towards a quarantine.</summary>
     public ImmutableArray<DateTimeOffset> Losses { get; init => field = value.IsDefault ? [] : value; } = [];
 
@@ -94,7 +98,7 @@ public sealed record NodeRecord
     /// <inheritdoc/>
     public bool Equals(NodeRecord? other) =>
         other is not null && Name == other.Name && Kind == other.Kind && Voter == other.Voter && Address == other.Address && ApiPort == other.ApiPort
-        && Intent == other.Intent && ShuttingDown == other.ShuttingDown && Losses.SequenceEqual(other.Losses) && Quarantine == other.Quarantine
+        && Intent == other.Intent && ShuttingDown == other.ShuttingDown && StoppingSince == other.StoppingSince && Losses.SequenceEqual(other.Losses) && Quarantine == other.Quarantine
         && CertificateFingerprint == other.CertificateFingerprint && CertificateSerial == other.CertificateSerial
         && FormerFingerprint == other.FormerFingerprint && FormerSerial == other.FormerSerial && PublicKey == other.PublicKey && Settings == other.Settings && PowerTrouble == other.PowerTrouble;
 

@@ -91,6 +91,9 @@ public sealed record Observations
     /// <summary>Gets the wall clock now: for windows and budgets only, never for safety.</summary>
     public required DateTimeOffset Wall { get; init; }
 
+    /// <summary>Gets the roles that an expiry of this node's own lease ended.</summary>
+    public ImmutableArray<Interruption> Interruptions { get; init; } = [];
+
     /// <summary>Gets, for each node, when its lease's present revision was first received.</summary>
     public ImmutableDictionary<NodeName, LeaseObservation> Leases { get; init; } = ImmutableDictionary<NodeName, LeaseObservation>.Empty;
 }

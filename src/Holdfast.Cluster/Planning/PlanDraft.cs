@@ -19,6 +19,7 @@ internal sealed class PlanDraft
     {
         View = view;
         Settings = settings;
+        Seen = seen;
         Wall = seen.Wall;
         Judgement = LeaseJudgement.Of(view, seen);
         Declared = [.. view.Roles.Values];
@@ -30,6 +31,8 @@ internal sealed class PlanDraft
     public ClusterView View { get; }
 
     public ClusterSettings Settings { get; }
+
+    public Observations Seen { get; }
 
     public DateTimeOffset Wall { get; }
 

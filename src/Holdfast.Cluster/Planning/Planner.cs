@@ -25,10 +25,11 @@ public static class Planner
         foreach (var change in draft.Judgement.Changes()) draft.LookAgainIn(change);
         foreach (var end in draft.Judgement.EndSilentLeases()) draft.Add(end);
         QuarantineRule.Apply(draft);
-        foreach (var role in draft.Roles.TakeWhile(_ => !draft.IsFull)) PlaceRole(draft, role); // The turn of the others comes with the next plan.
+        var stop = new ClusterStopRule(draft);
+        foreach (var role in draft.Roles.TakeWhile(_ => !draft.IsFull)) PlaceRole(draft, stop, role); // The turn of the others comes with the next plan.
         EverywhereRule.Apply(draft);
         MaintenanceRule.Keep(draft);
-        LoadSpreadRule.Apply(draft);
+        if (!stop.IsActive) LoadSpreadRule.Apply(draft);
         return draft.ToPlan();
     }
 
@@ -72,7 +73,7 @@ public static class Planner
     /// <exception cref="HoldfastException">Code <c>role.not-found</c>.</exception>
     public static RoleExplanation Explain(ClusterView view, Observations seen, RoleName role) => RoleExplainer.Explain(view, seen, role);
 
-    private static void PlaceRole(PlanDraft draft, RoleState role)
+    private static void PlaceRole(PlanDraft draft, ClusterStopRule stop, RoleState role)
     {
         if (draft.View.WhyFrozen(role.Name) is { } record)
         {
@@ -82,7 +83,7 @@ public static class Planner
         }
 
         foreach (var failure in FailureBudget.Recent(role.Spec, role.Placement.Value, draft.Wall)) draft.LookAgainIn(failure.At + role.Spec.Failovers.Period - draft.Wall);
-        if (MaintenanceRule.TryApply(draft, role)) return;
+        if (stop.TryApply(role) || MaintenanceRule.TryApply(draft, role)) return;
         if (role.Placement.Value.IsFree) FreeRoleRule.Apply(draft, role);
         else if (draft.Judgement.FateOfOwner(role.Placement.Value) is { } fate) LostOwnerRule.Apply(draft, role, fate);
         else if (draft.View.WhyUnknown(role.Placement.Value.Owner) is { } owners) draft.Wait(role, WhyLeft(role, owners));

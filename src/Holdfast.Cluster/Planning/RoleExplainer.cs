@@ -86,6 +86,12 @@ internal static class RoleExplainer
     private static IEnumerable<string> WouldChange(ClusterView view, RoleState role, OwnerFate? fate, ImmutableArray<Candidate> candidates, DateTimeOffset wall)
     {
         var placement = role.Placement.Value;
+        if (ClusterStop.Covers(view, role.Name))
+        {
+            yield return "The cluster is stopped. 'holdfast cluster start' starts the roles that are set to online.";
+            yield break;
+        }
+
         if (placement is { Phase: PlacementPhase.Failed, QuarantinedUntil: { } until }) yield return $"It is in quarantine and will be retried at {MaintenanceMode.Instant(until)}.";
         if (placement.Phase == PlacementPhase.Failed) yield return $"'holdfast role start {role.Name}' resets its failure count and starts it on the best candidate.";
         else if (!role.IsWantedOnline) yield return $"'holdfast role start {role.Name}' brings it online on the best candidate.";
@@ -99,15 +105,16 @@ internal static class RoleExplainer
             : role.NeedsConfirmedEnd
                 ? $"If {owner} fails, {next.Node} takes over after {owner} is confirmed down."
                 : $"If {owner} fails, {next.Node} takes over.";
-        yield return Failures(role, wall);
+        yield return Failures(view, role, wall);
         foreach (var sentence in Failback(role, owner)) yield return sentence;
     }
 
-    private static string Failures(RoleState role, DateTimeOffset wall)
+    private static string Failures(ClusterView view, RoleState role, DateTimeOffset wall)
     {
         var left = role.Spec.Failovers.Count - FailureBudget.Recent(role.Spec, role.Placement.Value, wall).Length;
         return left > 0
             ? $"If it fails here, it fails over; {SpokenTime.Count(left, "more failure")} within {role.Spec.Failovers.Period.Spoken()} {(left == 1 ? "is" : "are")} allowed."
+            : RetryBackoff.Applies(view.Settings, role.Spec) ? "If it fails here, it is retried after a delay: it has reached its failover limit."
             : "If it fails here, it stays failed: it has reached its failover limit.";
     }
 

@@ -77,8 +77,12 @@ public sealed record RoleSpec
     /// <summary>Gets how often the role may move because it failed, before it is left <see cref="PlacementPhase.Failed"/>. The loss of a node does not count. The default is 3 in 1 hour.</summary>
     public Budget Failovers { get; init; } = new(3, TimeSpan.FromHours(1));
 
-    /// <summary>Gets how long a role that failed too often is left alone before it is tried again by itself; null, the default: until somebody starts it.</summary>
+    /// <summary>Gets how long a role that failed too often is left alone before it is tried again by itself; null, the default: see <see cref="Planning.RetryBackoff"/>.</summary>
     public TimeSpan? Quarantine { get; init; }
+
+    /// <summary>Gets whether it stays failed until a user starts it, even in a cluster that retries failed roles.</summary>
+    [Upgrades.SinceFormat(2)]
+    public bool ManualRetry { get; init; }
 
     /// <summary>Gets its start tier: lower tiers are online before higher ones are started, when many land at once. The default is 0.</summary>
     public int StartTier { get; init; }
@@ -120,7 +124,7 @@ public sealed record RoleSpec
     public bool Equals(RoleSpec? other) =>
         other is not null && Name == other.Name && Mode == other.Mode && PossibleOwners.SequenceEqual(other.PossibleOwners) && PreferredOwners.SequenceEqual(other.PreferredOwners)
         && Affinity.SequenceEqual(other.Affinity) && AntiAffinity.SequenceEqual(other.AntiAffinity)
-        && Failback == other.Failback && Restarts == other.Restarts && Failovers == other.Failovers && Quarantine == other.Quarantine && StartTier == other.StartTier
+        && Failback == other.Failback && Restarts == other.Restarts && Failovers == other.Failovers && Quarantine == other.Quarantine && ManualRetry == other.ManualRetry && StartTier == other.StartTier
         && Priority == other.Priority && Weight == other.Weight && Desired == other.Desired && Deleting == other.Deleting && Maintenance == other.Maintenance
 #if HOLDFAST_NEXT_FORMAT
         && Purpose == other.Purpose

@@ -26,4 +26,12 @@ public sealed record ClusterSettings
 
     /// <summary>Gets the maintenance that the whole cluster is in; null when in none.</summary>
     public Maintenance? Maintenance { get; init; }
+
+    /// <summary>Gets whether <c>cluster stop</c> keeps the roles offline. Their own desired states are unchanged.</summary>
+    [SinceFormat(2)]
+    public bool Stopped { get; init; }
+
+    /// <summary>Gets whether failed roles without a quarantine of their own are retried. Set when a cluster is created.</summary>
+    [SinceFormat(2)]
+    public bool RetryFailedRoles { get; init; }
 }

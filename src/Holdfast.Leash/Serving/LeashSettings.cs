@@ -30,7 +30,7 @@ internal sealed record LeashSettings
     public TimeSpan KillTime { get; init; } = TimeSpan.FromMilliseconds(120);
 
     /// <summary>Gets how long the agent may take to hand over its roles when the leash is told to end.</summary>
-    public TimeSpan StopTime { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan StopTime { get; init; } = TimeSpan.FromSeconds(100);
 
     /// <summary>Gets whether the machine is reset when something outlives the deadline by K.</summary>
     public bool ResetWhenStuck { get; init; }

@@ -25,6 +25,8 @@ internal sealed class NodeOperations(AgentLink agent)
     [
         Get("/agent", "Returns information about the node that serves the request.", ApiJson.Default.AgentInfo),
         Get("/cluster", "Returns the cluster status: nodes, roles, store and warnings.", ApiJson.Default.ClusterStatus),
+        Act("POST", "/cluster/stop", "Stops all roles and jobs except the management service."),
+        Act("POST", "/cluster/start", "Starts the roles and jobs of a stopped cluster."),
         Act("POST", "/cluster/maintenance", "Starts maintenance mode for the cluster.", ApiJson.Default.MaintenanceRequest),
         Act("DELETE", "/cluster/maintenance", "Ends maintenance mode for the cluster."),
         Get("/nodes", "Lists nodes.", ApiJson.Default.IReadOnlyListNodeStatus),

@@ -104,7 +104,7 @@ public static class DestructiveActs
     public static FrozenSet<string> Harmless { get; } = FrozenSet.Create(
         StringComparer.Ordinal,
         "POST /session", "DELETE /session", "POST /tokens", "DELETE /tokens/{id}", "POST /tokens/join", "DELETE /access/{subject}",
-        "POST /cluster/maintenance", "DELETE /cluster/maintenance", "POST /upgrade", "POST /profile/{profile}", "POST /authority/replace",
+        "POST /cluster/stop", "POST /cluster/start", "POST /cluster/maintenance", "DELETE /cluster/maintenance", "POST /upgrade", "POST /profile/{profile}", "POST /authority/replace",
         "POST /nodes/{node}/pause", "POST /nodes/{node}/resume", "POST /nodes/{node}/drain", "POST /nodes/{node}/renew-certificate", "POST /nodes/{node}/test", "PUT /nodes/{node}/settings",
         "POST /roles/{role}/move", "POST /roles/{role}/start", "POST /roles/{role}/stop", "POST /roles/{role}/failback", "POST /roles/{role}/stay", "POST /roles/{role}/rehearse",
         "POST /roles/{role}/maintenance", "DELETE /roles/{role}/maintenance", "POST /roles/{role}/resources",

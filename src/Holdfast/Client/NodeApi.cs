@@ -139,6 +139,9 @@ internal static class NodeApi
     public static Task<Done> EndMaintenanceAsync(this NodeApiClient api, string? role, CancellationToken cancellationToken) =>
         api.DeleteAsync(Maintenance(role), NodeApiJson.Default.Done, cancellationToken);
 
+    public static Task<Done> SetClusterStoppedAsync(this NodeApiClient api, bool stopped, CancellationToken cancellationToken) =>
+        api.PostAsync($"{Cluster}/{(stopped ? "stop" : "start")}", NodeApiJson.Default.Done, cancellationToken);
+
     public static Task<Done> RoleActAsync(this NodeApiClient api, string role, string act, CancellationToken cancellationToken) =>
         api.PostAsync($"{Role(role)}/{act}", NodeApiJson.Default.Done, cancellationToken);
 

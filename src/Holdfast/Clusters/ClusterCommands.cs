@@ -12,6 +12,8 @@ internal static class ClusterCommands
         CreateClusterCommand.Create(),
         StatusCommand.Create(),
         WatchCommand.Create(),
+        StopStartCommands.Stop(),
+        StopStartCommands.Start(),
         MaintenanceCommand.CreateForCluster(),
         TokenCommand.Create(),
         ProfileCommand.Create(),

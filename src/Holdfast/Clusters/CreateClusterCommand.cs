@@ -17,7 +17,7 @@ internal static class CreateClusterCommand
         var nameOption = Arguments.Text("--name", "The cluster's name, as an alternative to the NAME argument.", "NAME");
         var address = Arguments.Text("--address", "The address at which the other nodes reach this one.", "ADDRESS");
         var node = Arguments.Text("--node", "This node's name. The default is the host name.", "NAME");
-        var profile = new Option<string>("--profile") { Description = "Timing profile, which sets how quickly a node failure is detected: fast, lan or wan.", DefaultValueFactory = _ => TimingProfile.Lan.Name };
+        var profile = new Option<string>("--profile") { Description = "Timing profile. standard fails over within 5 s and tolerates a 3 s pause of a node; lan takes 1 s and tolerates 0.5 s; fast is for quiet machines, wan for distant ones.", DefaultValueFactory = _ => TimingProfile.Standard.Name };
         profile.AcceptOnlyFromAmong([.. TimingProfile.All.Select(p => p.Name)]);
         var single = new Option<bool>("--single-node") { Description = "Create a single-node cluster with an embedded store instead of etcd." };
 

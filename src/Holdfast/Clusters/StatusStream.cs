@@ -12,6 +12,10 @@ internal static class StatusStream
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan AgentMayBeGone = TimeSpan.FromSeconds(15);
 
+    /// <summary>The current state, read through the same path as its changes.</summary>
+    public static ValueTask<ClusterStatus> FirstAsync(Invocation run, CancellationToken cancellationToken) =>
+        FollowAsync(run, cancellationToken).FirstAsync(cancellationToken);
+
     public static async IAsyncEnumerable<ClusterStatus> FollowAsync(Invocation run, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var time = run.Surroundings.Time;

@@ -1,5 +1,6 @@
 using Holdfast.Agent.Api;
 using Holdfast.Cli.Client;
+using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
@@ -22,6 +23,8 @@ internal static class MoveCommand
                 var name = run.Get(role);
                 var target = NodeName.Normalize(run.Get(to));
                 var before = run.Get(wait) ? Epoch.Parse((await run.Agent.RoleAsync(name, cancellationToken)).Summary.Epoch) : default;
+                // The first watch compiles code here and in the agent. That must not compete with the move for the processor.
+                if (run.Get(wait)) await StatusStream.FirstAsync(run, cancellationToken);
                 var done = await run.Agent.MoveAsync(name, new MoveRequest(target), cancellationToken);
                 if (run.Get(wait)) await RoleWait.UntilAsync(run, [name], done.Message, run.Get(timeout), r => HasMoved(r, before, target), before, cancellationToken, r => Missed(r, before, target));
                 run.Report.Done(done);

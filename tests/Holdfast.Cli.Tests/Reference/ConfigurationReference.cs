@@ -39,7 +39,7 @@ internal static class ConfigurationReference
         | `failback` | `never`, `at-once` (alias `immediate`), `window 02:00-04:00` (UTC), `when-idle` or `ask` (alias `manual`). | `{PolicyText.Format(role.Failback)}` |
         | `restarts` | Restarts on one node before the role fails over. | `{PolicyText.Format(role.Restarts)}` |
         | `failovers` | Failovers for resource failures before the role is failed. | `{PolicyText.Format(role.Failovers)}` |
-        | `quarantine` | Delay before a failed role is retried (1m to 30d), or `until-started`. | `{PolicyText.Format(role.Quarantine)}` |
+        | `quarantine` | Delay before a failed role is retried (1m to 30d), `until-started`, or [`default`](../guides/timing-and-fencing.md#restarts-and-retries). | `{PolicyText.FormatQuarantine(role)}` |
         | `start-tier` | Lower tiers are online before higher ones start (0 to 1000). | {role.StartTier} |
         | `priority` | Higher starts first within a tier and wins anti-affinity (-1000 to 1000). | {role.Priority} |
         | `weight` | The role's load when roles are balanced (0 to 1000). | {role.Weight} |

@@ -58,6 +58,7 @@ public sealed class ServiceTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
               moody:
                 restarts: 1 in 15m
                 failovers: 2 in 1h
+                quarantine: until-started
                 resources:
                   service: { type: process, command: [/srv/moody], user: nobody, probes: [{ command: [/usr/bin/true] }] }
             """);

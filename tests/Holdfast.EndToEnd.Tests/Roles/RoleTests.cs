@@ -123,7 +123,7 @@ public sealed class RoleTests(ThreePatientNodes lab) : IAsyncLifetime
     [ClusterFact]
     public async Task An_address_that_a_stranger_took_meanwhile_is_not_taken_twice()
     {
-        await Cluster.ApplyAsync(A, Declarations.Beating("beat", "10.77.0.125", 7125, "possible-owners: [a, b]", restarts: "0 in 15m", failovers: "1 in 1h"));
+        await Cluster.ApplyAsync(A, Declarations.Beating("beat", "10.77.0.125", 7125, "possible-owners: [a, b]\n    quarantine: until-started", restarts: "0 in 15m", failovers: "1 in 1h"));
         await lab.OnlineAsync("beat");
         await Cluster.CommandAsync(A, "role", "stop", "beat", "--wait");
         await lab.Lab.Client.ShellAsync("ip addr add 10.77.0.125/24 dev eth0");

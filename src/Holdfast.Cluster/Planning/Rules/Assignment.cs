@@ -44,7 +44,7 @@ internal static class Assignment
         var recent = FailureBudget.Recent(role.Spec, placement, draft.Wall);
         if (!FailureBudget.IsSpent(role.Spec, recent)) return false;
 
-        var until = draft.Wall + role.Spec.Quarantine;
+        var until = draft.Wall + RetryBackoff.Delay(draft.Settings, role.Spec, recent.Length);
         var because = BudgetSpent(role, recent, until);
         draft.Place(role, placement.Failed(until), because, lostOwner);
         draft.Wait(role, because);

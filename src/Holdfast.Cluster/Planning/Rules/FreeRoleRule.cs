@@ -23,6 +23,13 @@ internal static class FreeRoleRule
             return;
         }
 
+        if (RetryBackoff.Applies(draft.Settings, role.Spec))
+        {
+            var retry = placement.Released(ChangeKind.FirstStart) with { Failures = RetryBackoff.Retain(role.Spec, placement.Failures) };
+            draft.Place(role, retry, Because.Of("quarantine-over", $"The retry delay of {role.Name} has ended."));
+            return;
+        }
+
         draft.Place(role, placement.Released(ChangeKind.FirstStart) with { Failures = [] },
             Because.Of("quarantine-over", $"The quarantine of {role.Name} has ended. Its failure count is reset and it will be retried."));
     }

@@ -8,6 +8,9 @@ namespace Holdfast.Cluster.Planning.Rules;
 /// </summary>
 internal static class MaintenanceRule
 {
+    // After a longer outage an administrator may have started the service elsewhere by hand.
+    private static readonly TimeSpan RestartWindow = TimeSpan.FromMinutes(1);
+
     /// <summary>Whether the role is left alone now.</summary>
     public static bool TryApply(PlanDraft draft, RoleState role)
     {
@@ -15,7 +18,7 @@ internal static class MaintenanceRule
 
         draft.LookAgainIn(mode.Maintenance.Until - draft.Wall);
         if (IsBetweenOwners(role)) return false;
-        if (WhatIsAmiss(draft, role) is { } amiss)
+        if (!TryRestart(draft, role) && WhatIsAmiss(draft, role) is { } amiss)
             draft.Wait(role, Because.Of("maintenance", $"{role.Name} {mode.Phrase}: {amiss}, but automatic recovery is disabled. To end maintenance: {mode.HowToEnd(role.Spec)}"));
         return true;
     }
@@ -43,6 +46,24 @@ internal static class MaintenanceRule
 
         return (maintenance with { Reminders = due }, Because.Of("maintenance-reminder",
             $"{what} is in maintenance from {MaintenanceMode.Instant(maintenance.Since)} until {MaintenanceMode.Instant(maintenance.Until)}{(maintenance.Reason is { } reason ? $" ({reason})" : "")}: automatic recovery is disabled."));
+    }
+
+    /// <summary>Restarts on the same owner what a stall has just ended. Only that owner knows of the interruption.</summary>
+    private static bool TryRestart(PlanDraft draft, RoleState role)
+    {
+        if (role is not { IsWantedOnline: true, Placement.Value: { Phase: PlacementPhase.Assigned, Owner: { } owner } placement }
+            || draft.Judgement.FateOfOwner(placement) is not { EndIsKnown: true } fate
+            || draft.Judgement[owner] is not { Standing: LeaseStanding.Live, Lease.Value: var lease }
+            || draft.Relations.WhyNot(role.Spec, owner) is not null
+            || !draft.Seen.Interruptions.Any(IsRecent)) return false;
+
+        var because = Because.Of("maintenance-restart", $"{owner} restarts {role.Name}, which was online until the lease of {owner} expired during maintenance.", fate.Evidence);
+        draft.Place(role, placement.AssignedTo(lease, draft.Settings.Generation, ChangeKind.NodeLost), because, fate);
+        draft.Loads.Put(role, owner);
+        return true;
+
+        bool IsRecent(Interruption ended) =>
+            ended.Role == role.Name && ended.Epoch == role.Placement.Value.Epoch && draft.Seen.Now.ObservedSince(ended.At) < RestartWindow;
     }
 
     private static bool IsBetweenOwners(RoleState role) => role is { IsWantedOnline: true, Placement.Value: { Phase: PlacementPhase.Released, Owner: not null, Kind: not (ChangeKind.FirstStart or ChangeKind.Stop or ChangeKind.NodeLost) } };

@@ -93,6 +93,7 @@ export interface ClusterStatus {
   nodes: NodeStatus[];
   roles: RoleSummary[];
   maintenance?: Maintenance | null;
+  stopped?: boolean;
   warnings: string[];
 }
 

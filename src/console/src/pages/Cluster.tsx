@@ -3,6 +3,7 @@ import { useState } from 'react';
 import { isJob, type ClusterStatus, type NodeStatus, type RoleSummary } from '../api/cluster';
 import { useCan } from '../api/features';
 import { State } from '../parts/Badge';
+import { ClusterActions } from '../parts/ClusterActions';
 import { NodeLink } from '../parts/ConsoleLink';
 import { count } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
@@ -24,7 +25,7 @@ export function Cluster() {
   const jobs = data.roles.filter(isJob).length;
   const nowhere = data.roles.filter(role => !role.owner && !role.instances?.length);
   return (
-    <PageFrame title="Topology" badge={<State of={data.store} text={data.store === 'ok' ? 'Store healthy' : `Store: ${data.store}`} />} lead={`${count(data.nodes.length, 'node')}, ${count(data.roles.length - jobs, 'role')}${jobs > 0 ? `, ${count(jobs, 'job')}` : ''}; timing profile ${data.profile}; reported by ${data.answeredBy}.`}>
+    <PageFrame title="Topology" actions={<ClusterActions cluster={data} />} badge={<State of={data.store} text={data.store === 'ok' ? 'Store healthy' : `Store: ${data.store}`} />} lead={`${count(data.nodes.length, 'node')}, ${count(data.roles.length - jobs, 'role')}${jobs > 0 ? `, ${count(jobs, 'job')}` : ''}; timing profile ${data.profile}; reported by ${data.answeredBy}.`}>
       {data.warnings.length > 0 && (
         <div className="note tone-warn" role="note" aria-label="Warnings"><List size="sm">{data.warnings.slice(0, room).map(warning => <List.Item key={warning}>{warning}</List.Item>)}</List>{data.warnings.length > room && <Text size="sm" mt={4}><Link to="/roles?state=failed">{data.warnings.length - room} more</Link></Text>}</div>
       )}

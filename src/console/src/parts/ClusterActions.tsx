@@ -1,0 +1,27 @@
+import type { ClusterStatus } from '../api/cluster';
+import { Act } from './Act';
+
+const touches = ['/cluster', '/roles', '/jobs', '/overview'];
+
+/** Stops or starts all roles of the cluster. */
+export function ClusterActions({ cluster }: { cluster: ClusterStatus }) {
+  if (cluster.stopped) {
+    return (
+      <Act key="start" needs="POST /cluster/start" change={{ method: 'POST', path: '/cluster/start' }} touches={touches}>
+        Start cluster
+      </Act>
+    );
+  }
+  const confirm = {
+    title: `Stop cluster ${cluster.name}?`,
+    children: 'All roles and jobs, including backups, stay offline until you start the cluster. The console stays up.',
+    verb: 'Stop cluster',
+    typed: cluster.name,
+    danger: true,
+  };
+  return (
+    <Act key="stop" needs="POST /cluster/stop" change={{ method: 'POST', path: '/cluster/stop' }} touches={touches} confirm={confirm}>
+      Stop cluster…
+    </Act>
+  );
+}
