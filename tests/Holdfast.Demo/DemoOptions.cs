@@ -41,8 +41,8 @@ internal sealed record DemoOptions
     /// <summary>Gets whether the cluster is left up at the end.</summary>
     public required bool Keep { get; init; }
 
-    /// <summary>Gets the timing profile of the cluster.</summary>
-    public required string Profile { get; init; }
+    /// <summary>Gets the timing profile of every cluster; null lets each fault choose.</summary>
+    public required string? Profile { get; init; }
 
     /// <summary>Gets what keeps the cluster's state.</summary>
     public required StoreChoice Store { get; init; }

@@ -54,7 +54,7 @@ internal sealed class DemoRun(DemoOptions options)
 
     private static IAnsiConsole CreateConsole(bool json)
     {
-        const int WidthOfAFile = 140;
+        const int WidthOfAFile = 180;
         var isFile = json ? Console.IsErrorRedirected : Console.IsOutputRedirected;
         var console = AnsiConsole.Create(new AnsiConsoleSettings
         {
@@ -126,7 +126,7 @@ internal sealed class DemoRun(DemoOptions options)
         await site.ResumeAsync();
         var (owner, isLeader) = await site.SettleAsync(fault.OnPreferred ? site.Lab.Hosts[0] : null);
         await fault.Prepare(site, owner);
-        var prepared = BootClock.Now;
+        var (prepared, resets) = (BootClock.Now, site.Resets);
         _console.MarkupLine($"\n[bold]{fault.Name}[/] on {owner.Name}{(isLeader ? ", which leads etcd" : "")}: {fault.Summary}");
 
         var at = await fault.Strike(site, owner);
@@ -147,11 +147,13 @@ internal sealed class DemoRun(DemoOptions options)
         }
 
         List<FaultResult> measured = [];
+        List<Outage> outages = [];
         foreach (var role in DemoSite.Roles)
         {
             var outage = Outage.Longest(site.Probes(role), at, until) ?? throw new InvalidOperationException($"{role} was not seen to answer before and after {fault.Name}");
             timeline.AddOutage(role, outage);
-            measured.Add(Measure(fault, role, isLeader, run, at, outage, events));
+            outages.Add(outage);
+            measured.Add(Measure(fault, role, isLeader, run, at, outage, events) with { Profile = site.Profile, Restarts = site.Starts(role, at, until) });
         }
 
         timeline.Print(_console);
@@ -163,11 +165,11 @@ internal sealed class DemoRun(DemoOptions options)
 
         // Only now: a node that returns can take a write back, and own what another owns, too.
         var lost = await site.Client.FindLostAsync();
-        List<FaultResult> results = [.. measured.Select(result => result with { AcknowledgedLost = lost.Count, DoubleActive = DoubleActive(site, result.Role, at) })];
+        List<FaultResult> results = [.. measured.Select(result => result with { AcknowledgedLost = lost.Count, Resets = site.Resets - resets, DoubleActive = DoubleActive(site, result.Role, at) })];
         results.ForEach(Report);
         var observed = new Observed
         {
-            Struck = at, Lifted = lifted, LeaseAndMargin = site.LeaseAndMargin,
+            Struck = at, Lifted = lifted, LeaseAndMargin = site.LeaseAndMargin, Restarts = results.Sum(result => result.Restarts), Outages = outages,
             Facts = [.. site.Observer.Facts.Where(fact => DemoSite.Roles.Contains(fact.Role) && !(fact.To <= at) && fact.From < until)],
             Codes = (await site.EventsSinceAsync(at)).Select(told => told.GetProperty("kind").GetString()!).ToHashSet(StringComparer.Ordinal),
         };

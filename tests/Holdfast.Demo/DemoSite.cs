@@ -22,8 +22,7 @@ internal sealed class DemoSite : IAsyncDisposable
 
     private const string Disk = "orders";
     private const long DiskBytes = 2L << 30; // Sparse. More than PostgreSQL lets its log grow to before it reuses it, a gigabyte.
-    private static readonly IPEndPoint Echo = new(IPAddress.Parse("10.77.0.101"), 7000);
-    private static readonly IPEndPoint Orders = new(IPAddress.Parse("10.77.0.102"), 5432);
+    private const string SecondSubnet = "10.78.0.";
 
     /// <summary>Where the console is, for who keeps the cluster to look around.</summary>
     public static readonly IPEndPoint Console = new(IPAddress.Parse("10.77.0.100"), 7400);
@@ -37,6 +36,18 @@ internal sealed class DemoSite : IAsyncDisposable
     private DemoSite(DemoOptions options, ClusterShape shape, LabNetwork lab) => (_options, _shape, Lab) = (options, shape, lab);
 
     public LabNetwork Lab { get; }
+
+    public string Profile => _options.Profile ?? (HasDefaults ? TimingProfile.Standard : TimingProfile.Lan).Name;
+
+    public IPEndPoint Orders => new(IPAddress.Parse($"{ServiceSubnet}102"), 5432);
+
+    public int Resets => Lab.Hosts.Sum(host => host.Resets);
+
+    private IPEndPoint Echo => new(IPAddress.Parse($"{ServiceSubnet}101"), 7000);
+
+    private string ServiceSubnet => _shape == ClusterShape.TwoNetworks ? SecondSubnet : "10.77.0.";
+
+    private bool HasDefaults => _shape is ClusterShape.Defaults or ClusterShape.TwoNetworks;
 
     public LabCluster Cluster { get; private set; } = null!;
 
@@ -53,7 +64,7 @@ internal sealed class DemoSite : IAsyncDisposable
     public LabDatabase Standby { get; private set; } = null!;
 
     /// <summary>Gets a time after which no lease renewed before is still valid, and whoever waited for it knows.</summary>
-    public TimeSpan LeaseAndMargin => TimingProfile.All.First(profile => profile.Name == _options.Profile) is var profile ? profile.LeaseDuration + profile.Margin : default;
+    public TimeSpan LeaseAndMargin => TimingProfile.All.First(profile => profile.Name == Profile) is var profile ? profile.LeaseDuration + profile.Margin : default;
 
     /// <summary>Sets everything up and waits until both services answer.</summary>
     public static async Task<DemoSite> CreateAsync(DemoOptions options, ClusterShape shape, Action<string> say)
@@ -62,6 +73,7 @@ internal sealed class DemoSite : IAsyncDisposable
         {
             ProductFolder = Path.Combine(options.Root, "dist"),
             ProductCommand = shape == ClusterShape.OwnWallClocks ? ["env", .. WallClock.Environment.Select(variable => $"{variable.Key}={variable.Value}"), .. new LabOptions().ProductCommand] : new LabOptions().ProductCommand,
+            SecondSubnet = shape == ClusterShape.TwoNetworks ? SecondSubnet : null,
             Folders = new Dictionary<string, string> { ["/opt/samples"] = Path.Combine(options.Root, "samples") },
         });
         var site = new DemoSite(options, shape, lab);
@@ -76,6 +88,9 @@ internal sealed class DemoSite : IAsyncDisposable
             throw;
         }
     }
+
+    /// <summary>How often the service of a role was started in a period, on any host.</summary>
+    public int Starts(string role, TimeSpan from, TimeSpan to) => Observer.Starts(role == "echo" ? "echo/service" : "orders/database", from, to);
 
     /// <summary>What a client saw of a role.</summary>
     public IReadOnlyList<Probe> Probes(string role) => role == "echo" ? Prober.Probes : Client.Commits;
@@ -277,8 +292,8 @@ internal sealed class DemoSite : IAsyncDisposable
 
         await PrepareDatabaseAsync(hosts[0], disk);
         var store = onDatabase ? await PrepareStoreAsync(hosts) : null;
-        say($"Creating the cluster, profile {_options.Profile}{(lastIsWitness ? ", two members and a witness" : "")}…");
-        Cluster = await LabCluster.CreateAsync(Lab, hosts, _options.Profile, lastIsWitness, store, management: _options.Keep ? $"{Console.Address}/24" : null);
+        say($"Creating the cluster, profile {Profile}{(lastIsWitness ? ", two members and a witness" : "")}…");
+        Cluster = await LabCluster.CreateAsync(Lab, hosts, Profile, lastIsWitness, store, management: _options.Keep ? $"{Console.Address}/24" : null);
         Observer = new Observer(Lab);
         Observer.Assign("echo", Echo.Address);
         Observer.Assign("orders", Orders.Address);
@@ -287,6 +302,9 @@ internal sealed class DemoSite : IAsyncDisposable
         _declaration = await File.ReadAllTextAsync(Path.Combine(_options.Root, "samples", "demo", "demo.yaml"));
         _declaration = _declaration.Replace("/usr/lib/postgresql/15", PostgresFolder, StringComparison.Ordinal);
         _declaration = _declaration.Replace("[a, b, c]", $"[{string.Join(", ", lastIsWitness ? names[..^1] : names)}]", StringComparison.Ordinal);
+        _declaration = _declaration.Replace("10.77.0.", ServiceSubnet, StringComparison.Ordinal);
+        if (HasDefaults) _declaration = _declaration.Replace(", fence: lease", "", StringComparison.Ordinal);
+        foreach (var host in hosts.Where(host => host.SecondAddress is not null)) await Cluster.CommandAsync(host, "node", "set", host.Name, $"secondAddress={host.SecondAddress}");
         if (_shape == ClusterShape.OwnWallClocks)
         {
             var environment = string.Join(", ", WallClock.Environment.Select(variable => $"{variable.Key}: \"{variable.Value}\""));
@@ -302,7 +320,7 @@ internal sealed class DemoSite : IAsyncDisposable
 
     private static string[] StoreTrust => ["--cacert", "/var/lib/holdfast/trust/ca.crt", "--cert", "/var/lib/holdfast/trust/node.crt", "--key", "/var/lib/holdfast/trust/node.key"];
 
-    private static string PostgresFolder => Directory.EnumerateDirectories("/usr/lib/postgresql").OrderBy(path => path.Length).ThenBy(path => path, StringComparer.Ordinal).Last();
+    public static string PostgresFolder => Directory.EnumerateDirectories("/usr/lib/postgresql").OrderBy(path => path.Length).ThenBy(path => path, StringComparer.Ordinal).Last();
 
     // The database of the cluster's state, as the documents advise: TLS with the server's name checked, a password, a user of its own.
     private async Task<string> PrepareStoreAsync(IReadOnlyList<LabHost> nodes)
@@ -345,6 +363,7 @@ internal sealed class DemoSite : IAsyncDisposable
                 install -d -o postgres -g postgres -m 700 /srv/orders/postgres
                 setpriv --reuid=postgres --regid=postgres --init-groups {PostgresFolder}/bin/initdb -D /srv/orders/postgres -A trust -U postgres --no-locale -E UTF8 >/dev/null
                 echo 'host all all all trust' >>/srv/orders/postgres/pg_hba.conf
+                echo 'max_connections = 250' >>/srv/orders/postgres/postgresql.conf
                 umount /srv/orders
                 """,
             ],

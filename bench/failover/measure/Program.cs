@@ -2,6 +2,10 @@
 //
 //   bench-failover peers CHECKOUT RUNS    the peers on the same hosts, seen by the same prober, in the same kind of line
 //   bench-failover memory CHECKOUT        the product's processes in a cluster of three nodes with twenty roles
+//   bench-failover idle CHECKOUT SUBJECT     processor time and disk writes of idle nodes
+//   bench-failover stalls CHECKOUT SUBJECT   the stalls that a service survives
+//
+// SUBJECT is a timing profile, or pacemaker.
 using System.Globalization;
 using Holdfast.Bench.Failover;
 
@@ -13,7 +17,13 @@ switch (args)
     case ["memory", var checkout]:
         await Memory.PrintAsync(checkout);
         return 0;
+    case ["idle", var checkout, var subject]:
+        await Stalls.PrintIdleAsync(checkout, subject);
+        return 0;
+    case ["stalls", var checkout, var subject]:
+        await Stalls.PrintToleranceAsync(checkout, subject);
+        return 0;
     default:
-        Console.Error.WriteLine("usage: bench-failover peers CHECKOUT RUNS | memory CHECKOUT");
+        Console.Error.WriteLine("usage: bench-failover peers CHECKOUT RUNS | memory CHECKOUT | idle CHECKOUT SUBJECT | stalls CHECKOUT SUBJECT");
         return 2;
 }

@@ -17,4 +17,10 @@ internal enum ClusterShape
 
     /// <summary>Two members on a database whose commits wait for a standby, which may be promoted in its place.</summary>
     DatabaseWithStandby,
+
+    /// <summary>Three members with default settings: the default profile, and default fencing for the disk.</summary>
+    Defaults,
+
+    /// <summary>The same with a second network, which carries the services and each node's second address.</summary>
+    TwoNetworks,
 }

@@ -23,6 +23,20 @@ internal sealed record Expectation(string Text, Func<Observed, string?> Judge)
         seen.LastStop is not { } stop ? "the roles did not stop"
         : stop > seen.LeaseAndMargin ? $"the roles stopped after {stop.TotalMilliseconds:0} ms, later than lease and margin ({seen.LeaseAndMargin.TotalMilliseconds:0} ms)" : null);
 
+    /// <summary>The services keep their processes, and answer soon after the fault has ended.</summary>
+    public static Expectation RidesThrough { get; } = new("no restart; serving within 2 s of the fault's end", seen =>
+        seen.Restarts > 0 ? $"{seen.Restarts} restarts"
+        : seen.Codes.Contains("resource.failed") ? "a resource failed"
+        : seen.Outages.Max(outage => outage.FirstGood.EndedAt) - seen.Lifted is { TotalSeconds: > 2 } late ? $"serving again only after {late.TotalMilliseconds:0} ms" : null);
+
+    /// <summary>Clients notice nothing beyond the jitter of a shared machine.</summary>
+    public static Expectation NoOutage { get; } = new("no restart and no outage", seen =>
+        seen.Restarts > 0 ? $"{seen.Restarts} restarts"
+        : seen.Outages.Max(outage => outage.Duration) is { TotalMilliseconds: > 500 } gap ? $"a client waited {gap.TotalMilliseconds:0} ms" : NothingHappens.Judge(seen));
+
+    /// <summary>The roles keep running, or restart where they were.</summary>
+    public static Expectation SameOwner { get; } = new("roles stay on their owner", seen => seen.Facts.DistinctBy(fact => fact.Host).Count() > 1 ? "a role moved" : null);
+
     /// <summary>Something was told by the nodes, beside what always must be true.</summary>
     public static Expectation Tells(string text, string code) => new(text, seen => seen.Codes.Contains(code) ? null : $"no node told of {code}");
 }

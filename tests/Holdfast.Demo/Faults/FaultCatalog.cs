@@ -112,7 +112,10 @@ internal static partial class FaultCatalog
     ];
 
     /// <summary>Gets all of them.</summary>
-    public static IReadOnlyList<Fault> All { get; } = [.. Shown, .. OfNetwork(), .. OfProcesses(), .. OfStore(), .. OfDatabase(), .. OfNodes()];
+    public static IReadOnlyList<Fault> All { get; } = [.. Shown, .. OfNetwork(), .. OfProcesses(), .. OfStore(), .. OfDatabase(), .. OfNodes(), .. OfStalls(), .. OfOperations()];
+
+    /// <summary>Gets the names that <c>--faults stalls</c> stands for.</summary>
+    public static IEnumerable<string> StallNames => OfStalls().Concat(OfOperations()).Select(fault => fault.Name);
 
     /// <summary>Gets all names.</summary>
     public static IReadOnlyList<string> Names { get; } = [.. All.Select(fault => fault.Name).Distinct()];

@@ -1,4 +1,5 @@
 using Holdfast.Lab.Observation;
+using Holdfast.Lab.Probing;
 
 namespace Holdfast.Demo.Faults;
 
@@ -16,6 +17,12 @@ internal sealed record Observed
 
     /// <summary>Gets what hosts held of roles at some moment from <see cref="Struck"/> on.</summary>
     public required IReadOnlyList<OwnershipInterval> Facts { get; init; }
+
+    /// <summary>Gets how often a service was started again.</summary>
+    public required int Restarts { get; init; }
+
+    /// <summary>Gets the longest gap that the client of each role saw.</summary>
+    public required IReadOnlyList<Outage> Outages { get; init; }
 
     /// <summary>Gets the codes of what the nodes told since.</summary>
     public required IReadOnlySet<string> Codes { get; init; }

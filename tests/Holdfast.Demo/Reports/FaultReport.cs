@@ -28,6 +28,7 @@ internal sealed record FaultReport
         var (lost, owners) = (results.Max(result => result.AcknowledgedLost), results.Sum(result => result.DoubleActive));
         var failure = lost > 0 ? $"{lost} acknowledged writes were lost"
             : owners > 0 ? $"in {owners} moments two nodes owned a role"
+            : results[0].Resets > 0 ? "a host reset itself"
             : damage is not null ? damage
             : acknowledged == 0 ? "no write was acknowledged, so none could be lost" : fault.Expectation.Judge(seen);
         return new FaultReport { Fault = fault, Failure = failure, Results = results, Acknowledged = acknowledged, Redundancy = redundancy, LastStop = seen.LastStop };

@@ -28,6 +28,14 @@ internal sealed record FaultResult
     /// <summary>Gets in how many moments two nodes held something of the role.</summary>
     public required int DoubleActive { get; init; }
 
+    /// <summary>Gets how often the role's service was started again, on any node.</summary>
+    public int Restarts { get; init; }
+
+    /// <summary>Gets how many hosts reset themselves.</summary>
+    public int Resets { get; init; }
+
+    public string Profile { get; init; } = "";
+
     public required int Run { get; init; }
 
     public string ToJson() => JsonSerializer.Serialize(this, ResultJson.Default.FaultResult);

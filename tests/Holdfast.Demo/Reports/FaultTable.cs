@@ -27,10 +27,10 @@ internal static class FaultTable
         var version = typeof(FaultTable).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+');
         var commit = version.Length > 1 ? $", commit {version[1][..Math.Min(10, version[1].Length)]}" : "";
         var text = new StringBuilder(before).AppendLine(Begin(options.Store))
-            .AppendLine(CultureInfo.InvariantCulture, $"Made {TimeProvider.System.GetUtcNow():yyyy-MM-dd HH:mm} UTC with version {version[0]}{commit}, on {Environment.ProcessorCount} cores (load {load} before it began), profile {options.Profile}: {reports.Count} faults, {reports.Count(report => report.Failure is not null)} of them otherwise than expected.")
+            .AppendLine(CultureInfo.InvariantCulture, $"Made {TimeProvider.System.GetUtcNow():yyyy-MM-dd HH:mm} UTC with version {version[0]}{commit}, on {Environment.ProcessorCount} cores (load {load} before it began): {reports.Count} faults, {reports.Count(report => report.Failure is not null)} of them otherwise than expected.")
             .AppendLine()
-            .AppendLine("| fault | what was done | echo: worst gap | orders: worst gap | acknowledged / lost | two owners | redundant after | expected | verdict |")
-            .AppendLine("| --- | --- | --: | --: | --: | --: | --: | --- | --- |");
+            .AppendLine("| fault | what was done | profile | restarts / resets | echo: worst gap | orders: worst gap | acknowledged / lost | two owners | redundant after | expected | verdict |")
+            .AppendLine("| --- | --- | --- | --: | --: | --: | --: | --: | --: | --- | --- |");
         foreach (var report in reports) text.AppendLine(Row(report));
         text.AppendLine().AppendLine("Without a meaning with this store, and so not made:").AppendLine();
         foreach (var name in FaultCatalog.Names)
@@ -53,8 +53,8 @@ internal static class FaultTable
     private static string Row(FaultReport report)
     {
         var expected = report.Fault.Expectation.Text + (report.Fault.Expectation == Expectation.StopsInTime && report.LastStop is { } stop ? $" (all stopped after {Milliseconds(stop)})" : "");
-        var measured = report.Results.Count == 0 ? "| - | - | - | - | -"
-            : $"| {Gap("echo")} | {Gap("orders")} | {report.Acknowledged} / {report.Results.Max(result => result.AcknowledgedLost)} | {report.Results.Sum(result => result.DoubleActive)} | {Seconds(report.Redundancy!.Value)}";
+        var measured = report.Results.Count == 0 ? "| - | - | - | - | - | - | -"
+            : $"| {report.Results[0].Profile} | {report.Results.Sum(result => result.Restarts)} / {report.Results[0].Resets} | {Gap("echo")} | {Gap("orders")} | {report.Acknowledged} / {report.Results.Max(result => result.AcknowledgedLost)} | {report.Results.Sum(result => result.DoubleActive)} | {Seconds(report.Redundancy!.Value)}";
         return $"| {report.Fault.Name} | {Cell(report.Fault.Summary)} {measured} | {expected} | {(report.Failure is { } failure ? $"**otherwise**: {Cell(failure)}" : "as expected")} |";
 
         string Gap(string role) => Milliseconds(TimeSpan.FromMilliseconds(report.Results.First(result => result.Role == role).OutageMs));

@@ -9,7 +9,7 @@ internal static class ResultTable
     public static void Print(IReadOnlyList<FaultResult> results, IAnsiConsole console)
     {
         var table = new Table().Border(TableBorder.Rounded);
-        foreach (var (title, isNumber) in new[] { ("fault", false), ("role", false), ("client's outage", true), ("detection", true), ("takeover", true), ("acknowledged lost", true), ("double active", true) })
+        foreach (var (title, isNumber) in new[] { ("fault", false), ("profile", false), ("role", false), ("client's outage", true), ("detection", true), ("takeover", true), ("restarts", true), ("resets", true), ("acknowledged lost", true), ("double active", true) })
         {
             var column = new TableColumn(title);
             table.AddColumn(isNumber ? column.RightAligned() : column);
@@ -19,10 +19,13 @@ internal static class ResultTable
         {
             table.AddRow(
                 group.Key.Fault,
+                group.First().Profile,
                 group.Key.Role,
                 Summary(group.Select(result => (double?)result.OutageMs)),
                 Summary(group.Select(result => result.DetectionMs)),
                 Summary(group.Select(result => result.TakeoverMs)),
+                $"{group.Sum(result => result.Restarts)}",
+                Count(group.Sum(result => result.Resets)),
                 Count(group.Sum(result => result.AcknowledgedLost)),
                 Count(group.Sum(result => result.DoubleActive)));
         }

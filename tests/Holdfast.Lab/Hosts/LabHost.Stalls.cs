@@ -1,3 +1,4 @@
+using Holdfast.Lab.Disks;
 using Holdfast.Lab.Linux;
 
 namespace Holdfast.Lab.Hosts;
@@ -51,6 +52,22 @@ public sealed partial class LabHost
 
     /// <summary>Lets I/O to the state disk continue.</summary>
     public void ResumeStateDisk() => _doors[0].GoOn();
+
+    /// <summary>Makes all I/O to the shared disks wait, until the host resets or loses power.</summary>
+    public void StallSharedDisks()
+    {
+        _doors[1..].ForEach(door => door.Halt());
+        _ = CutDisksOnResetAsync(InitId, [.. _doors]);
+    }
+
+    // A real reset drops pending I/O. Here process 1 would wait for it, so the disks are cut once that is exiting.
+    private async Task CutDisksOnResetAsync(int init, DiskDoor[] doors)
+    {
+        while (ProcFs.CommandLine(init).Length > 0)
+            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System);
+        if (IsOn && InitId == init)
+            await Task.WhenAll(doors.Select(door => door.CutAsync()));
+    }
 
     private void SignalStore(Signal signal)
     {

@@ -54,6 +54,10 @@ public sealed class Observer : IDisposable
     /// <summary>Counts the moments in which two hosts held something of a role.</summary>
     public int DoubleActive(string role) => FindDouble(role).Count;
 
+    /// <summary>Counts how often a unit, such as <c>web/service</c>, was started on any host in a period. A thaw is no start.</summary>
+    public int Starts(string unit, TimeSpan from, TimeSpan to) =>
+        Facts.Where(fact => fact.InitOf == unit).DistinctBy(fact => fact.Name).Count(fact => fact.From > from && fact.From <= to);
+
     /// <inheritdoc/>
     public void Dispose()
     {

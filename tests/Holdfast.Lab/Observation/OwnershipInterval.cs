@@ -24,6 +24,9 @@ public sealed record OwnershipInterval(string Role, string Host, OwnershipKind K
 {
     /// <summary>Gets the epoch that a process carries.</summary>
     public string? Epoch { get; init; }
+
+    /// <summary>Gets the unit whose process 1 this is; every start of a unit has one. Null for all other facts.</summary>
+    public string? InitOf { get; init; }
 }
 
 /// <summary>A time in which more than one host held something of a role.</summary>

@@ -112,7 +112,8 @@ internal sealed class ProcessWatch : IFactWatch
 
         seen.IsRole = true;
         var name = $"{id}";
-        _log.Begin(new OwnershipInterval(role, host.Name, OwnershipKind.Process, name, seen.Start, To: null) { Epoch = variables.GetValueOrDefault("HOLDFAST_EPOCH") });
+        var initOf = ProcFs.IdInOwnNamespace(id) == "1" ? variables.GetValueOrDefault("HOLDFAST_UNIT") : null;
+        _log.Begin(new OwnershipInterval(role, host.Name, OwnershipKind.Process, name, seen.Start, To: null) { Epoch = variables.GetValueOrDefault("HOLDFAST_EPOCH"), InitOf = initOf });
         _loop.Add(handle, EventLoop.Readable, () =>
         {
             _log.End(host.Name, OwnershipKind.Process, name, BootClock.Now);
