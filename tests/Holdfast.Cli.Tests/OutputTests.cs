@@ -48,7 +48,7 @@ public sealed class OutputTests : IAsyncLifetime
     {
         var asked = await CommandLineRun.OfAsync(["snapshots", "--vault", _scratch.Vault], input: "secret\n", canAskSecret: true);
 
-        Assert.Equal((0, "Password of the vault: \n"), (asked.Exit, asked.Error));
+        Assert.Equal((0, "Vault password: \n"), (asked.Exit, asked.Error));
     }
 
     [Fact]
