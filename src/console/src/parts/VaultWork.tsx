@@ -194,7 +194,9 @@ function Choice({ label, placeholder, known, value, onChange }: { label: string;
 function RepairDialog({ vault, onClose }: { vault: string; onClose: () => void }) {
   const [part, setPart] = useState('index');
   const [packs, setPacks] = useState<string[]>([]);
-  const body = part === 'packs' ? (packs.length > 0 ? { part, packs } : null) : { part };
+  const [snapshots, setSnapshots] = useState<string[]>([]);
+  const removal = part === 'snapshots' && snapshots.length > 0 ? { snapshots, all: true } : {};
+  const body = part === 'packs' ? (packs.length > 0 ? { part, packs } : null) : { part, ...removal };
   return (
     <WorkDialog vault={vault} what="repair" title={`Repair ${vault}`} verb="Repair" rehearsed danger body={body} onClose={onClose}>
       <Radio.Group label="Part to repair (in this order)" value={part} onChange={setPart}>
@@ -205,6 +207,15 @@ function RepairDialog({ vault, onClose }: { vault: string; onClose: () => void }
         </Stack>
       </Radio.Group>
       {part === 'packs' && <Choice label="Damaged packs" placeholder="pack IDs from a vault check" known={[]} value={packs} onChange={setPacks} />}
+      {part === 'snapshots' && (
+        <Choice
+          label="Damaged snapshots to remove permanently (optional)"
+          placeholder="snapshot IDs from a vault check"
+          known={[]}
+          value={snapshots}
+          onChange={setSnapshots}
+        />
+      )}
     </WorkDialog>
   );
 }
