@@ -54,6 +54,25 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
     }
 
     [Fact]
+    public async Task A_damaged_snapshot_is_removed_by_id_and_a_mistyped_tag_removes_nothing()
+    {
+        await using var vault = await WithSnapshotsAsync("torn", 2);
+        var directory = Path.Combine(vault.Location, "snapshots");
+        var files = Directory.GetFiles(directory);
+        File.Delete(files[0]);
+        await File.WriteAllTextAsync(files[0], "");
+        string[] snapshots = [Path.GetFileName(files[0])];
+        var keep = new { tag = "montly" };
+
+        await EndOfAsync(await dev.Admin.PostAsync("vaults/torn/repair", new { part = "snapshots", snapshots, all = true }));
+        var preview = await dev.Admin.RefusedAsync(HttpMethod.Post, "vaults/torn/forget", new { keep, dryRun = true });
+        await EndOfAsync(await dev.Admin.PostAsync("vaults/torn/forget", new { keep, delay = "0s" }), state: "failed");
+
+        Assert.Equal((HttpStatusCode.BadRequest, "forget.removes-all"), preview);
+        Assert.Equal(files[1..], Directory.GetFiles(directory));
+    }
+
+    [Fact]
     public async Task A_password_is_added_used_and_the_old_one_removed_and_no_record_has_it()
     {
         await using var vault = await WithSnapshotsAsync("keyring", 1);
