@@ -22,26 +22,37 @@ public static class KeepPlanner
 
         List<KeepDecision> decisions = [.. list.TakeWhile(snapshot => snapshot.Time > now).Select(snapshot => new KeepDecision(snapshot, ["its time is still to come"]))];
         var past = list[decisions.Count..];
-        var complete = past.FindAll(IsComplete);
         var matches = Match(past, rules);
-        var completeMatches = Match(complete, rules);
-        var completeSeen = 0;
+        var reasons = matches.ConvertAll(match => match.ToList());
+        KeepAmong(IsComplete, "last complete snapshot", "among complete ones");
+        // Also per source: with one file that is never readable, or one source that is gone, no snapshot is complete.
+        foreach (var source in past.SelectMany(snapshot => snapshot.Facts.MissedSources).Distinct())
+        {
+            KeepAmong(
+                snapshot => !snapshot.Facts.MissedSources.Contains(source),
+                "last snapshot before a source was missed",
+                "among those that have the source");
+        }
+
         foreach (var (number, snapshot) in past.Index())
         {
-            List<string> reasons = snapshot.IsHeld() ? ["legal hold"] : [];
-            if (IsComplete(snapshot))
-            {
-                if (completeSeen == 0 && number > 0)
-                    reasons.Add("last complete snapshot");
-                else if (matches[number].Count == 0)
-                    reasons.AddRange(completeMatches[completeSeen].Select(rule => $"{rule} (among complete ones)"));
-                completeSeen++;
-            }
-
-            decisions.Add(new(snapshot, [.. reasons, .. matches[number]]) { MatchesRule = matches[number].Count > 0 });
+            if (snapshot.IsHeld()) reasons[number].Insert(0, "legal hold");
+            decisions.Add(new(snapshot, reasons[number]) { MatchesRule = matches[number].Count > 0 });
         }
 
         return decisions;
+
+        // Applies the rules to the good snapshots alone, and keeps the newest of them if a worse one follows it.
+        void KeepAmong(Func<Snapshot, bool> isGood, string lastReason, string qualifier)
+        {
+            var good = Enumerable.Range(0, past.Count).Where(number => isGood(past[number])).ToList();
+            foreach (var (number, matched) in good.Zip(Match(good.ConvertAll(index => past[index]), rules)))
+            {
+                if (reasons[number].Count > 0) continue;
+                if (number == good[0] && number > 0) reasons[number].Add(lastReason);
+                else reasons[number].AddRange(matched.Select(rule => $"{rule} ({qualifier})"));
+            }
+        }
     }
 
     private static bool IsComplete(Snapshot snapshot) =>

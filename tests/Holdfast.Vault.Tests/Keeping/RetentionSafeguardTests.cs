@@ -33,6 +33,24 @@ public sealed class RetentionSafeguardTests
     }
 
     [Fact]
+    public void A_missed_source_keeps_its_history_even_if_no_snapshot_is_complete()
+    {
+        var newestFirst = Enumerable
+            .Range(0, 6)
+            .Select(age =>
+                Some.Snapshot(age, Some.Noon.AddDays(-age)) with
+                {
+                    Paths = ["/etc", "/gone", "/srv"],
+                    Facts = new() { IsIncomplete = true, MissedSources = age < 3 ? ["/gone", "/srv"] : ["/gone"] },
+                }
+            );
+
+        var decisions = KeepPlanner.Decide(newestFirst, new() { Last = 2 }, Some.Noon);
+
+        Assert.Equal([true, true, false, true, true, false], decisions.Select(decision => decision.Keep));
+    }
+
+    [Fact]
     public void A_snapshot_kept_only_by_a_safeguard_does_not_excuse_a_mistyped_tag()
     {
         Snapshot[] all =
