@@ -90,7 +90,7 @@ internal sealed record PlannedToStay(PlannedSnapshot Snapshot, string[] Reasons)
 
 internal sealed record PlannedGroup(PlannedToStay[] Keep, PlannedSnapshot[] Remove);
 
-internal sealed record ForgetPlanned(PlannedGroup[] Groups);
+internal sealed record ForgetPlanned(PlannedGroup[] Groups, string[]? Warnings = null);
 
 internal sealed record PrunePlanned(long Freed, long UnusedAfter);
 

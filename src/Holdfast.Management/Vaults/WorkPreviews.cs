@@ -17,7 +17,7 @@ internal static class WorkPreviews
                select new JudgedSnapshot(judged.Snapshot.Id, judged.Snapshot.Time, judged.Snapshot.Hostname, judged.Snapshot.Paths, judged.Reasons is not null, judged.Reasons ?? []),
         ];
         var gone = all.Count(snapshot => !snapshot.Stays);
-        return new(null, null, gone == 0 ? $"None of {all.Count} snapshots would be forgotten. {Nothing}" : $"{gone} of {all.Count} snapshots would be forgotten. {Nothing}", Snapshots: all, Figures: new Dictionary<string, long> { ["snapshots"] = all.Count, ["forgotten"] = gone });
+        return new(null, null, gone == 0 ? $"None of {all.Count} snapshots would be forgotten. {Nothing}" : $"{gone} of {all.Count} snapshots would be forgotten. {Nothing}", Snapshots: all, Found: plan.Warnings, Figures: new Dictionary<string, long> { ["snapshots"] = all.Count, ["forgotten"] = gone });
     }
 
     public static VaultWorkAnswer Of(PrunePlanned plan) =>

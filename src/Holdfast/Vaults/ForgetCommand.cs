@@ -42,7 +42,8 @@ internal static class ForgetCommand
                     ? PlanByName(run, inventory, choice, chosen, run.Get(delay))
                     : DatabaseForget.ByRules(inventory.Readable, choice.Read(run), SnapshotGrouping.Parse(run.Get(groupBy)), rules, run.Surroundings.Time.GetUtcNow(), run.Get(delay));
                 if (chosen.Length > 0 && !rules.IsEmpty) run.Report.Warn("Keep rules do not apply to snapshots given by name.");
-                foreach (var warning in ForgetPlanner.Warnings(plan, rules)) run.Report.Warn(warning);
+                List<string> warnings = [.. ForgetPlanner.Warnings(plan, rules)];
+                foreach (var warning in warnings) run.Report.Warn(warning);
                 if (!run.Get(dryRun)) await CarryOutAsync(vault, plan, cancellationToken);
                 PruneStatistics? pruned = null;
                 try
@@ -55,7 +56,7 @@ internal static class ForgetCommand
                 }
                 finally
                 {
-                    Show(run, plan, run.Get(dryRun), pruned); // The snapshots are gone even if prune fails.
+                    Show(run, plan, run.Get(dryRun), pruned, warnings); // The snapshots are gone even if prune fails.
                 }
             });
     }
@@ -110,11 +111,11 @@ internal static class ForgetCommand
         });
     }
 
-    private static void Show(Invocation run, ForgetPlan plan, bool dryRun, PruneStatistics? pruned)
+    private static void Show(Invocation run, ForgetPlan plan, bool dryRun, PruneStatistics? pruned, List<string> warnings)
     {
         var line = new ForgetLine(dryRun,
             [.. plan.Groups.Select(group => new ForgetGroupLine(group.Key.ToString(), [.. group.Decisions.Where(decision => decision.Keep).Select(decision => new KeptLine(SnapshotLine.Of(decision.Snapshot), decision.Reasons))], [.. group.Decisions.Where(decision => !decision.Keep).Select(decision => SnapshotLine.Of(decision.Snapshot))]))],
-            [.. plan.Forget.Select(snapshot => snapshot.Id), .. plan.Damaged.Select(file => file.Name)], [.. plan.Purge.Select(snapshot => snapshot.Id)], plan.DeleteAfter, pruned);
+            [.. plan.Forget.Select(snapshot => snapshot.Id), .. plan.Damaged.Select(file => file.Name)], [.. plan.Purge.Select(snapshot => snapshot.Id)], plan.DeleteAfter, pruned, warnings);
         run.Report.Result(line, KeepingJson.Default.ForgetLine, _ =>
         {
             foreach (var group in plan.Groups)

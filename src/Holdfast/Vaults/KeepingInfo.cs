@@ -26,7 +26,8 @@ internal sealed record SnapshotGroupLine(string Group, IReadOnlyList<SnapshotLin
 internal sealed record SnapshotChange(string Change, string Before, string? After);
 
 /// <summary>What forget did or would do.</summary>
-internal sealed record ForgetLine(bool DryRun, IReadOnlyList<ForgetGroupLine> Groups, IReadOnlyList<string> Forgotten, IReadOnlyList<string> Purged, DateTimeOffset? DeleteAfter, PruneStatistics? Prune);
+internal sealed record ForgetLine(bool DryRun, IReadOnlyList<ForgetGroupLine> Groups, IReadOnlyList<string> Forgotten, IReadOnlyList<string> Purged, DateTimeOffset? DeleteAfter, PruneStatistics? Prune,
+    IReadOnlyList<string> Warnings);
 
 internal sealed record ForgetGroupLine(string Group, IReadOnlyList<KeptLine> Keep, IReadOnlyList<SnapshotLine> Remove);
 

@@ -25,6 +25,8 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
         var preview = await dev.Admin.PostAsync("vaults/second/forget", new { keep = new { last = "1" }, dryRun = true });
         var judged = preview.GetProperty("snapshots").EnumerateArray().ToList();
         Assert.Equal([true, false, false], judged.Select(snapshot => snapshot.GetProperty("stays").GetBoolean()));
+        var typo = await dev.Admin.PostAsync("vaults/second/forget", new { keep = new { last = "1", tag = "montly" }, dryRun = true });
+        Assert.Contains("'montly'", typo.GetProperty("found")[0].GetString(), StringComparison.Ordinal);
         Assert.Equal(3, await CountAsync("second"));
         Assert.Equal((HttpStatusCode.BadRequest, "forget.invalid"), await dev.Admin.RefusedAsync(HttpMethod.Post, "vaults/second/forget", new { keep = new { } }));
 
