@@ -21,7 +21,7 @@ public static class PolicyCompiler
         var problems = PolicyValidator.Validate(policy).ToList();
         var warnings = new List<PolicyProblem>();
         foreach (var stranger in policy.Vaults.Where(name => !string.IsNullOrWhiteSpace(name) && vaults.All(vault => vault.Name != name)))
-            problems.Add(new("vaults", $"names '{stranger}', which nobody made known: {(vaults.Count == 0 ? $"holdfast vault set {stranger} location=… passwordFile=…" : NearestName.Sentence("vault", stranger, vaults.Select(vault => vault.Name)))}"));
+            problems.Add(new("vaults", $"vault '{stranger}' is not registered: {(vaults.Count == 0 ? $"holdfast vault set {stranger} location=… passwordFile=…" : NearestName.Sentence("vault", stranger, vaults.Select(vault => vault.Name)))}"));
         if (problems.Count > 0) return new(policy.Name, [.. problems], [], [], []);
 
         var (things, untold) = ThingResolver.Resolve(policy, inventory, problems, warnings);
@@ -107,7 +107,7 @@ public static class PolicyCompiler
         foreach (var problem in read.Problems.Where(problem => draft.Thing?.Node is null || !problem.Path.EndsWith(".possible-owners", StringComparison.Ordinal))) problems.Add(new(JobFields.Of(draft.Purpose, problem.Path), problem.Message));
         if (!read.Problems.IsEmpty) return;
         if (!jobs.TryAdd(name, new PolicyJob(name, draft.Purpose, draft.Thing?.Key, draft.Vault, text, read.Roles.Single())))
-            problems.Add(new("things", $"has {draft.Thing?.Key ?? draft.Vault}, whose job would be called {name} like another's; rename the policy.")); // One in four thousand million.
+            problems.Add(new("things", $"the job for {draft.Thing?.Key ?? draft.Vault} would have the duplicate name {name}; rename the policy.")); // One in four thousand million.
     }
 
     /// <summary>Rules that count would let log go between two bases, and with it every point in time after it.</summary>
@@ -115,7 +115,7 @@ public static class PolicyCompiler
     {
         if (things.FirstOrDefault(thing => thing.Server?.Spool is not null) is not { } database) return;
         foreach (var rule in policy.Retention.Keep.Keys.Where(rule => rule != "within"))
-            problems.Add(new($"retention.keep.{rule}", $"is for snapshots that stand alone; of {database.Key} the log is kept too, which only 'within' keeps without holes. Use within, or a policy of its own for databases."));
+            problems.Add(new($"retention.keep.{rule}", $"would leave gaps in the WAL archive of {database.Key}. Use 'within', or a separate policy for databases."));
     }
 
     private sealed record Draft(string Purpose, ProtectedThing? Thing, string Vault, JobText Text);

@@ -22,7 +22,7 @@ public static class JobSignals
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed) is { State: JobState.Failed } failed)
             {
                 signals.Add(Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} failed{(failed.Node is { } node ? $" on {node}" : "")}.", failed.Reason,
-                    $"See 'holdfast job show {job.Name}' and its log; when the cause is mended: 'holdfast job run {job.Name}'."));
+                    $"Check 'holdfast job show {job.Name}' and the job's log, fix the cause, then run 'holdfast job run {job.Name}'."));
             }
 
             // Raised as a job failure, so that rule sets that are already saved report it too.
@@ -36,8 +36,8 @@ public static class JobSignals
             // A run that somebody did later makes up for one that nobody could start.
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed or JobState.Missed) is { State: JobState.Missed } missed)
             {
-                signals.Add(Signal(job, AlertTrigger.JobMissed, $"Job {job.Name} missed its run of {missed.Due.UtcDateTime:yyyy-MM-dd HH:mm} UTC.", missed.Reason,
-                    $"See why no node could start it: 'holdfast role explain {job.Name}'; to make up for it: 'holdfast job run {job.Name}'."));
+                signals.Add(Signal(job, AlertTrigger.JobMissed, $"Job {job.Name} missed the run scheduled for {missed.Due.UtcDateTime:yyyy-MM-dd HH:mm} UTC.", missed.Reason,
+                    $"Run 'holdfast role explain {job.Name}' to see why it did not start, and 'holdfast job run {job.Name}' to run it now."));
             }
         }
 
