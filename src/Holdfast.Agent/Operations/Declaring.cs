@@ -53,6 +53,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         if (ClientOwners.Validate(changed.Select(role => role.After), view).ToList() is { Count: > 0 } misplaced) throw DeclarationErrors.Of(misplaced);
         if (changed.SelectMany(role => JobProblems(role.After)).ToList() is { Count: > 0 } unfit) throw DeclarationErrors.Of(unfit);
         foreach (var role in changed) RecordFormat.Require(role.After, operations.Format, $"Role {role.After.Name}"); // Also when it is only asked what would change; and before nodes of an older build are asked, to whom it would be a mistake.
+        foreach (var role in changed) RecordFormat.Require(EmptySourceSetting.Of(role.After), operations.Format, $"Job {role.After.Name}");
         if (changed.Count > 0) await CheckOnNodesAsync(yaml, view, [.. changed.Select(role => role.After)], cancellationToken);
         if (!dryRun && changed.Count + changedCalendars.Count > 0) await operations.DeclareAsync([.. changed.Select(role => (role.After, role.Revision))], cancellationToken, changedCalendars);
         return new ApplyResponse(

@@ -22,6 +22,9 @@ public sealed record RestoreRequest
     /// <value>The default is null: nowhere.</value>
     public DeleteScope? DeleteIn { get; init; }
 
+    /// <summary>Gets the directories that must not replace a symlink: the backup may have read them through it.</summary>
+    public IReadOnlySet<string> SourceDirectories { get; init; } = new HashSet<string>();
+
     /// <summary>Gets whether the files are read back and compared.</summary>
     public bool Verify { get; init; }
 

@@ -196,10 +196,12 @@ internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, Res
         var found = frame.Parent!.IsNew ? null : target?.TryStat(frame.Path);
         if (found is { Type: not NodeType.Directory })
         {
-            if (!frame.IsSelected)
+            var isLinkedSource = found.Value.Type == NodeType.SymbolicLink && request.SourceDirectories.Contains(ByteText.ToRecorded(frame.SnapshotPath));
+            if (!frame.IsSelected || isLinkedSource)
             {
                 throw new LinuxError(LinuxError.NotDirectory, "mkdir",
-                    $"its parent '{ByteText.ToPrintable(frame.SnapshotPath)}' is a symlink or file in the target and was not selected. Restore to the real directory instead");
+                    $"'{ByteText.ToPrintable(frame.SnapshotPath)}' is a symlink or file in the target and was not replaced. "
+                    + "To restore through a symlink, run 'holdfast restore SNAPSHOT:DIR --target LINK/'");
             }
 
             log.Tell(frame.SnapshotPath, RestoreActionKind.Update, 0);

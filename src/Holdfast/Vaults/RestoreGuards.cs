@@ -2,7 +2,10 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Workers;
+using Holdfast.Protection.Patterns;
+using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -16,7 +19,21 @@ internal sealed class RestoreGuards
     public Option<bool> NoOverwrite { get; } =
         new("--no-overwrite") { Description = "Fail without changing anything if a file would be overwritten." };
 
-    public static void WarnIfIncomplete(Invocation run, Snapshot snapshot)
+    /// <summary>Returns the sources and their parents that lie in the target, as paths below it.</summary>
+    public static HashSet<string> SourceDirectoriesIn(string target, Snapshot snapshot)
+    {
+        var top = ByteText.ToRecorded(BytePaths.Absolute(target)).TrimEnd('/');
+        return
+        [
+            .. from source in snapshot.Paths
+            from path in PathParts.SelfAndAncestors(PathParts.Clean("/" + source))
+            where PathParts.IsIn(path, top)
+            select path[top.Length..],
+        ];
+    }
+
+    /// <summary>Warns of an incomplete snapshot. One that missed all its data must be named by its ID.</summary>
+    public static void CheckCompleteness(Invocation run, SnapshotChoice choice, Snapshot snapshot)
     {
         if (!snapshot.Facts.IsIncomplete)
             return;
@@ -24,6 +41,16 @@ internal sealed class RestoreGuards
         var cause = snapshot.Facts.MissedSources is { Count: > 0 } missed
             ? $"it has no data from {NameText.ForPeople(string.Join(", ", missed))}"
             : "its backup could not read some files";
+        if (choice.Name == "latest" && snapshot.Facts is { MissedSources.Count: > 0, UsedBytes: 0 })
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "restore.latest-empty",
+                $"The latest snapshot, {snapshot.ShortId}, is from a failed backup: {cause}.",
+                "Nothing was changed. Choose a snapshot ID from 'holdfast snapshots'."
+            );
+        }
+
         run.Report.Warn($"Snapshot {snapshot.ShortId} is incomplete: {cause}. 'holdfast snapshots' lists the others.");
     }
 

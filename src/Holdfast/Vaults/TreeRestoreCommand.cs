@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Protection.Backups;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
 using Holdfast.Protection.Volumes;
@@ -42,7 +43,7 @@ internal static class TreeRestoreCommand
                 var vault = await opened.LockedAsync(run, cancellationToken);
                 var choice = SnapshotChoice.Parse(run.Get(snapshot));
                 var found = await SnapshotFiles.FindAsync(vault, choice, filter.Read(run), LockedVault.LeftOut(run), cancellationToken);
-                RestoreGuards.WarnIfIncomplete(run, found);
+                RestoreGuards.CheckCompleteness(run, choice, found);
                 var display = new RunDisplay(run);
                 // A path in it asks for the files that it consists of.
                 if (choice.Path.Length == 0 && await ImageSnapshot.FindAsync(vault, found, cancellationToken) is { } image)
@@ -56,17 +57,23 @@ internal static class TreeRestoreCommand
                     return;
                 }
 
+                FileIssue? firstIssue = null;
                 var request = new RestoreRequest
                 {
                     Tree = await TreeRestore.FindAsync(vault, found.Tree, choice.Path, cancellationToken),
                     Target = run.Get(target),
+                    SourceDirectories = RestoreGuards.SourceDirectoriesIn(run.Get(target), found),
                     Selection = new()
                     {
                         Excludes = new(run.Get(excludes)), ExcludesIgnoringCase = new(run.Get(excludesIgnoringCase), ignoreCase: true),
                         Includes = new(run.Get(includes)), IncludesIgnoringCase = new(run.Get(includesIgnoringCase), ignoreCase: true),
                     },
                     DryRun = run.Get(dryRun), DeleteIn = run.Get(delete) ? await DeleteScope.FindAsync(vault, found, choice.Path, run.Get(target), cancellationToken) : null, Verify = run.Get(verify), Sparse = !run.Get(noSparse),
-                    OnIssue = display.Issue,
+                    OnIssue = issue =>
+                    {
+                        firstIssue ??= issue;
+                        display.Issue(issue);
+                    },
                     OnAction = run.Get(dryRun) ? action => display.Line(() => Tell(run, action)) : null,
                 };
                 if (request.DeleteIn is not null) guards.ConfirmDelete(run, found, request.DryRun);
@@ -83,7 +90,8 @@ internal static class TreeRestoreCommand
                 var result = await display.WhileAsync(() => restore.RunAsync(request, cancellationToken), restore.Meter.Read);
                 ReportUnmatched(run, found, request, result);
                 Summarise(run, found, result, request, run.Surroundings.Time.GetElapsedTime(started));
-                if (result.Failures > 0) throw new HoldfastException(ErrorKind.Conflict, "restore.incomplete", $"The restore had {(result.Failures == 1 ? "1 error" : $"{result.Failures} errors")}.", "See the warnings above; the rest is restored.");
+                if (result.Failures > 0) throw new HoldfastException(ErrorKind.Conflict, "restore.incomplete", $"The restore had {(result.Failures == 1 ? "1 error" : $"{result.Failures} errors")}.",
+                    NameText.ForPeople($"Other files are not affected. First error: {firstIssue!.Path}: {firstIssue.Message}"));
             });
     }
 
@@ -102,8 +110,9 @@ internal static class TreeRestoreCommand
     }
 
     // On the summary line itself, because a job reports only the last lines of output.
-    private static string SideEffects(RestoreResult result) =>
-        (result.Overwritten > 0 ? $"; overwritten: {result.Overwritten}" : "")
+    private static string SideEffects(Snapshot snapshot, RestoreResult result) =>
+        (snapshot.Facts.IsIncomplete ? "; the snapshot is incomplete" : "")
+        + (result.Overwritten > 0 ? $"; overwritten: {result.Overwritten}" : "")
         + (result.Deleted > 0 ? $"; deleted: {result.Deleted}" : "")
         + (result.Preserved > 0 ? $"; kept because the backup skipped them: {result.Preserved}" : "")
         + (result.Unmatched.Count > 0 ? $"; not found: {NameText.ForPeople(string.Join(", ", result.Unmatched))}" : "");
@@ -118,11 +127,11 @@ internal static class TreeRestoreCommand
     private static void Summarise(Invocation run, Snapshot snapshot, RestoreResult result, RestoreRequest request, TimeSpan elapsed)
     {
         var line = new RestoreSummaryLine("summary", snapshot.Id, result.Files, result.Bytes, result.WrittenBytes, result.Deleted, result.VerifiedFiles, result.Failures, elapsed.TotalSeconds, request.DryRun,
-            result.Overwritten, result.Preserved, [.. result.Unmatched.Select(ByteText.ToPrintable)]);
+            result.Overwritten, result.Preserved, [.. result.Unmatched.Select(ByteText.ToPrintable)], snapshot.Facts.IsIncomplete);
         run.Report.Result(line, RunLinesJson.Default.RestoreSummaryLine, _ =>
         {
-            if (request.DryRun) run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Would restore {result.Files} files, {SizeText.Format(result.Bytes)}{SideEffects(result)}. Dry run: nothing was written."));
-            else run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Restored {result.Files} files, {SizeText.Format(result.Bytes)} ({SizeText.Format(result.WrittenBytes)} written) of {snapshot.ShortId} to {run.Report.Name(request.Target)} in {elapsed:h\\:mm\\:ss\\.f}{SideEffects(result)}."));
+            if (request.DryRun) run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Would restore {result.Files} files, {SizeText.Format(result.Bytes)}{SideEffects(snapshot, result)}. Dry run: nothing was written."));
+            else run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Restored {result.Files} files, {SizeText.Format(result.Bytes)} ({SizeText.Format(result.WrittenBytes)} written) of {snapshot.ShortId} to {run.Report.Name(request.Target)} in {elapsed:h\\:mm\\:ss\\.f}{SideEffects(snapshot, result)}."));
             if (request.Verify && !request.DryRun) run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Verified {result.VerifiedFiles} files."));
         });
     }

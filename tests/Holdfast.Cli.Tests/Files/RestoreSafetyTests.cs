@@ -177,6 +177,32 @@ public sealed class RestoreSafetyTests : FileCommandTest
     }
 
     [Fact]
+    public async Task A_followed_symlink_is_not_replaced_and_can_be_restored_through()
+    {
+        var link = File.CreateSymbolicLink(Scratch["link"], "data").FullName;
+        await SucceedsAsync("backup", link + "/");
+        File.Delete($"{Data}/a");
+
+        await FailsAsync("restore.incomplete", "restore", $"latest:{Scratch.Folder}", "--target", Scratch.Folder);
+        await SucceedsAsync("restore", $"latest:{link}", "--target", link + "/");
+
+        Assert.Equal(["a"], FilesIn("data"));
+    }
+
+    [Fact]
+    public async Task A_latest_snapshot_that_missed_everything_does_not_truncate_a_file()
+    {
+        await FailsAsync("backup.source-empty", "backup", "--stdin", "--stdin-filename", "a");
+
+        await FailsAsync("restore.latest-empty", "restore", "latest", "--target", Data);
+        await FailsAsync("restore.latest-empty", "dump", "latest", "/a", "--target", $"{Data}/a");
+        var byId = await SucceedsAsync("restore", FilesIn("vault/snapshots")[0], "--target", Scratch["out"]);
+
+        Assert.Equal("one", await File.ReadAllTextAsync($"{Data}/a"));
+        Assert.Contains("the snapshot is incomplete", byId.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_selection_that_matches_nothing_is_reported()
     {
         await SucceedsAsync("backup", Data);

@@ -119,6 +119,7 @@ internal static class ConfigurationReference
         | `node` | The node, or a pattern. On its own it protects the whole node. | every node that has the item |
         | `with` | The role that the item moves with. | none |
         | `exclude` | Patterns to exclude. | none |
+        | `allow-empty` | `on` accepts a source that has become empty, is fully excluded or is only a symlink. | `off` |
         | `file-systems` | Match only volumes with these file systems. | any |
         | `server` | For a database outside the inventory: `engine`, `data`, `spool`, `user`, `socket`. | none |
 
