@@ -64,7 +64,7 @@ internal sealed partial class NodeShutdown(
         var owned = view.Placements.Values.Select(placement => placement.Value).Where(placement => !placement.IsFree);
 
         // The other nodes need this node's vote to keep their leases while their roles stop.
-        if (ClusterStop.IsQuorumEnding(view, seen.Wall))
+        if (ClusterStop.IsQuorumEnding(view, seen))
             return owned.Any(placement => placement.Owner is { } owner && Planner.IsUp(view, seen, owner));
 
         return runner.Count > 0

@@ -5,6 +5,9 @@ namespace Holdfast.Leash.Mounts;
 /// <summary>Completes the writes that a file system had handed to its block device before it was shut down.</summary>
 internal sealed unsafe class DeviceDrain
 {
+    private const int EIO = 5;
+    private const int EBADE = 52;
+
     private readonly byte[] _device;
     private readonly byte[] _inFlight;
 
@@ -25,7 +28,8 @@ internal sealed unsafe class DeviceDrain
         var device = Open(_device);
         if (device < 0)
             return false;
-        var flushed = Libc.fsync(device) == 0;
+        // A disk that refuses the writes, as after a preempted reservation, has ended them too: they are not retried.
+        var flushed = Libc.fsync(device) == 0 || Libc.Errno is EIO or EBADE;
         Libc.close(device);
         return flushed;
     }

@@ -56,6 +56,8 @@ public sealed class ClusterStopTests
         one.StaysAsItIs("db");
         Assert.Equal(ChangeKind.Stop, two.Decided("db").Kind);
         Assert.Equal(ChangeKind.Stop, one.Lost("b").Planned().Decided("db").Kind);
+        var left = one.Lost("b").Lease("a", lease => lease with { State = Cluster.Leases.LeaseState.Ended }).Observed("a");
+        left.After(TimeSpan.FromSeconds(10), "c").Planned().StaysAsItIs("db");
         two.After(TimeSpan.FromMinutes(2), "a", "b", "c").StaysAsItIs("db");
     }
 

@@ -5,7 +5,7 @@ namespace Holdfast.Cluster.Planning.Rules;
 /// <summary>Takes the roles of a stopping cluster offline, highest start tier first. Lives for one plan.</summary>
 internal sealed class ClusterStopRule(PlanDraft draft)
 {
-    private readonly bool _isQuorumEnding = ClusterStop.IsQuorumEnding(draft.View, draft.Wall);
+    private readonly bool _isQuorumEnding = ClusterStop.IsQuorumEnding(draft.View, draft.Seen);
     private int? _highestRunningTier;
 
     public bool IsActive => _isQuorumEnding || draft.Settings.Stopped;
