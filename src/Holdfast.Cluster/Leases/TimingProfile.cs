@@ -73,7 +73,7 @@ public sealed record TimingProfile
         LeaseDuration = TimeSpan.FromSeconds(4),
         RenewInterval = TimeSpan.FromMilliseconds(500),
         KillTime = TimeSpan.FromMilliseconds(400),
-        EtcdHeartbeat = TimeSpan.FromMilliseconds(50),
+        EtcdHeartbeat = TimeSpan.FromMilliseconds(100),
         EtcdElection = TimeSpan.FromMilliseconds(500),
         CommitTime = TimeSpan.FromMilliseconds(500),
     };

@@ -15,7 +15,7 @@ internal static partial class FaultCatalog
             {
                 Name = "database-away",
                 Summary = "the cable of the database's host is pulled for 15 s",
-                Expectation = Expectation.StopsInTime,
+                Expectation = Expectation.NothingHappens,
                 Strike = (site, _) => site.Database.Host.PullCableAsync(),
                 Hold = (_, _) => PassAsync(Lasting),
                 Lift = (site, _) => site.Database.Host.PlugCableAsync(),
@@ -24,7 +24,7 @@ internal static partial class FaultCatalog
             {
                 Name = "database-unheard",
                 Summary = "every frame that the database's host sends is lost for 15 s: what it still heard is committed, and nobody is told",
-                Expectation = Expectation.StopsInTime,
+                Expectation = Expectation.NothingHappens,
                 Strike = (site, _) => site.Database.Host.DropAsync(OneWay.Out),
                 Hold = (_, _) => PassAsync(Lasting),
                 Lift = (site, _) => site.Database.Host.HealAsync(),
@@ -41,7 +41,7 @@ internal static partial class FaultCatalog
             {
                 Name = "database-power-off",
                 Summary = "the database's host loses power, and what its disk had not been told to keep is gone; it returns after 15 s",
-                Expectation = Expectation.StopsInTime,
+                Expectation = Expectation.NothingHappens,
                 Strike = async (site, _) => (await site.Database.Host.PowerOffAsync()).LinkDown,
                 Hold = (_, _) => PassAsync(Lasting),
                 Lift = (site, _) => ReturnAsync(site.Database),
@@ -83,7 +83,7 @@ internal static partial class FaultCatalog
                 Name = "standby-loss",
                 Summary = "the standby that every commit waits for loses power, and returns after 15 s",
                 Shape = ClusterShape.DatabaseWithStandby,
-                Expectation = Expectation.StopsInTime,
+                Expectation = Expectation.NothingHappens,
                 Strike = async (site, _) => (await site.Standby.Host.PowerOffAsync()).LinkDown,
                 Hold = (_, _) => PassAsync(Lasting),
                 Lift = (site, _) => ReturnAsync(site.Standby),

@@ -28,7 +28,7 @@ internal static partial class FaultCatalog
             Strike = (site, owner) => LoseEtcdAsync([.. site.Cluster.Hosts.Where(host => host != owner)]),
             Hold = (site, _) => LackEtcdAsync(site, site.Cluster.Hosts.Count),
             Lift = (site, _) => ReturnEtcdAsync(site),
-            Expectation = Expectation.StopsInTime,
+            Expectation = Expectation.NothingHappens,
         },
         new Fault
         {

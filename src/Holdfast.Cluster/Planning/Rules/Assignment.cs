@@ -84,6 +84,7 @@ internal static class Assignment
             ChangeKind.ResourceFailure when to == from => $"{to} retries {role.Name}{(role.IsBound ? "" : ": no other node is eligible")}.",
             ChangeKind.ResourceFailure => $"{to} takes over {role.Name} because it failed on {from}.",
             ChangeKind.PlannedMove => $"{to} takes over {role.Name} because a move was requested.",
+            ChangeKind.Drain when to == from => $"{to} starts {role.Name} again after its drain.",
             ChangeKind.Drain => $"{to} takes over {role.Name} because {from} is being drained.",
             ChangeKind.Failback => $"{to} takes {role.Name} back because it is preferred over {from}.",
             ChangeKind.LoadSpread => $"{to} takes over {role.Name} because {from} had a higher load.",
