@@ -128,7 +128,7 @@ public static class DeclarationReader
         var names = ImmutableArray.CreateBuilder<NodeName>();
         foreach (var (text, node) in fields.TakeList(key))
         {
-            if (EntityName.IsValid(text)) names.Add(new NodeName(text));
+            if (EntityName.IsValid(NodeName.Normalize(text))) names.Add(new NodeName(text));
             else reading.Report(fields.PathOf(key), InvalidName("node", text), node);
         }
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
+using Holdfast.Cluster.Naming;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Machines;
 using static Holdfast.Management.Api.Answering;
@@ -18,7 +19,7 @@ internal sealed class MachineOperations(MachineWatch machines, ClusterFollower f
             Task.FromResult<IReadOnlyList<MachineInfo>>([.. Nodes.Select(node => new MachineInfo(node.Name, Word(node), node.State, node.Address, [.. AttachedTo(node.Name)]))])),
         Get("/machines/{name}", AccessLevel.Viewer, "Returns a machine with its local and shared volumes.", MachineJson.Default.MachineDetail, (http, _) =>
         {
-            var name = NodeApi.Part(http, "name");
+            var name = NodeName.Normalize(NodeApi.Part(http, "name"));
             var node = Nodes.FirstOrDefault(node => node.Name == name) ?? throw new HoldfastException(ErrorKind.NotFound, "machine.not-found", $"Machine {name} does not exist.", "List machines with GET /api/v1/machines.");
             var sight = machines.Find(name);
             return Task.FromResult(new MachineDetail(node.Name, Word(node), node.State, node.Address, sight?.Local, SharedDisks.SeenBy(follower.Status, name, sight?.Shared), sight?.Seen, sight?.Trouble));

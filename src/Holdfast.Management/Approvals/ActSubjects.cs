@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Holdfast.Agent.Api;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Naming;
 using Holdfast.Management.Api;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
@@ -39,7 +40,7 @@ internal sealed class ActSubjects(AgentLink agent, PolicyDesk policies, VaultDes
         : throw new HoldfastException(ErrorKind.NotFound, "role.not-found", $"Role {name} is already being deleted.", "It will be removed once it is offline.");
 
     private async Task<NodeStatus> NodeAsync(string name, CancellationToken cancellationToken) =>
-        (await agent.GetAsync("v1/nodes", ApiJson.Default.IReadOnlyListNodeStatus, cancellationToken)).FirstOrDefault(node => node.Name == name)
+        (await agent.GetAsync("v1/nodes", ApiJson.Default.IReadOnlyListNodeStatus, cancellationToken)).FirstOrDefault(node => node.Name == NodeName.Normalize(name))
         ?? throw new HoldfastException(ErrorKind.NotFound, "node.not-found", $"Node {name} does not exist.", "List nodes with GET /api/v1/nodes.");
 
     private string Vault(string name) => (vaults.All.FirstOrDefault(vault => vault.Name == name || vault.Location == name)

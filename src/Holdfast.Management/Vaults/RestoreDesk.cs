@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Holdfast.Agent.Api;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Naming;
 using Holdfast.Management.Api;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Jobs;
@@ -59,7 +60,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     {
         var vault = vaults.Require(asked.Vault);
         RequirePlace(asked);
-        if (follower.Status?.Nodes.All(known => known.Name != asked.Node) != false) throw Invalid($"node: there is no node '{asked.Node}'.", "GET /api/v1/nodes lists them.");
+        if (follower.Status?.Nodes.All(known => known.Name != NodeName.Normalize(asked.Node)) != false) throw Invalid($"node: there is no node '{asked.Node}'.", "GET /api/v1/nodes lists them.");
         if (asked.DryRun) return await PreviewAsync(vault, asked, cancellationToken);
         // What is missing for a database is known before anything is written: a job that can only fail is not begun.
         if (asked.Database is not null) await PreviewAsync(vault, asked, cancellationToken);
