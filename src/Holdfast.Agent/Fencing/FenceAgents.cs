@@ -21,7 +21,7 @@ internal sealed class FenceAgents(ClusterRegistry registry, ClusterFeed feed, Fu
     /// <inheritdoc/>
     public async Task<FenceAnswer> AskAsync(NodeName node, string action, CancellationToken cancellationToken)
     {
-        if (feed.Current?.View.SettingsOf(node) is not { Power: { } text } settings) return new(null, $"node {node} has no power switch any more");
+        if (feed.Current?.View.SettingsOf(node) is not { Power: { } text } settings) return new(null, $"node {node} no longer has a fence device");
         try
         {
             if (PowerSwitch.Read(await SealedFenceOptions.OpenAsync(node, text, registry, clusterKey, cancellationToken), out var problem) is not { } power)
@@ -44,13 +44,13 @@ internal sealed class FenceAgents(ClusterRegistry registry, ClusterFeed feed, Fu
         if (CommandCheck.FindProgram(power.Agent) is not { } program) return new(null, $"{power.Agent} is not installed here (package fence-agents)");
         return await Tool.RunAsync(program, [], Limit, time, cancellationToken, power.Request(action, password)) is { } answer
             ? new(answer.ExitCode, Line(answer.Errors.Trim().Length > 0 ? answer.Errors : answer.Output, power, password))
-            : new(null, $"{power.Agent} did not answer within {Limit.TotalSeconds:0} s");
+            : new(null, $"{power.Agent} did not respond within {Limit.TotalSeconds:0} s");
     }
 
     private async Task<string> PasswordAsync(NodeName node, CancellationToken cancellationToken)
     {
         var secret = await registry.FindAsync(RegistryKeys.PowerPassword(node), RegistryJson.Default.SealedSecret, cancellationToken)
-            ?? throw new HoldfastException(ErrorKind.NotFound, "node.no-power-password", $"There is no password for the power switch of node {node}.", $"Set it again: 'holdfast node set {node} powerPassword=-'.");
+            ?? throw new HoldfastException(ErrorKind.NotFound, "node.no-power-password", $"The password for the fence device of node {node} is missing.", $"Set it again: 'holdfast node set {node} powerPassword=-'.");
         return Encoding.UTF8.GetString(NodeKeys.Open((await clusterKey(cancellationToken)).Key, secret.Value, RegistryKeys.PowerPasswordName(node)));
     }
 

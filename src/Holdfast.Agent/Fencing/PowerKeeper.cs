@@ -64,7 +64,7 @@ internal sealed class PowerKeeper(
     private async Task AttemptAsync(LeaseRecord begun, long revision, CancellationToken cancellationToken)
     {
         var node = begun.Node;
-        journal.Add("node.switching-off", $"Node {node} was lost without being seen to finish: {self} switches it off (attempt {begun.PowerCut!.Attempt}).", because: PowerFencing.Rule);
+        journal.Add("node.switching-off", $"Node {node} was lost without a clean stop; {self} is fencing it (attempt {begun.PowerCut!.Attempt}).", because: PowerFencing.Rule);
         var before = await switches.AskAsync(node, "status", cancellationToken);
         // A switch may take its time; the machine may have come back meanwhile, and its new incarnation is not what is to be ended.
         if (!keeper.Holds || (await registry.FindAsync(RegistryKeys.Lease(node), RegistryJson.Default.LeaseRecord, cancellationToken))?.Revision != revision) return;
@@ -73,11 +73,11 @@ internal sealed class PowerKeeper(
         if (!await RecordAsync(PowerFencing.After(begun, trouble), revision, cancellationToken)) return;
         if (trouble is not null)
         {
-            journal.Add("node.not-switched-off", $"Node {node} could not be switched off: {trouble} It is tried again. If you know that it is off: holdfast node confirm-down {node}", because: PowerFencing.Rule);
+            journal.Add("node.not-switched-off", $"Fencing of node {node} failed and will be retried: {trouble} If you have verified that it is off, run: holdfast node confirm-down {node}", because: PowerFencing.Rule);
             return;
         }
 
-        journal.Add("node.switched-off", $"Node {node} is off: its power switch says so. Its roles may start elsewhere.", because: PowerFencing.Rule);
+        journal.Add("node.switched-off", $"Node {node} is fenced, as confirmed by its fence device. Its roles can fail over.", because: PowerFencing.Rule);
         if (before.IsDone) await SwitchOnAsync(node, cancellationToken);
     }
 
@@ -85,12 +85,12 @@ internal sealed class PowerKeeper(
     private async Task<string?> SwitchOffAsync(NodeName node, CancellationToken cancellationToken)
     {
         // Not by its status alone: 2 is also what an interpreter says that cannot find the agent's script.
-        if (await switches.AskAsync(node, "off", cancellationToken) is { IsDone: false } failed) return $"{PowerTrial.Told("Its power switch did not switch it off", failed)}.";
+        if (await switches.AskAsync(node, "off", cancellationToken) is { IsDone: false } failed) return $"{PowerTrial.Told("The fence agent's 'off' action failed", failed)}.";
         return await switches.AskAsync(node, "status", cancellationToken) switch
         {
             { IsOff: true } => null,
-            { IsDone: true } => "Its power switch says that it is still on.",
-            var unclear => $"{PowerTrial.Told("Its power switch cannot say whether it is off", unclear)}.",
+            { IsDone: true } => "The fence device reports that the node is still on.",
+            var unclear => $"{PowerTrial.Told("The fence agent's 'status' action failed", unclear)}.",
         };
     }
 
@@ -105,8 +105,8 @@ internal sealed class PowerKeeper(
         }
 
         var on = await switches.AskAsync(node, "on", cancellationToken);
-        if (on.IsDone) journal.Add("node.switched-on", $"Node {node} was on when it was lost, and is switched on again.");
-        else journal.Add("node.left-off", $"{PowerTrial.Told($"Node {node} was not switched on again: its power switch failed", on)}. Switch it on by hand.");
+        if (on.IsDone) journal.Add("node.switched-on", $"Node {node} was running before it was fenced and has been powered on again.");
+        else journal.Add("node.left-off", $"{PowerTrial.Told($"Node {node} could not be powered on after fencing", on)}. Power it on manually.");
     }
 
     /// <summary>Writes what came of an attempt, however long the store takes. False when it is about nothing any more: the node is back, or somebody confirmed that it is off.</summary>

@@ -9,12 +9,12 @@ internal static class PowerTrial
     /// <param name="isUp">Whether the node is known to be up, so that its switch has to say so.</param>
     public static async Task<string?> TryAsync(IPowerSwitches switches, NodeName node, bool isUp, CancellationToken cancellationToken)
     {
-        if (await switches.AskAsync(node, "monitor", cancellationToken) is { IsDone: false } deaf) return Told("does not answer", deaf);
+        if (await switches.AskAsync(node, "monitor", cancellationToken) is { IsDone: false } deaf) return Told("does not respond", deaf);
         return await switches.AskAsync(node, "status", cancellationToken) switch
         {
             { IsDone: true } => null,
-            { IsOff: true } => isUp ? $"says that {node} is off, which is up: it switches another machine" : null,
-            var answer => Told($"cannot say whether {node} is on", answer),
+            { IsOff: true } => isUp ? $"reports {node} as off although it is up: it controls another machine, or {node} has not been unfenced" : null,
+            var answer => Told($"cannot report the status of {node}", answer),
         };
     }
 

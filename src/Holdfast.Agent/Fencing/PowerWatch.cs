@@ -49,7 +49,7 @@ internal sealed class PowerWatch(NodeName self, LeaseKeeper keeper, PlannerLoop 
         var known = view.Nodes[node].Value;
         if (trouble == known.PowerTrouble) return;
         await operations.UpdateNodeAsync(node, record => record.Settings?.Power == known.Settings?.Power ? record with { PowerTrouble = trouble } : record, cancellationToken);
-        if (trouble is not null) journal.Add("power.dead", $"The power switch of node {node} {trouble}. If {node} were lost, roles with 'fence: power' would wait for an operator's word.");
-        else journal.Add("power.well", $"The power switch of node {node} answers again.");
+        if (trouble is not null) journal.Add("power.dead", $"The fence device of node {node} {trouble}. If {node} fails, roles with 'fence: power' will wait for manual fencing confirmation.");
+        else journal.Add("power.well", $"The fence device of node {node} responds again.");
     }
 }

@@ -37,6 +37,6 @@ internal static class ResourceFailure
     {
         var line = output.AsSpan().TrimEnd();
         line = line[(line.LastIndexOf('\n') + 1)..].Trim();
-        return line.IsEmpty ? "it printed nothing" : line.Length <= 200 ? line.ToString() : string.Concat(line[..200], "…");
+        return line.IsEmpty ? "no output" : line.Length <= 200 ? line.ToString() : string.Concat(line[..200], "…");
     }
 }

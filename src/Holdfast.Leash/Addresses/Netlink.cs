@@ -21,7 +21,7 @@ internal sealed unsafe partial class Netlink : IDisposable
 
     public Netlink()
     {
-        if (_socket < 0) throw new IOException($"Cannot talk to the kernel's network configuration: {Libc.LastError}.");
+        if (_socket < 0) throw new IOException($"Cannot open a netlink socket: {Libc.LastError}.");
         var limit = new Libc.TimeSpec { Nanoseconds = 500_000_000 }; // struct timeval has the same shape, in microseconds.
         limit.Nanoseconds /= 1000;
         Libc.setsockopt(_socket, 1, 20 /* SOL_SOCKET, SO_RCVTIMEO */, &limit, sizeof(Libc.TimeSpec));

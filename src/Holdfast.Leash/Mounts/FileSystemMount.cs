@@ -29,7 +29,7 @@ internal sealed unsafe class FileSystemMount(string device, string target)
     /// <summary>Mounts. May take seconds (journal replay). Returns a descriptor of its root, or -1 with what went wrong.</summary>
     public int Attach(string type, string options, out string? problem)
     {
-        problem = IsBlockDevice() && !IsFree() ? $"{Device} is in use on this machine (mounted elsewhere, or part of something)." : null;
+        problem = IsBlockDevice() && !IsFree() ? $"{Device} is in use on this machine (mounted elsewhere, or part of a RAID array or volume group)." : null;
         if (problem is not null) return -1;
         ShareParent();
         nuint flags = 0;

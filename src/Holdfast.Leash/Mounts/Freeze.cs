@@ -51,8 +51,8 @@ internal sealed class Freeze(long limitNanoseconds)
     /// <summary>When it ends if nothing else happens; passed when that is due.</summary>
     public long EndsAt(LeashInstant now)
     {
-        if (Why is null && now.BootNanoseconds >= _until) Why = "its limit was over";
-        else if (Why is null && now.BootNanoseconds >= _keptUntil) Why = "nobody kept it any more";
+        if (Why is null && now.BootNanoseconds >= _until) Why = "its time limit expired";
+        else if (Why is null && now.BootNanoseconds >= _keptUntil) Why = "its keepalives stopped";
         return Why is null ? Math.Min(_until, _keptUntil) : 0;
     }
 
@@ -64,7 +64,7 @@ internal sealed class Freeze(long limitNanoseconds)
         var held = FileSystemMount.Thaw(_root);
         Took = TimeSpan.FromTicks((BootClock.Now.BootNanoseconds - _since) / 100);
         Libc.close(_root);
-        if (!held) Why = "somebody else thawed it";
+        if (!held) Why = "another program thawed it";
         (_root, WasHeld, IsOver) = (-1, held && asked, true);
     }
 }

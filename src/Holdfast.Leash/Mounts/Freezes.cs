@@ -12,14 +12,14 @@ namespace Holdfast.Leash.Mounts;
 internal sealed class Freezes(LeashShell shell)
 {
     /// <summary>Why a freeze ends that was asked to.</summary>
-    public const string Asked = "it was asked to end";
+    public const string Asked = "a thaw was requested";
 
     /// <summary>Freezes; answers when nothing is written any more.</summary>
     public void Begin(FreezeRequest request, Action<Refusal?> answer)
     {
         if (request.Limit <= TimeSpan.Zero || request.Limit > FreezeRequest.Longest)
         {
-            answer(Refusal.Failure($"{request.Unit}: a file system is held still for at most {FreezeRequest.Longest.TotalSeconds:0} s, not {request.Limit.TotalSeconds:0.#} s."));
+            answer(Refusal.Failure($"{request.Unit}: a file system can be frozen for at most {FreezeRequest.Longest.TotalSeconds:0} s, not {request.Limit.TotalSeconds:0.#} s."));
             return;
         }
 
@@ -30,19 +30,19 @@ internal sealed class Freezes(LeashShell shell)
             if (core.Check(request.Warrant, now) is { } refused) return refused;
             unit = core.Find(request.Unit, UnitKind.Mount) as MountUnit;
             if (unit is not { Phase: UnitPhase.Held }) return Refusal.Failure($"{request.Unit} is not mounted here.");
-            if (unit.Freeze is { IsOver: false }) return Refusal.Failure($"{request.Unit} is held still already.");
+            if (unit.Freeze is { IsOver: false }) return Refusal.Failure($"{request.Unit} is already frozen.");
             unit.Freeze = freeze;
             return null;
         });
         if (refusal is not null) answer(refusal);
-        else shell.Aside("freeze", () => Apply(unit!, freeze), _ => answer(freeze.Why is { } why ? Refusal.Failure($"{request.Unit} could not be held still: {why}.") : null));
+        else shell.Aside("freeze", () => Apply(unit!, freeze), _ => answer(freeze.Why is { } why ? Refusal.Failure($"{request.Unit} could not be frozen: {why}.") : null));
     }
 
     /// <summary>Puts the end of a freeze off once more.</summary>
     public Refusal? Keep(string name) => shell.Ask((core, now) =>
     {
-        if (core.Find(name, UnitKind.Mount) is not MountUnit { Freeze: { } freeze }) return Refusal.Failure($"{name} is not held still.");
-        if (freeze.Why is { } why) return Refusal.Failure($"{name} is not held still any more: {why}.");
+        if (core.Find(name, UnitKind.Mount) is not MountUnit { Freeze: { } freeze }) return Refusal.Failure($"{name} is not frozen.");
+        if (freeze.Why is { } why) return Refusal.Failure($"{name} is no longer frozen: {why}.");
         freeze.Keep(now);
         return null;
     });
@@ -57,7 +57,7 @@ internal sealed class Freezes(LeashShell shell)
             freeze?.End(Asked);
         }
 
-        if (freeze is null) answer(Refusal.Failure($"{name} was not held still."), null);
+        if (freeze is null) answer(Refusal.Failure($"{name} was not frozen."), null);
         else if (freeze.IsOver) Tell();
         else
         {
@@ -88,7 +88,7 @@ internal sealed class Freezes(LeashShell shell)
     /// <summary>Tells on the queue that a freeze is over.</summary>
     public static void Ended(MountUnit unit, Freeze freeze)
     {
-        Log.Write("thawed", $"{unit.Unit} was held still for {freeze.Took.TotalMilliseconds:0} ms, until {freeze.Why}");
+        Log.Write("thawed", $"{unit.Unit} was frozen for {freeze.Took.TotalMilliseconds:0} ms, until {freeze.Why}");
         foreach (var waiting in freeze.Waiting) waiting();
         freeze.Waiting.Clear();
     }

@@ -45,7 +45,7 @@ internal sealed class MountUnits(LeashShell shell, RevokeList revokes)
             "mount",
             () =>
             {
-                var problem = unit.Keeper.Start() ? null : "the machine has no room for the thread that would unmount it at the deadline.";
+                var problem = unit.Keeper.Start() ? null : "the thread that would unmount it at the deadline could not be created.";
                 return (Root: problem is null ? unit.Mount.Attach(request.FileSystem, request.Options, out problem) : -1, Problem: problem);
             },
             result => Mounted(unit, result.Root, result.Problem, answer));
@@ -58,12 +58,12 @@ internal sealed class MountUnits(LeashShell shell, RevokeList revokes)
         try
         {
             var target = RealPath(Directory.CreateDirectory(request.Target).FullName);
-            if (MountTable.Read().Any(entry => entry.Target == target)) problem = $"something is mounted on {target} already.";
+            if (MountTable.Read().Any(entry => entry.Target == target)) problem = $"a file system is already mounted on {target}.";
             return target;
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            problem = $"cannot make the folder {request.Target}: {failed.Message}";
+            problem = $"cannot create the directory {request.Target}: {failed.Message}";
             return request.Target;
         }
     }
@@ -161,7 +161,7 @@ internal sealed class MountUnits(LeashShell shell, RevokeList revokes)
         unit.Keep(unit.Mount.OpenRoot());
         lock (shell.Gate) unit.Phase = UnitPhase.Held;
         shell.WakeGuards();
-        answer(Refusal.Failure($"{unit.Unit}: {unit.Mount.Target} is busy; somebody on this machine still uses it (fuser -vm {unit.Mount.Target})."));
+        answer(Refusal.Failure($"{unit.Unit}: {unit.Mount.Target} is busy; a process on this machine is still using it (fuser -vm {unit.Mount.Target})."));
     }
 
     private void Forget(MountUnit unit)

@@ -14,7 +14,7 @@ internal sealed record ReservationPlan(Refusal? Refusal, IReadOnlyList<Reservati
         var others = present.Keys.Append(present.Holder ?? own).Where(key => key != own).Distinct().ToList();
         if (others.Find(key => !key.IsOf(role)) is { Value: not 0 } stranger)
         {
-            return new(Refusal.Failure($"is reserved by somebody else, with key {stranger}: another role, cluster or program uses it (sg_persist --in --read-keys)."), []);
+            return new(Refusal.Failure($"is reserved by another role, cluster or program with key {stranger}; see 'sg_persist --in --read-keys'."), []);
         }
 
         return others.Find(key => key.IsNewerThan(own)) is { Value: not 0 } newer

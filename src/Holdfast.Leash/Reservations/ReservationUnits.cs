@@ -15,7 +15,7 @@ internal sealed class ReservationUnits(LeashShell shell)
     {
         if (request.Warrant.Role is null)
         {
-            answer(Refusal.Failure($"{request.Unit}: a disk is reserved for a role."));
+            answer(Refusal.Failure($"{request.Unit}: only a role can reserve a disk."));
             return;
         }
 
@@ -83,11 +83,11 @@ internal sealed class ReservationUnits(LeashShell shell)
         // First registered, then read: of two that do so at once at least one sees the other, and the older gives way. Whoever is registered may write, so
         // this one is taken back when it does.
         var result = disk.Register(unit.Key);
-        if (result != 0) return Refusal.Failure($"{unit.Device} does not register this machine: {Describe(result)}.");
+        if (result != 0) return Refusal.Failure($"{unit.Device} refused to register this node's key: {Describe(result)}.");
         foreach (var path in disk.Skipped) Log.Write("path-skipped", $"{unit.Device}: path {path} is down and was not registered");
         for (var round = 0; round < Rounds; round++)
         {
-            if (disk.Read() is not { } present) return GiveUp(Refusal.Failure($"{unit.Device} does not say who has it reserved."));
+            if (disk.Read() is not { } present) return GiveUp(Refusal.Failure($"The reservation of {unit.Device} cannot be read."));
             var plan = ReservationPlan.For(unit.Warrant.Role!, unit.Key, present);
             if (plan.Refusal is { } refused) return GiveUp(refused with { Message = $"{unit.Device} {refused.Message}" });
             if (plan.Preempt.Count == 0 && present.Holder == unit.Key) return null;
@@ -98,7 +98,7 @@ internal sealed class ReservationUnits(LeashShell shell)
             {
                 var preempted = disk.PreemptAndAbort(other, unit.Key);
                 if (preempted != 0) result = preempted;
-                Log.Write("preempted", $"{unit.Device}: {other} {(preempted == 0 ? "can write no more" : $"was not taken off: {Describe(preempted)}")}");
+                Log.Write("preempted", $"{unit.Device}: key {other} {(preempted == 0 ? "was preempted" : $"could not be preempted: {Describe(preempted)}")}");
             }
         }
 
@@ -115,7 +115,7 @@ internal sealed class ReservationUnits(LeashShell shell)
     {
         < 0 => Libc.LastError,
         _ when ReservableDisk.IsConflict(result) => "reservation conflict",
-        0 => "others are registered again and again",
-        _ => $"the disk answered 0x{result:x}",
+        0 => "other keys keep being registered",
+        _ => $"the disk returned status 0x{result:x}",
     };
 }

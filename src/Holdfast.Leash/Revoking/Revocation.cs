@@ -29,7 +29,7 @@ internal abstract class Revocation
     };
 
     /// <summary>A line as people may see it: a command's variables can hold secrets.</summary>
-    public static string Describe(string line) => line.Split('\t') is ["command", ..] ? "its own stop, which does not succeed" : line.Replace('\t', ' ');
+    public static string Describe(string line) => line.Split('\t') is ["command", ..] ? "its stop command, which has not succeeded" : line.Replace('\t', ' ');
 
     /// <summary>Its variables come first; no program that could be run has a name with an equals sign.</summary>
     private static CommandRevocation? CommandOf(TimeSpan limit, string[] fields) =>

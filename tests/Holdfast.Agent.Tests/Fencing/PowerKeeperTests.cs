@@ -115,11 +115,11 @@ public sealed class PowerKeeperTests
 
         switches.Instead = _ => new(1, "no route to host");
         await simulation.Delay(PowerWatch.Interval + Soon);
-        Assert.Equal("does not answer (exit status 1): no route to host", cluster.View().Nodes[new("a")].Value.PowerTrouble);
+        Assert.Equal("does not respond (exit status 1): no route to host", cluster.View().Nodes[new("a")].Value.PowerTrouble);
 
         // Whoever sets it anew need not wait so long.
         await SetAsync("fence_dummy plug=2", action => new(action == "status" ? 2 : 0, ""));
-        Assert.Contains("switches another machine", cluster.View().Nodes[new("a")].Value.PowerTrouble, StringComparison.Ordinal);
+        Assert.Contains("controls another machine", cluster.View().Nodes[new("a")].Value.PowerTrouble, StringComparison.Ordinal);
         await SetAsync("fence_dummy plug=3", _ => null);
         Assert.Null(cluster.View().Nodes[new("a")].Value.PowerTrouble);
 

@@ -97,7 +97,7 @@ public sealed class ProbeRunnerTests : IDisposable
     [InlineData(0, false, "", null)]
     [InlineData(2, false, "noise\nno response\n", "command pg_isready: exit 2: no response")]
     [InlineData(137, true, "", "command pg_isready: no response within 2s")]
-    [InlineData(1, false, "", "command pg_isready: exit 1: it printed nothing")]
+    [InlineData(1, false, "", "command pg_isready: exit 1: no output")]
     public async Task A_command_probe_runs_inside_the_unit_as_its_user(int exitCode, bool timedOut, string output, string? reason)
     {
         await using var leash = new FakeLeash { OnRun = _ => new RunResult(exitCode, timedOut, output) };

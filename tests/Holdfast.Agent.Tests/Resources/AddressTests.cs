@@ -125,7 +125,7 @@ public sealed class AddressTests
     [InlineData("224.0.0.5/24", "multicast")]
     [InlineData("ff02::1/64", "multicast")]
     [InlineData("0.0.0.0/24", "unspecified")]
-    [InlineData("::ffff:10.0.0.1/120", "IPv6 clothes")]
+    [InlineData("::ffff:10.0.0.1/120", "IPv4-mapped")]
     [InlineData("fe80::1%eth0/64", "is not an address")]
     [InlineData("fe80::1/64", "link-local")]
     public void What_no_machine_can_have_is_refused(string address, string sentence)

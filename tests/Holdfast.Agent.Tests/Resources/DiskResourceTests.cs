@@ -92,7 +92,7 @@ public sealed class DiskResourceTests
         var problems = await TestRole.CheckOnNodeAsync(RoleOn(disk));
 
         Assert.Equal("resource.disk-mounted-elsewhere", refusal.Code);
-        Assert.Contains("take it out of /etc/fstab", Assert.Single(problems).Message, StringComparison.Ordinal);
+        Assert.Contains("remove it from /etc/fstab", Assert.Single(problems).Message, StringComparison.Ordinal);
         Assert.Equal(disk.Target, MountTable.WhereIsMounted(DiskHeader.Read(disk.Device).Uuid));
     }
 

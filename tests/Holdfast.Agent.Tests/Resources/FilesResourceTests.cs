@@ -49,8 +49,8 @@ public sealed class FilesResourceTests : IDisposable
         var problems = await TestRole.CheckOnNodeAsync(role);
         var known = await TestRole.CheckOnNodeAsync(role, present: role);
 
-        Assert.Contains(problems, problem => problem.Message.Contains("exists on node a, and no role put it there", StringComparison.Ordinal));
-        Assert.Contains(problems, problem => problem.Message.Contains($"node a has no folder {_folder}/none", StringComparison.Ordinal));
+        Assert.Contains(problems, problem => problem.Message.Contains("exists on node a and is not managed by a role", StringComparison.Ordinal));
+        Assert.Contains(problems, problem => problem.Message.Contains($"node a has no directory {_folder}/none", StringComparison.Ordinal));
         Assert.DoesNotContain(known, problem => problem.Message.Contains("exists on node a", StringComparison.Ordinal));
     }
 
@@ -74,6 +74,6 @@ public sealed class FilesResourceTests : IDisposable
     {
         var result = DeclarationReader.Read($"roles: {{ orders: {{ resources: {{ it: {{ type: files, files: {{ /etc/x: {new string('a', 65537)} }} }} }} }} }}", "f", null);
 
-        Assert.Contains(result.Problems, problem => problem.Message.Contains("has 65537 bytes; a file of configuration has at most 65536", StringComparison.Ordinal));
+        Assert.Contains(result.Problems, problem => problem.Message.Contains("has 65537 bytes; the limit is 65536", StringComparison.Ordinal));
     }
 }

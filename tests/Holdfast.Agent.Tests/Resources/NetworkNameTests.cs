@@ -77,14 +77,14 @@ public sealed class NetworkNameTests
     [InlineData("name: files.example.com, server: 10.0.0.53, depends-on: [address]", null)]
     [InlineData("name: files, zone: example.com, server: 10.0.0.53, depends-on: [address]", null)]
     [InlineData("name: files", "names no ip-address of this role")]
-    [InlineData("name: files, server: 10.0.0.53, depends-on: [address]", "has no dot from which it could be known")]
+    [InlineData("name: files, server: 10.0.0.53, depends-on: [address]", "which has no dot")]
     [InlineData("name: files, server: ns1, zone: example.com, depends-on: [address]", "is not an address of a name server")]
     [InlineData("name: 'files example', depends-on: [address]", "is not a host name")]
     [InlineData("name: \"files\\nsend\", depends-on: [address]", "is not a host name")]
     [InlineData("name: -files, depends-on: [address]", "is not a host name")]
     [InlineData("name: 10.0.0.5, depends-on: [address]", "is a number")]
     [InlineData("name: files.example.com, server: 10.0.0.53, zone: example.org, depends-on: [address]", "files.example.com is not in it")]
-    [InlineData("name: files, ttl: 5s, depends-on: [address]", "counts only with a server to update")]
+    [InlineData("name: files, ttl: 5s, depends-on: [address]", "requires 'server'")]
     [InlineData("name: files, hosts: maybe, depends-on: [address]", "it must be yes or no")]
     public void A_name_is_checked_before_it_is_accepted(string properties, string? complaint)
     {

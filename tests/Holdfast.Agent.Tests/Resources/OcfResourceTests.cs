@@ -78,11 +78,11 @@ public sealed class OcfResourceTests
 
     [Theory]
     [InlineData("agent: 'IPaddr2'", "is not an agent; write ocf:PROVIDER:NAME")]
-    [InlineData("agent: 'ocf:heartbeat:IPaddr2'", "the leash needs it to know which address to take back")]
+    [InlineData("agent: 'ocf:heartbeat:IPaddr2'", "the leash needs it to know which address to remove")]
     [InlineData("agent: 'ocf:heartbeat:IPaddr2', parameters: { ip: here }", "'here' is not an address")]
-    [InlineData("agent: 'ocf:heartbeat:Filesystem', parameters: { directory: / }", "is not the absolute path of a folder below /")]
+    [InlineData("agent: 'ocf:heartbeat:Filesystem', parameters: { directory: / }", "is not the absolute path of a directory below /")]
     [InlineData("agent: 'ocf:heartbeat:Dummy', outside: everything", "it must be none, address, mount or stop")]
-    [InlineData("agent: 'ocf:heartbeat:Dummy', parameters: { 'a b': x }", "is no name of a parameter")]
+    [InlineData("agent: 'ocf:heartbeat:Dummy', parameters: { 'a b': x }", "is not a valid parameter name")]
     [InlineData("agent: 'ocf:heartbeat:Dummy', check-interval: 1ms", "it must be from 100ms to 1h")]
     [InlineData("agent: 'ocf:heartbeat:Dummy', use-network-name: yes", "it depends on no network-name")]
     public void A_wrong_declaration_is_refused_with_what_to_do(string properties, string complaint)
@@ -133,7 +133,7 @@ public sealed class OcfResourceTests
         var failure = await Assert.ThrowsAsync<HoldfastException>(() => TestRole.Create(TestRole.Context(TestRole.Of(Address), leash)).OnlineAsync(CancellationToken.None));
 
         Assert.Equal("resource.ocf-failed", failure.Code);
-        Assert.Contains("start says: not configured (6): No interface for it", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("start failed: not configured (6): No interface for it", failure.Message, StringComparison.Ordinal);
         Assert.Equal("stop", leash.Runs.Last().Command[^1]);
         Assert.Empty(leash.Held);
     }
@@ -153,8 +153,8 @@ public sealed class OcfResourceTests
     [Theory]
     [InlineData(0, null)]
     [InlineData(8, null)]
-    [InlineData(7, "it is not running any more: gone")]
-    [InlineData(1, "monitor says: error (1): gone")]
+    [InlineData(7, "it is no longer running: gone")]
+    [InlineData(1, "monitor failed: error (1): gone")]
     public async Task A_monitor_is_judged_by_its_exit_code(int exitCode, string? complaint)
     {
         await using var leash = new FakeLeash { OnRun = _ => new RunResult(exitCode, false, "ocf-exit-reason:gone.\n") };

@@ -77,11 +77,11 @@ public sealed class ProcessResourceTests
     [Theory]
     [InlineData("command: /no/such", "there is no program '/no/such' on node a")]
     [InlineData("command: no-such-program", "there is no program 'no-such-program' on node a")]
-    [InlineData("command: /etc/passwd", "may not be executed by nobody")]
+    [InlineData("command: /etc/passwd", "is not executable by nobody")]
     [InlineData("command: sleep 1, user: nosuchuser", "node a has no account 'nosuchuser'")]
-    [InlineData("command: sleep 1, directory: /root/nothing", "is under /root, which nobody may not enter")]
+    [InlineData("command: sleep 1, directory: /root/nothing", "is under /root, which nobody cannot access")]
     [InlineData("command: sleep 1, directory: /no/folder", "/no/folder does not exist on node a")]
-    [InlineData("command: sleep 1, directory: /etc/passwd", "/etc/passwd is not a folder on node a")]
+    [InlineData("command: sleep 1, directory: /etc/passwd", "/etc/passwd is not a directory on node a")]
     public async Task What_could_not_run_on_a_node_is_found_before_it_is_accepted(string properties, string sentence)
     {
         var problem = Assert.Single(await TestRole.CheckOnNodeAsync(TestRole.Of($"{{ type: process, {properties} }}")));

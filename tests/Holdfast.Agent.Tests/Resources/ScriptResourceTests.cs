@@ -85,6 +85,6 @@ public sealed class ScriptResourceTests
 
         Assert.Equal("the check command exited with 1: replication is broken", await resource.CheckAsync(CancellationToken.None));
         leash.OnRun = _ => new RunResult(137, true, "");
-        Assert.Equal("the check command did not end within 10s", await resource.CheckAsync(CancellationToken.None));
+        Assert.Equal("the check command timed out after 10s", await resource.CheckAsync(CancellationToken.None));
     }
 }

@@ -27,7 +27,7 @@ public sealed class ServiceResourceTests
     [Theory]
     [InlineData("service: nginx.timer", "is not the name of a service")]
     [InlineData("service: getty@", "is a template; name an instance of it")]
-    [InlineData("service: holdfast", "is something that the node itself needs")]
+    [InlineData("service: holdfast", "is required by the node")]
     [InlineData("service: nginx, check-interval: 1ms", "it must be from 100ms to 1h")]
     public void A_wrong_declaration_is_refused_with_what_to_do(string properties, string complaint)
     {
@@ -41,6 +41,6 @@ public sealed class ServiceResourceTests
     {
         var result = DeclarationReader.Read("roles: { orders: { resources: { a: { type: service, service: nginx }, b: { type: service, service: nginx.service } } } }", "f", null);
 
-        Assert.Contains(result.Problems, problem => problem.Message.Contains("is run by another resource of this role too", StringComparison.Ordinal));
+        Assert.Contains(result.Problems, problem => problem.Message.Contains("is already run by another resource of this role", StringComparison.Ordinal));
     }
 }

@@ -44,14 +44,14 @@ public sealed class VaultServerTests
     }
 
     [Theory]
-    [InlineData("path: /srv/other, depends-on: [disk, address]", "is on no disk of this role that it depends on")]
-    [InlineData("path: /srv/vaults, depends-on: [address]", "is on no disk of this role that it depends on")]
+    [InlineData("path: /srv/other, depends-on: [disk, address]", "is not on a disk in depends-on")]
+    [InlineData("path: /srv/vaults, depends-on: [address]", "is not on a disk in depends-on")]
     [InlineData("path: /srv/vaults, depends-on: [disk]", "names no ip-address of this role")]
     [InlineData("path: vaults, depends-on: [disk, address]", "it must be an absolute path")]
     [InlineData("path: /srv/vaults, quota: much, depends-on: [disk, address]", "is not a size such as 500G")]
     [InlineData("path: /srv/vaults, port: '0', depends-on: [disk, address]", "is not a port from 1 to 65535")]
     [InlineData("path: /srv/vaults, append-only: maybe, depends-on: [disk, address]", "it must be yes or no")]
-    [InlineData("path: /srv/vaults, tls-key: /a, depends-on: [disk, address]", "is given without tls-cert")]
+    [InlineData("path: /srv/vaults, tls-key: /a, depends-on: [disk, address]", "requires tls-cert")]
     public void A_wrong_declaration_is_refused_with_what_to_do(string properties, string complaint)
     {
         var result = Read($"it: {{ type: vault-server, {properties} }}");

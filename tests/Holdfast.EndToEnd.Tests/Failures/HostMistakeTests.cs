@@ -5,7 +5,8 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Failures;
 
 /// <summary>Common mistakes in the setup of a host are tolerated or explained.</summary>
-public sealed class HostMistakeTests(ThreePatientNodes lab) : IClassFixture<ThreePatientNodes>, IAsyncLifetime
+[Collection(SharedByServices.Name)]
+public sealed class HostMistakeTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;
 

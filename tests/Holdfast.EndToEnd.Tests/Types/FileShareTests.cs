@@ -114,8 +114,8 @@ public sealed class FileShareTests(ThreeNodesWithDisk lab, ITestOutputHelper out
 
         var error = await Cluster.RefusedAsync(lab["a"], 2, "declaration.invalid", "apply", "-f", await lab["a"].WriteAsync(Declared));
 
-        Assert.Contains("/srv/local is on no disk of this role that it depends on", error, StringComparison.Ordinal);
-        Assert.Contains("name the addresses or networks that may use it", error, StringComparison.Ordinal);
+        Assert.Contains("/srv/local is not on a disk in depends-on", error, StringComparison.Ordinal);
+        Assert.Contains("list the allowed addresses or networks", error, StringComparison.Ordinal);
     }
 
     [ShareFact]

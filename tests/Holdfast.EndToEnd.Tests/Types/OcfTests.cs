@@ -98,7 +98,7 @@ public sealed class OcfTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeNodesW
         var error = await Cluster.RefusedAsync(lab["a"], 2, "declaration.invalid", "apply", "-f", await lab["a"].WriteAsync(Declared));
 
         Assert.Contains("did you mean 'nic'?", error, StringComparison.Ordinal);
-        Assert.Contains("is 'many'; ocf:heartbeat:IPaddr2 takes a whole number", error, StringComparison.Ordinal);
+        Assert.Contains("is 'many'; ocf:heartbeat:IPaddr2 expects an integer", error, StringComparison.Ordinal);
         Assert.Contains("there is no agent /usr/lib/ocf/resource.d/heartbeat/IPadr2", error, StringComparison.Ordinal);
         Assert.Contains("fstype", error, StringComparison.Ordinal);
         Assert.Empty(await Cluster.RolesAsync(lab["a"]));

@@ -86,7 +86,7 @@ public sealed class ReservationTests(VirtualMachine machine)
         var failure = await Assert.ThrowsAsync<HoldfastException>(() => node.Own(epoch: 9).OnlineAsync(default));
 
         Assert.Equal("resource.disk-reserved", failure.Code);
-        Assert.Contains("reserved by somebody else", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("reserved by another role", failure.Message, StringComparison.Ordinal);
         Assert.Equal("written", await stranger.WriteAsync());
         Assert.Equal("refused", await node.WriteAsync());
     });

@@ -44,8 +44,8 @@ public sealed class FreezeTests
         await leash.ToolAsync("touch", disk.Target + "/later");
         var limited = await leash.Client.ThawAsync("orders/data", default);
 
-        Assert.Equal((false, "nobody kept it any more"), (left.Held, left.Reason));
-        Assert.Equal((false, "its limit was over"), (limited.Held, limited.Reason));
+        Assert.Equal((false, "its keepalives stopped"), (left.Held, left.Reason));
+        Assert.Equal((false, "its time limit expired"), (limited.Held, limited.Reason));
         await ProcessUnitTests.Refused("leash.failed", () => leash.Client.FreezeAsync(new("orders/data", leash.Warrant(), TimeSpan.FromMinutes(1)), default));
         await ProcessUnitTests.Refused("leash.failed", () => leash.Client.FreezeAsync(new("orders/other", leash.Warrant(), Long), default));
     }

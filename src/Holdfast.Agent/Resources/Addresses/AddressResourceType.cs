@@ -16,7 +16,7 @@ internal sealed class AddressResourceType : IResourceType
     [
         new("address", PropertyShape.Text, Required: true, "The address with its prefix length, such as 10.0.0.100/24 or 2001:db8::100/64."),
         new("interface", PropertyShape.Text, Required: false, "The network interface. The default is the one that has an address in the same subnet."),
-        new("duplicate-check", PropertyShape.Text, Required: false, "How long to listen for another holder before the address is taken, from 0s (off) to 3s. The default is 30ms.", InPlace: true),
+        new("duplicate-check", PropertyShape.Text, Required: false, "How long to probe for a duplicate address before adding it, from 0s (off) to 3s. The default is 30ms.", InPlace: true),
     ];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
@@ -57,7 +57,7 @@ internal sealed class AddressResourceType : IResourceType
 
         var addressPath = ResourceProperties.PathOf(role, resource, "address");
         if (InterfaceTable.FindHolder(prefix.Address, interfaces) is { } holder)
-            return [new(addressPath, $"{prefix.Address} is already on interface {holder.Name} of node {context.Node}, and no role put it there; remove it or choose another.")];
+            return [new(addressPath, $"{prefix.Address} is already on interface {holder.Name} of node {context.Node} and is not managed by a role; remove it or choose another.")];
 
         return await DuplicateAddressProbe.AskAsync(prefix, nic, resource.Duration("duplicate-check", DefaultDuplicateCheck)) is { } stranger
             ? [new(addressPath, $"{prefix.Address} is in use on the network by {stranger}; choose another address.")]
@@ -68,14 +68,14 @@ internal sealed class AddressResourceType : IResourceType
 
     internal static IpPrefix PrefixOf(ResourceSpec resource) =>
         IpPrefix.TryParse(resource.RequiredText("address"), out var prefix) ? prefix
-            : throw new InvalidOperationException($"{resource.Name}: '{resource.Text("address")}' passed validation but is no address.");
+            : throw new InvalidOperationException($"{resource.Name}: '{resource.Text("address")}' passed validation but is not an address.");
 
     private static string? WhyUnusable(IpPrefix prefix)
     {
         var bytes = prefix.Address.GetAddressBytes();
         if (bytes.All(part => part == 0)) return "is the unspecified address";
         if (System.Net.IPAddress.IsLoopback(prefix.Address)) return "is a loopback address, which no other machine can reach";
-        if (prefix.IsVersion6) return prefix.Address.IsIPv6Multicast ? "is a multicast address" : prefix.Address.IsIPv4MappedToIPv6 ? "is an IPv4 address in IPv6 clothes; write the IPv4 address" : null;
+        if (prefix.IsVersion6) return prefix.Address.IsIPv6Multicast ? "is a multicast address" : prefix.Address.IsIPv4MappedToIPv6 ? "is an IPv4-mapped IPv6 address; use the IPv4 address" : null;
         if (bytes[0] >= 224) return "is a multicast or reserved address";
         if (prefix.Length >= 31) return null;
 

@@ -57,7 +57,7 @@ internal sealed partial class DiskLock(ResourceContext context)
             return null;
         }
 
-        if (present.Holder is { } holder && !present.Keys.Contains(_own)) return $"{path} was taken by another node (key {holder}), and refuses what this one writes";
+        if (present.Holder is { } holder && !present.Keys.Contains(_own)) return $"{path} was taken by another node (key {holder}) and rejects this node's writes";
         if (IsHeld && present.Holder is null) return $"{path} has lost its reservation";
         IsHeld = present.Holder == _own;
         // Registering under a mounted file system could readmit a node that was just fenced; a restart does it safely.

@@ -27,10 +27,10 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
         var path = await BlockDevices.FindAsync(Device, cancellationToken)
-            ?? throw ResourceFailure.Of("disk-missing", $"Node {context.Node} has no device {Device}.", "See 'lsblk --fs' there; check cables and paths.");
+            ?? throw ResourceFailure.Of("disk-missing", $"Node {context.Node} has no device {Device}.", "Run 'lsblk --fs' on that node, and check its cables and paths.");
         var header = ReadHeader(path);
         var fileSystem = context.Resource.Text("filesystem") ?? header.FileSystem ?? await BlockDevices.FileSystemTypeAsync(path, cancellationToken)
-            ?? throw ResourceFailure.Of("disk-no-filesystem", $"{path} has no file system.", $"Make one first, such as 'mkfs.ext4 {path}'.");
+            ?? throw ResourceFailure.Of("disk-no-filesystem", $"{path} has no file system.", $"Check the device name. If the disk is new, create one, for example with 'mkfs.ext4 {path}'.");
 
         RefuseStale(header, path);
         await RefuseMountedAsync(header, path, cancellationToken);
@@ -66,9 +66,9 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
     }
 
     public async Task<string?> CheckAsync(CancellationToken cancellationToken) =>
-        MountTable.At(Target) is not { } mount ? $"nothing is mounted on {Target} any more"
+        MountTable.At(Target) is not { } mount ? $"{Target} is no longer mounted"
         : await _lock.CheckAsync(mount.Device, cancellationToken) is { } taken ? taken
-        : mount.IsReadOnly && !Options("").Split(',').Contains("ro") ? $"the kernel made {Target} read-only, which it does when the disk or the file system is damaged"
+        : mount.IsReadOnly && !Options("").Split(',').Contains("ro") ? $"the kernel remounted {Target} read-only; the disk or file system may be damaged"
         : null;
 
     private void RefuseStale(DiskHeader header, string path)
@@ -83,15 +83,15 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         else if (claim.Epoch.CompareTo(context.Warrant.Epoch) > 0)
         {
             throw ResourceFailure.Of("disk-epoch",
-                $"{path} was {(claim.State == ClaimState.Claimed ? "claimed" : "released")} at epoch {claim.Epoch} by {claim.Node}; this node acts at the older epoch {context.Warrant.Epoch}.",
-                $"If the disk comes from a cluster that is no more, clear the claim: dd if=/dev/zero of={path} bs=512 seek=1 count=1 conv=notrunc,fsync");
+                $"{path} was {(claim.State == ClaimState.Claimed ? "claimed" : "released")} at epoch {claim.Epoch} by {claim.Node}; this node has the older epoch {context.Warrant.Epoch}.",
+                $"If the disk comes from a cluster that no longer exists, clear the claim: dd if=/dev/zero of={path} bs=512 seek=1 count=1 conv=notrunc,fsync");
         }
     }
 
     private async Task RefuseMountedAsync(DiskHeader header, string path, CancellationToken cancellationToken)
     {
         if (DiskResourceType.FindMount(path) is { } mount)
-            throw ResourceFailure.Of("disk-mounted-elsewhere", $"{path} is already mounted on {mount.Target} of this node, and no role put it there.", $"Unmount it: umount {mount.Target}");
+            throw ResourceFailure.Of("disk-mounted-elsewhere", $"{path} is already mounted on {mount.Target} of this node and is not managed by a role.", $"Unmount it: umount {mount.Target}");
 
         var uuid = header.Uuid.Length > 0 ? header.Uuid : await BlockDevices.UuidAsync(path, cancellationToken);
         if (uuid is not null && await context.Peers.WhoMountsAsync(uuid, cancellationToken) is { } elsewhere)
@@ -101,7 +101,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
     private async Task ClaimAsync(DiskHeader header, string path, ClaimState state, CancellationToken cancellationToken)
     {
         var whyNot = header.Claim is null ? "its file system leaves no room for one"
-            : header.Claim is ClaimArea.Foreign ? "a boot loader or something else is there"
+            : header.Claim is ClaimArea.Foreign ? "the claim area holds a boot loader or other data"
             : !BlockDevices.IsImage(path) && BlockDevices.LogicalBlockSize(path) != DiskClaim.Length ? "its blocks are larger than 512 bytes"
             : null;
         if (whyNot is not null)
@@ -168,22 +168,22 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         }
         catch (Win32Exception error)
         {
-            throw ResourceFailure.Of("disk-missing", $"{error.Message} on node {context.Node}.", "See 'lsblk --fs' and the kernel's log there.", error);
+            throw ResourceFailure.Of("disk-missing", $"{error.Message} on node {context.Node}.", "Check 'lsblk --fs' and the kernel log on that node.", error);
         }
     }
 
     private static partial class Log // Event ids 3100-3199: resources.
     {
-        [LoggerMessage(3130, LogLevel.Information, "{Device} carries a claim of another role, {Role} on {Node}; it is written over")]
+        [LoggerMessage(3130, LogLevel.Information, "Overwriting the claim on {Device} of another role, {Role} on {Node}")]
         public static partial void OtherRolesClaim(ILogger logger, string device, string role, string node);
 
-        [LoggerMessage(3131, LogLevel.Warning, "{Device} is used without a claim of its own: {Reason}. Only lease and leash protect it from a node that wakes up late")]
+        [LoggerMessage(3131, LogLevel.Warning, "{Device} is used without an on-disk claim: {Reason}. Only the lease and the leash prevent a stale owner from mounting it")]
         public static partial void NoClaim(ILogger logger, string device, string reason);
 
-        [LoggerMessage(3132, LogLevel.Warning, "{Device} is being checked before it is mounted")]
+        [LoggerMessage(3132, LogLevel.Warning, "Checking the file system on {Device} before mounting it")]
         public static partial void Checking(ILogger logger, string device);
 
-        [LoggerMessage(3133, LogLevel.Warning, "{Device} has multi-mount protection: after an unclean end it delays the mount by 20 to 45 s. Lease and claim protect it already; switch it off with 'tune2fs -O ^mmp'")]
+        [LoggerMessage(3133, LogLevel.Warning, "{Device} has multi-mount protection, which delays the mount by 20 to 45 s after a crash. The lease and the claim already protect it; disable it with 'tune2fs -O ^mmp'")]
         public static partial void SlowProtection(ILogger logger, string device);
 
         [LoggerMessage(3134, LogLevel.Warning, "The claim of {Unit} was not marked as released: {Reason}")]

@@ -14,13 +14,13 @@ internal sealed class DiskResourceType : IResourceType
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
         new("device", PropertyShape.Text, Required: true, "The device: UUID=…, a path under /dev, or an image file."),
-        new("target", PropertyShape.Text, Required: true, "The folder that it is mounted on."),
-        new("filesystem", PropertyShape.Text, Required: false, "The type of file system. The default is what is on the disk."),
-        new("options", PropertyShape.Text, Required: false, "Mount options, separated by commas. For ext2, ext3 and ext4 errors=remount-ro is added unless errors= is given, so that damage is noticed; with a file-share on it, dirsync."),
+        new("target", PropertyShape.Text, Required: true, "The mount point."),
+        new("filesystem", PropertyShape.Text, Required: false, "The file system type. By default it is detected."),
+        new("options", PropertyShape.Text, Required: false, "Mount options, separated by commas. For ext2, ext3 and ext4, errors=remount-ro is added unless errors= is set. dirsync is added when the disk holds a file-share."),
         new("fsck", PropertyShape.Text, Required: false,
-            "When ext2, ext3 and ext4 are checked before mounting: when-dirty (the default: marked as damaged, no journal and not unmounted, or the mount count says so; a mere crash needs only the journal replay of the mount), always or never.", InPlace: true),
+            "When to check ext2, ext3 and ext4 before mounting: when-dirty (the default), always or never. Dirty means marked as damaged, due by mount count, or not cleanly unmounted and without a journal.", InPlace: true),
         new("fence", PropertyShape.Text, Required: false,
-            "What keeps a lost owner from writing to the disk. The default: the disk itself, where it has persistent reservations (SCSI, NVMe), else operator. reservation (only such a disk will do), operator (after an owner was lost without being seen to finish, the role waits until somebody confirms that it is off), power (it is switched off by the power switch that 'holdfast node set NODE power=…' names, and the role goes on by itself) or lease (its own leash ends it by the lease's deadline; choose it only when a kernel that still writes after that is a risk you accept, and never for virtual machines that somebody may pause and resume).", InPlace: true),
+            "How a lost owner is fenced before failover. reservation: require SCSI or NVMe persistent reservations. operator: wait for 'holdfast node confirm-down'. power: use the fence device set with 'holdfast node set NODE power=…'. lease: rely on the owner's leash; a hung kernel or a paused virtual machine can then still write and corrupt the disk. The default is reservation where the disk supports it, otherwise operator.", InPlace: true),
     ];
 
     /// <summary>Whether, after an owner was lost, a role with this disk must wait for an operator's word (leases rule 15).</summary>
@@ -41,13 +41,13 @@ internal sealed class DiskResourceType : IResourceType
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "fsck", "when-dirty", "always", "never")) yield return problem;
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "fence", "reservation", "operator", "power", "lease")) yield return problem;
 
-        if (resource.Text("target") is "/") yield return new(ResourceProperties.PathOf(role, resource, "target"), "is /, which the node itself needs; choose a folder.");
+        if (resource.Text("target") is "/") yield return new(ResourceProperties.PathOf(role, resource, "target"), "is /, which the node itself needs; choose another directory.");
         if (resource.Text("device") is { } device)
         {
             var path = ResourceProperties.PathOf(role, resource, "device");
             if (BlockDevices.IsUuid(device, out var uuid))
             {
-                if (uuid.Length == 0 || uuid.Contains('/', StringComparison.Ordinal)) yield return new(path, $"'{device}' is not UUID=… as blkid shows it.");
+                if (uuid.Length == 0 || uuid.Contains('/', StringComparison.Ordinal)) yield return new(path, $"'{device}' is not a valid UUID=…; copy it from blkid.");
             }
             else if (!device.StartsWith('/'))
             {
@@ -58,17 +58,17 @@ internal sealed class DiskResourceType : IResourceType
         if (resource.Text("options") is { } options && options.Any(char.IsWhiteSpace))
             yield return new(ResourceProperties.PathOf(role, resource, "options"), "contains a space; separate mount options with commas.");
         if (resource.Text("fsck") is "always" && resource.Text("filesystem") is { } fileSystem && !fileSystem.StartsWith("ext", StringComparison.Ordinal))
-            yield return new(ResourceProperties.PathOf(role, resource, "fsck"), $"is always, but {fileSystem} is checked by its own mount; leave it out.");
+            yield return new(ResourceProperties.PathOf(role, resource, "fsck"), $"is always, but {fileSystem} is checked when it is mounted; remove this key.");
 
         if (resource.Text("target") is { } target && role.Resources.Any(other => other != resource && other.Type == Name && other.Text("target")?.TrimEnd('/') == target.TrimEnd('/')))
-            yield return new(ResourceProperties.PathOf(role, resource, "target"), $"{target} is the target of another disk of this role too.");
+            yield return new(ResourceProperties.PathOf(role, resource, "target"), $"{target} is already the target of another disk of this role.");
     }
 
     public async Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken)
     {
         var problems = new List<SpecProblem>();
         var (declared, target) = (resource.RequiredText("device"), resource.RequiredText("target"));
-        if (File.Exists(target)) problems.Add(new(ResourceProperties.PathOf(role, resource, "target"), $"{target} is a file on node {context.Node}; it must be a folder."));
+        if (File.Exists(target)) problems.Add(new(ResourceProperties.PathOf(role, resource, "target"), $"{target} is a file on node {context.Node}; it must be a directory."));
 
         var path = ResourceProperties.PathOf(role, resource, "device");
         if (await BlockDevices.FindAsync(declared, cancellationToken) is not { } device)
@@ -88,7 +88,7 @@ internal sealed class DiskResourceType : IResourceType
             problems.Add(new(ResourceProperties.PathOf(role, resource, "fence"), $"is reservation, but {device} does not support persistent reservations on node {context.Node}; check for PTPL_C with 'sg_persist --in --report-capabilities {device}', or choose another fence setting."));
 
         var fileSystem = header.FileSystem ?? await BlockDevices.FileSystemTypeAsync(device, cancellationToken);
-        if (fileSystem is null) return [.. problems, new(path, $"{device} has no file system; make one first, such as 'mkfs.ext4 {device}'.")];
+        if (fileSystem is null) return [.. problems, new(path, $"{device} has no file system; check the device name, or create one with 'mkfs.ext4 {device}'.")];
         if (resource.Text("filesystem") is { } wanted && wanted != fileSystem)
             problems.Add(new(ResourceProperties.PathOf(role, resource, "filesystem"), $"is {wanted}, but {device} holds {fileSystem}."));
 
@@ -96,7 +96,7 @@ internal sealed class DiskResourceType : IResourceType
         var isOurs = context.HeldHere.Any(held => held.Kind == UnitKind.Mount && held.Role == role.Name.Value);
         var mount = FindMount(device);
         if (mount is not null && !isOurs)
-            problems.Add(new(path, $"{device} is mounted on {mount.Target} of node {context.Node}, not by this role; unmount it there and take it out of /etc/fstab."));
+            problems.Add(new(path, $"{device} is mounted on {mount.Target} of node {context.Node}, not by this role; unmount it there and remove it from /etc/fstab."));
 
         var uuid = header.Uuid.Length > 0 ? header.Uuid : await BlockDevices.UuidAsync(device, cancellationToken) ?? "";
         var isKnown = context.Present?.Resources.Any(present => present.Type == Name && present.Text("device") == declared) ?? false;

@@ -41,7 +41,7 @@ internal sealed class DiskTools(ResourceContext context)
 
     /// <summary>Makes the folder that the disk is mounted on.</summary>
     public Task MakeTargetAsync(string target, CancellationToken cancellationToken) =>
-        RunAsync(["mkdir", "-p", target], ShortCommand, "disk-target-missing", $"The folder {target} could not be made", cancellationToken);
+        RunAsync(["mkdir", "-p", target], ShortCommand, "disk-target-missing", $"The directory {target} could not be created", cancellationToken);
 
     /// <summary>Checks and repairs what can be repaired without asking (e2fsck -p); exit codes 0 and 1 are well (fsck(8)).</summary>
     public async Task RepairAsync(string device, bool evenWhenClean, CancellationToken cancellationToken)
@@ -51,8 +51,8 @@ internal sealed class DiskTools(ResourceContext context)
         if (result.TimedOut || result.ExitCode > 1)
         {
             throw ResourceFailure.Of("disk-damaged",
-                result.TimedOut ? $"The check of {device} did not end within the start-timeout." : $"The check of {device} found damage that it must not repair by itself (exit {result.ExitCode}): {ResourceFailure.LastLine(result.Output)}.",
-                $"Run 'e2fsck {device}' by hand on {context.Node} while the role is offline.");
+                result.TimedOut ? $"The file system check of {device} did not finish within start-timeout." : $"The check of {device} found damage that needs manual repair (exit {result.ExitCode}): {ResourceFailure.LastLine(result.Output)}.",
+                $"Run 'e2fsck {device}' on {context.Node} while the role is offline.");
         }
     }
 
@@ -63,7 +63,7 @@ internal sealed class DiskTools(ResourceContext context)
     {
         var result = await RunCommandAsync(command, limit, cancellationToken);
         return result is { TimedOut: false, ExitCode: 0 } ? result
-            : throw ResourceFailure.Of(code, result.TimedOut ? $"{what}: {command[0]} did not end in time." : $"{what} (exit {result.ExitCode}): {ResourceFailure.LastLine(result.Output)}.");
+            : throw ResourceFailure.Of(code, result.TimedOut ? $"{what}: {command[0]} timed out." : $"{what} (exit {result.ExitCode}): {ResourceFailure.LastLine(result.Output)}.");
     }
 
     private Task<RunResult> RunCommandAsync(string[] command, TimeSpan limit, CancellationToken cancellationToken) =>

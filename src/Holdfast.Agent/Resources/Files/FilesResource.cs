@@ -43,7 +43,7 @@ internal sealed class FilesResource(ResourceContext context, string tag) : IReso
             if (result is { TimedOut: false, ExitCode: 0 }) continue;
 
             await OfflineAsync(CancellationToken.None);
-            throw ResourceFailure.Of("files-failed", $"{path} could not be written on node {context.Node}: {(result.TimedOut ? "it took too long" : ResourceFailure.LastLine(result.Output))}.");
+            throw ResourceFailure.Of("files-failed", $"{path} could not be written on node {context.Node}: {(result.TimedOut ? "timed out" : ResourceFailure.LastLine(result.Output))}.");
         }
     }
 
@@ -51,5 +51,5 @@ internal sealed class FilesResource(ResourceContext context, string tag) : IReso
         context.Leash.StopAsync(context.Unit, SignalNames.Kill, TimeSpan.Zero, cancellationToken).AsEffectOf("stop-failed", $"The files of {context.Unit} could not be removed");
 
     public Task<string?> CheckAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(context.Resource.Map("files").Keys.FirstOrDefault(path => !File.Exists(path)) is { } missing ? $"{missing} is gone" : null);
+        Task.FromResult(context.Resource.Map("files").Keys.FirstOrDefault(path => !File.Exists(path)) is { } missing ? $"{missing} is missing" : null);
 }

@@ -19,9 +19,9 @@ internal sealed class FilesResourceType : IResourceType
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
-        new("files", PropertyShape.Map, Required: true, "The contents by absolute path, at most 64 KiB each and 256 KiB together. They are removed when the role leaves the node; a change restarts what depends on them."),
-        new("owner", PropertyShape.Text, Required: false, "The account that owns them. The default is root."),
-        new("mode", PropertyShape.Text, Required: false, "Their permissions in octal. The default is 0644."),
+        new("files", PropertyShape.Map, Required: true, "File contents by absolute path, at most 64 KiB each and 256 KiB in total. The files are removed when the role leaves the node. A change restarts dependent resources."),
+        new("owner", PropertyShape.Text, Required: false, "The account that owns the files. The default is root."),
+        new("mode", PropertyShape.Text, Required: false, "The files' permissions in octal. The default is 0644."),
     ];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
@@ -32,12 +32,12 @@ internal sealed class FilesResourceType : IResourceType
         foreach (var (file, content) in files)
         {
             if (!IsPlainPath(file)) yield return new($"{path}.{file}", $"'{file}' is not the absolute path of a file, without '.', '..' and doubled slashes.");
-            if (Encoding.UTF8.GetByteCount(content) is > MostBytes and var bytes) yield return new($"{path}.{file}", $"has {bytes} bytes; a file of configuration has at most {MostBytes}. Put larger data on a disk.");
-            if (content.Contains('\0', StringComparison.Ordinal)) yield return new($"{path}.{file}", "contains a NUL character; only texts can be given.");
-            if (role.Resources.Any(other => other != resource && other.Type == Name && other.Map("files").ContainsKey(file))) yield return new($"{path}.{file}", "is given by another resource of this role too.");
+            if (Encoding.UTF8.GetByteCount(content) is > MostBytes and var bytes) yield return new($"{path}.{file}", $"has {bytes} bytes; the limit is {MostBytes}. Put larger data on a disk.");
+            if (content.Contains('\0', StringComparison.Ordinal)) yield return new($"{path}.{file}", "contains a NUL character; only text files are supported.");
+            if (role.Resources.Any(other => other != resource && other.Type == Name && other.Map("files").ContainsKey(file))) yield return new($"{path}.{file}", "is already managed by another resource of this role.");
         }
 
-        if (files.Values.Sum(Encoding.UTF8.GetByteCount) is > MostBytesOfAll and var all) yield return new(path, $"has {all} bytes together; at most {MostBytesOfAll} are allowed.");
+        if (files.Values.Sum(Encoding.UTF8.GetByteCount) is > MostBytesOfAll and var all) yield return new(path, $"has {all} bytes in total; at most {MostBytesOfAll} are allowed.");
         if (resource.Text("mode") is { } mode && !IsMode(mode)) yield return new(ResourceProperties.PathOf(role, resource, "mode"), $"'{mode}' is not a mode in octal from 0000 to 0777, such as 0640.");
     }
 
@@ -53,9 +53,9 @@ internal sealed class FilesResourceType : IResourceType
         {
             if (disks.Any(disk => file.StartsWith(disk.TrimEnd('/') + "/", StringComparison.Ordinal))) continue;
             var path = $"{ResourceProperties.PathOf(role, resource, "files")}.{file}";
-            if (Directory.Exists(file)) problems.Add(new(path, $"{file} is a folder on node {context.Node}."));
-            else if (!known.Contains(file) && Path.Exists(file)) problems.Add(new(path, $"{file} exists on node {context.Node}, and no role put it there; remove it or give another path."));
-            else if (!Directory.Exists(Path.GetDirectoryName(file))) problems.Add(new(path, $"node {context.Node} has no folder {Path.GetDirectoryName(file)}; create it there."));
+            if (Directory.Exists(file)) problems.Add(new(path, $"{file} is a directory on node {context.Node}."));
+            else if (!known.Contains(file) && Path.Exists(file)) problems.Add(new(path, $"{file} exists on node {context.Node} and is not managed by a role; remove it or choose another path."));
+            else if (!Directory.Exists(Path.GetDirectoryName(file))) problems.Add(new(path, $"node {context.Node} has no directory {Path.GetDirectoryName(file)}; create it there."));
         }
 
         return Task.FromResult<IReadOnlyList<SpecProblem>>(problems);

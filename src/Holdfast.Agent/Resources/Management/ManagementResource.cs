@@ -35,7 +35,7 @@ internal sealed class ManagementResource(ResourceContext context, IResource proc
         try
         {
             using var answer = await http.GetAsync(new Uri("http://management/health/service"), either.Token);
-            return answer.StatusCode == HttpStatusCode.OK ? null : $"it answers {(int)answer.StatusCode}";
+            return answer.StatusCode == HttpStatusCode.OK ? null : $"it returned HTTP status {(int)answer.StatusCode}";
         }
         catch (HttpRequestException exception)
         {
@@ -43,7 +43,7 @@ internal sealed class ManagementResource(ResourceContext context, IResource proc
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            return $"it did not answer within {AnswerLimit.TotalSeconds} s";
+            return $"it did not respond within {AnswerLimit.TotalSeconds} s";
         }
     }
 

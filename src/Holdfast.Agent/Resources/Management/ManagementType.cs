@@ -18,12 +18,12 @@ internal sealed class ManagementType : IResourceType
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
-        new("database-file", PropertyShape.Text, Required: false, "A file with the address of the repository database, postgres://USER:PASSWORD@HOST/DATABASE, at the same absolute path on every node. The default is SQLite in the state folder of the node."),
+        new("database-file", PropertyShape.Text, Required: false, "A file with the URL of the history database, postgres://USER:PASSWORD@HOST/DATABASE, at the same absolute path on every node. The default is SQLite in the node's state directory."),
     ];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
-        if (role.Name != ManagementRole.Name) yield return new(ResourceProperties.PathOf(role, resource, "type"), $"is {TypeName}, which only the role '{ManagementRole.Name}' has: the doors lead there.");
+        if (role.Name != ManagementRole.Name) yield return new(ResourceProperties.PathOf(role, resource, "type"), $"is {TypeName}, which is reserved for the role '{ManagementRole.Name}'.");
         if (role.Mode != RoleMode.Single) yield return new($"roles.{role.Name}.mode", "must be single; there is one management service.");
         foreach (var problem in ResourceProperties.CheckAbsolutePath(role, resource, "database-file")) yield return problem;
     }

@@ -6,7 +6,7 @@ namespace Holdfast.Agent.Resources.Names;
 internal static class ComputerName
 {
     internal static PropertyRule Rule { get; } =
-        new("use-network-name", PropertyShape.Text, Required: false, "Whether its processes see the role's network name as the name of the machine (in a UTS namespace of their own): yes or no (the default). It must depend on one network-name then.");
+        new("use-network-name", PropertyShape.Text, Required: false, "Whether the resource's processes see the role's network name as their host name: yes or no (the default). The resource must depend on exactly one network-name.");
 
     /// <summary>The host name that a resource's processes see; null is the machine's own.</summary>
     public static string? Of(RoleSpec role, ResourceSpec resource) =>
@@ -24,7 +24,7 @@ internal static class ComputerName
         {
             yield return new(ResourceProperties.PathOf(role, resource, "use-network-name"), names.Count == 0
                 ? "is yes, but it depends on no network-name; add one to depends-on."
-                : $"is yes, but it depends on {names.Count} network names ({string.Join(", ", names.Select(name => name.Name))}); a machine has one name.");
+                : $"is yes, but it depends on {names.Count} network names ({string.Join(", ", names.Select(name => name.Name))}); it must depend on exactly one.");
         }
     }
 

@@ -68,7 +68,7 @@ internal sealed partial class HostsFile(string path, ClusterFeed feed, ILogger l
 
     private static partial class Log // Event ids 3100-3199: resources.
     {
-        [LoggerMessage(3161, LogLevel.Warning, "{Path} could not be written, so this node does not know the network names of roles by it: {Reason}")]
+        [LoggerMessage(3161, LogLevel.Warning, "{Path} could not be updated with the network names of roles: {Reason}")]
         public static partial void NotWritten(ILogger logger, string path, string reason);
     }
 }

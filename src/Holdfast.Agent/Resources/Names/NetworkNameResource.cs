@@ -35,7 +35,7 @@ internal sealed partial class NetworkNameResource(ResourceContext context, strin
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
         if (context.Resource.Text("server") is null) return;
-        if (await PublishAsync(cancellationToken) is { } refused) throw ResourceFailure.Of("name-refused", refused, "Ask whoever runs the name server for the right to update it, and check zone and key.");
+        if (await PublishAsync(cancellationToken) is { } refused) throw ResourceFailure.Of("name-refused", refused, "Check 'zone' and 'key', and that the name server allows this update.");
     }
 
     public Task OfflineAsync(CancellationToken cancellationToken) =>
@@ -80,7 +80,7 @@ internal sealed partial class NetworkNameResource(ResourceContext context, strin
         }
 
         var server = context.Resource.RequiredText("server");
-        var reason = result.TimedOut ? $"no answer within {Durations.Format(Limit)}" : ResourceFailure.LastLine(result.Output);
+        var reason = result.TimedOut ? $"no response within {Durations.Format(Limit)}" : ResourceFailure.LastLine(result.Output);
         // nsupdate exits with 2 when the server said no; an update that got no answer was perhaps made, and is repeated.
         if (result.ExitCode == 2 && reason.Contains("update failed", StringComparison.Ordinal)) return $"Name server {server} refused {NetworkNameType.FullNameOf(context.Resource)}: {reason}.";
         Log.NotPublished(context.Logger, NetworkNameType.FullNameOf(context.Resource), server, reason);
@@ -89,7 +89,7 @@ internal sealed partial class NetworkNameResource(ResourceContext context, strin
 
     private static partial class Log // Event ids 3100-3199: resources.
     {
-        [LoggerMessage(3160, LogLevel.Warning, "{Name} could not be told to name server {Server}: {Reason}. It is tried again")]
+        [LoggerMessage(3160, LogLevel.Warning, "Publishing {Name} to name server {Server} failed and will be retried: {Reason}")]
         public static partial void NotPublished(ILogger logger, string name, string server, string reason);
     }
 }

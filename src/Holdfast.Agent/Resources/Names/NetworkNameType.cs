@@ -16,12 +16,12 @@ internal sealed class NetworkNameType : IResourceType
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
-        new("name", PropertyShape.Text, Required: true, "The name, such as files or files.example.com. It leads to the addresses of the ip-address resources that this depends on."),
-        new("server", PropertyShape.Text, Required: false, "The name server that takes dynamic updates (RFC 2136), as an address or address:port. Without one the name is only in the hosts files of the nodes."),
-        new("zone", PropertyShape.Text, Required: false, "The zone that the name is in. The default is what follows its first dot."),
-        new("key", PropertyShape.Text, Required: false, "The file with the key (TSIG) that updates are signed with, on every node, readable by the user."),
-        new("ttl", PropertyShape.Text, Required: false, "How long others may remember the address, from 1s to 1d. The default is 1m."),
-        new("hosts", PropertyShape.Text, Required: false, "Whether the nodes have the name in their hosts files: yes (the default) or no.", InPlace: true),
+        new("name", PropertyShape.Text, Required: true, "The host name, such as files or files.example.com. It resolves to the ip-address resources in depends-on."),
+        new("server", PropertyShape.Text, Required: false, "The name server for dynamic updates (RFC 2136), as address or address:port. Without one, the name is only added to the nodes' hosts files."),
+        new("zone", PropertyShape.Text, Required: false, "The DNS zone. The default is the part of the name after its first dot."),
+        new("key", PropertyShape.Text, Required: false, "The TSIG key file that signs updates. It must exist on every node and be readable by 'user'."),
+        new("ttl", PropertyShape.Text, Required: false, "The TTL of the DNS records, from 1s to 1d. The default is 1m."),
+        new("hosts", PropertyShape.Text, Required: false, "Whether to add the name to the nodes' hosts files: yes (the default) or no.", InPlace: true),
         new("user", PropertyShape.Text, Required: false, "The account that sends updates. The default is nobody."),
     ];
 
@@ -38,9 +38,9 @@ internal sealed class NetworkNameType : IResourceType
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "hosts", "yes", "no")) yield return problem;
         foreach (var problem in ResourceProperties.CheckDuration(role, resource, "ttl", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1))) yield return problem;
         foreach (var problem in ResourceProperties.CheckAbsolutePath(role, resource, "key")) yield return problem;
-        if (AddressesOf(role, resource).Count == 0) yield return new(At("depends-on"), "names no ip-address of this role; a network name needs the address that it leads to.");
+        if (AddressesOf(role, resource).Count == 0) yield return new(At("depends-on"), "names no ip-address of this role; a network name needs an address to resolve to.");
         if (resource.Text("server") is { } server && !TryServer(server, out _, out _)) yield return new(At("server"), $"'{server}' is not an address of a name server, such as 10.0.0.53 or 10.0.0.53:5353.");
-        if (resource.Text("server") is not null && ZoneOf(resource) is null) yield return new(At("zone"), $"is missing; {name} has no dot from which it could be known.");
+        if (resource.Text("server") is not null && ZoneOf(resource) is null) yield return new(At("zone"), $"is missing and cannot be derived from {name}, which has no dot.");
         if (ZoneOf(resource) is { } zone && resource.Text("server") is not null)
         {
             if (WhyNoName(zone) is { } wrong) yield return new(At("zone"), $"'{zone}' {wrong}.");
@@ -49,10 +49,10 @@ internal sealed class NetworkNameType : IResourceType
 
         foreach (var given in (string[])["zone", "key", "ttl"])
         {
-            if (resource.Text("server") is null && resource.Text(given) is not null) yield return new(At(given), "counts only with a server to update; give one with 'server', or leave it out.");
+            if (resource.Text("server") is null && resource.Text(given) is not null) yield return new(At(given), "requires 'server'; set that, or remove this key.");
         }
 
-        if (role.Resources.Any(other => other != resource && other.Type == Name && string.Equals(other.Text("name"), name, StringComparison.OrdinalIgnoreCase))) yield return new(At("name"), $"{name} is the name of another resource of this role too.");
+        if (role.Resources.Any(other => other != resource && other.Type == Name && string.Equals(other.Text("name"), name, StringComparison.OrdinalIgnoreCase))) yield return new(At("name"), $"{name} is already used by another resource of this role.");
     }
 
     public Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken)
@@ -99,8 +99,8 @@ internal sealed class NetworkNameType : IResourceType
 
     /// <summary>RFC 1123: letters, digits and hyphens; nothing that could be another line of what is sent or written.</summary>
     private static string? WhyNoName(string name) =>
-        name.Length is 0 or > 253 ? "has no or more than 253 characters"
+        name.Length is 0 or > 253 ? "must have 1 to 253 characters"
         : name.Split('.').FirstOrDefault(label => label.Length is 0 or > 63 || label[0] == '-' || label[^1] == '-' || !label.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-')) is { } label
             ? $"is not a host name: '{label}' must be 1 to 63 letters, digits and '-', not starting or ending with '-'"
-        : name.All(letter => char.IsAsciiDigit(letter) || letter == '.') ? "is a number; a name has a letter" : null;
+        : name.All(letter => char.IsAsciiDigit(letter) || letter == '.') ? "is a number; a host name must contain a letter" : null;
 }

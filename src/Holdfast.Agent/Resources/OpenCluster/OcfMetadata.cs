@@ -42,14 +42,14 @@ internal sealed record OcfMetadata(IReadOnlyDictionary<string, OcfParameter> Par
             var text = await process.StandardOutput.ReadToEndAsync(either.Token);
             var complaint = await errors;
             await process.WaitForExitAsync(either.Token);
-            if (process.ExitCode != 0) return (null, $"{agent.Path} does not tell its parameters (meta-data exited with {process.ExitCode}: {ResourceFailure.LastLine(complaint)})");
+            if (process.ExitCode != 0) return (null, $"{agent.Path} returned no metadata (meta-data exited with {process.ExitCode}: {ResourceFailure.LastLine(complaint)})");
             var metadata = Parse(text);
             Known[agent.Path] = (written, metadata);
             return (metadata, null);
         }
         catch (XmlException malformed)
         {
-            return (null, $"what {agent.Path} tells of its parameters cannot be read: {malformed.Message.TrimEnd('.')}");
+            return (null, $"the metadata of {agent.Path} is invalid: {malformed.Message.TrimEnd('.')}");
         }
         catch (System.ComponentModel.Win32Exception refused)
         {
@@ -57,7 +57,7 @@ internal sealed record OcfMetadata(IReadOnlyDictionary<string, OcfParameter> Par
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return (null, $"{agent.Path} did not tell its parameters within {Limit.TotalSeconds:0} s");
+            return (null, $"{agent.Path} did not return its metadata within {Limit.TotalSeconds:0} s");
         }
         finally
         {
@@ -73,7 +73,7 @@ internal sealed record OcfMetadata(IReadOnlyDictionary<string, OcfParameter> Par
         // Agents print a reference to a DTD that is nowhere to be found.
         using var reader = XmlReader.Create(new StringReader(text.TrimStart()), new XmlReaderSettings { DtdProcessing = DtdProcessing.Ignore, XmlResolver = null });
         var root = XDocument.Load(reader).Root!;
-        if (root.Name.LocalName != "resource-agent") throw new XmlException($"the root is {root.Name.LocalName}, not resource-agent");
+        if (root.Name.LocalName != "resource-agent") throw new XmlException($"the root element is {root.Name.LocalName}, not resource-agent");
         var parameters = new Dictionary<string, OcfParameter>(StringComparer.Ordinal);
         foreach (var parameter in root.Descendants("parameter"))
         {

@@ -29,7 +29,7 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
         var (metadata, problem) = await OcfMetadata.OfAsync(_agent, context.Time, cancellationToken);
         if (metadata is null) throw ResourceFailure.Of("ocf-missing", $"{context.Unit} on node {context.Node}: {problem}.");
         if (OcfEffects.Of(context.Resource, _agent) == OcfEffects.Mount && OcfEffects.ValueOf(context.Resource, _agent) is { } folder && Disks.MountTable.At(folder) is { } mount)
-            throw ResourceFailure.Of("ocf-mounted", $"{mount.Device} is already mounted on {folder} of node {context.Node}, and no role put it there.", $"Unmount it: umount {folder}");
+            throw ResourceFailure.Of("ocf-mounted", $"{mount.Device} is already mounted on {folder} of node {context.Node} and is not managed by a role.", $"Unmount it: umount {folder}");
 
         if (metadata.Actions.ContainsKey("validate-all")) await RequireAsync("validate-all", metadata.TimeoutOf("validate-all", UsualTimeout), newTag: null, cancellationToken);
         // What a node that lost its lease could not stop gently is killed, and may have left a trace that start takes for itself.
@@ -103,11 +103,11 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
 
     private static string Complaint(RunResult result, string action, TimeSpan limit)
     {
-        if (result.TimedOut) return $"{action} did not end within {Durations.Format(limit)}";
+        if (result.TimedOut) return $"{action} timed out after {Durations.Format(limit)}";
         const string Mark = "ocf-exit-reason:";
         var lines = result.Output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var reason = lines.LastOrDefault(line => line.StartsWith(Mark, StringComparison.Ordinal))?[Mark.Length..].Trim().TrimEnd('.') ?? ResourceFailure.LastLine(result.Output);
-        return action == "monitor" && result.ExitCode == NotRunning ? $"it is not running any more: {reason}" : $"{action} says: {Meaning(result.ExitCode)} ({result.ExitCode}): {reason}";
+        return action == "monitor" && result.ExitCode == NotRunning ? $"it is no longer running: {reason}" : $"{action} failed: {Meaning(result.ExitCode)} ({result.ExitCode}): {reason}";
     }
 
     private static string Meaning(int exitCode) => exitCode switch
@@ -116,7 +116,7 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
         2 => "wrong parameters",
         3 => "not implemented",
         4 => "not permitted",
-        5 => "something it needs is not installed",
+        5 => "not installed",
         6 => "not configured",
         7 => "not running",
         9 => "promoted and failed",
@@ -125,7 +125,7 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
 
     private static partial class Log // Event ids 3100-3199: resources.
     {
-        [LoggerMessage(3140, LogLevel.Warning, "{Unit} is ended with everything in it, because its agent did not stop it: {Reason}")]
+        [LoggerMessage(3140, LogLevel.Warning, "Killing all processes of {Unit} because its stop action failed: {Reason}")]
         public static partial void StopFailed(ILogger logger, string unit, string reason);
     }
 }

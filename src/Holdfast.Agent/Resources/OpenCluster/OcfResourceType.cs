@@ -17,11 +17,11 @@ internal sealed class OcfResourceType : IResourceType
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
         new("agent", PropertyShape.Text, Required: true, "The agent as ocf:PROVIDER:NAME, such as ocf:heartbeat:IPaddr2. It runs as root."),
-        new("parameters", PropertyShape.Map, Required: false, "Its parameters; the agent's meta-data says which there are."),
+        new("parameters", PropertyShape.Map, Required: false, "The agent's parameters, as listed by its meta-data action."),
         new("outside", PropertyShape.Text, Required: false,
-            "What it does outside of its processes, for the leash to take back when the node's lease ends: none, address, mount or stop (its own stop action is run then, and must succeed well before the other nodes go on). The default is what is known of the agent, and stop for others."),
+            "What the leash must undo, besides killing processes, when the node's lease expires: none, address, mount or stop. stop runs the agent's stop action; if that is too slow, the node is reset. The default is built in for common agents, and stop for all others."),
         Names.ComputerName.Rule,
-        new("check-interval", PropertyShape.Text, Required: false, "The pause between its monitor actions, from 100ms to 1h. The default is 10s.", InPlace: true),
+        new("check-interval", PropertyShape.Text, Required: false, "The interval between monitor actions, from 100ms to 1h. The default is 10s.", InPlace: true),
         new("fence", PropertyShape.Text, Required: false, "How a lost owner is fenced before failover: operator, power or lease, as for the disk type. The default is operator for storage agents (such as Filesystem, LVM-activate, ZFS and mdraid) and lease for others.", InPlace: true),
     ];
 
@@ -34,8 +34,8 @@ internal sealed class OcfResourceType : IResourceType
         foreach (var problem in Names.ComputerName.Validate(role, resource)) yield return problem;
         foreach (var (name, value) in resource.Map("parameters"))
         {
-            if (name.Length == 0 || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_')) yield return new(At($"parameters.{name}"), $"'{name}' is no name of a parameter; use letters, digits and '_'.");
-            if (value.Contains('\0', StringComparison.Ordinal)) yield return new(At($"parameters.{name}"), "contains a NUL character, which no variable can hold.");
+            if (name.Length == 0 || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_')) yield return new(At($"parameters.{name}"), $"'{name}' is not a valid parameter name; use letters, digits and '_'.");
+            if (value.Contains('\0', StringComparison.Ordinal)) yield return new(At($"parameters.{name}"), "contains a NUL character, which is not allowed in an environment variable.");
         }
 
         if (OcfAgent.TryParse(resource.Text("agent") ?? "") is not { } agent)
@@ -48,11 +48,11 @@ internal sealed class OcfResourceType : IResourceType
         if (OcfEffects.ParameterOf(resource, agent) is not { } parameter) yield break;
         var given = OcfEffects.ValueOf(resource, agent);
         if (given is null)
-            yield return new(At($"parameters.{parameter}"), $"is missing; the leash needs it to know which {effect} to take back.");
+            yield return new(At($"parameters.{parameter}"), $"is missing; the leash needs it to know which {effect} to remove when the lease expires.");
         else if (effect == OcfEffects.Address && !IPAddress.TryParse(given, out _))
             yield return new(At($"parameters.{parameter}"), $"'{given}' is not an address.");
         else if (effect == OcfEffects.Mount && (!given.StartsWith('/') || given.TrimEnd('/').Length == 0))
-            yield return new(At($"parameters.{parameter}"), $"'{given}' is not the absolute path of a folder below /.");
+            yield return new(At($"parameters.{parameter}"), $"'{given}' is not the absolute path of a directory below /.");
     }
 
     public async Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken)
@@ -67,8 +67,8 @@ internal sealed class OcfResourceType : IResourceType
         foreach (var (name, value) in given)
         {
             if (!metadata.Parameters.TryGetValue(name, out var parameter)) problems.Add(new(At($"parameters.{name}"), NearestName.Sentence($"parameter of {agent}", name, metadata.Parameters.Keys)));
-            else if (parameter.Type == "integer" && !long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _)) problems.Add(new(At($"parameters.{name}"), $"is '{value}'; {agent} takes a whole number."));
-            else if (parameter.Type == "boolean" && value.ToLowerInvariant() is not ("yes" or "no" or "true" or "false" or "1" or "0" or "on" or "off" or "ja")) problems.Add(new(At($"parameters.{name}"), $"is '{value}'; {agent} takes yes or no."));
+            else if (parameter.Type == "integer" && !long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _)) problems.Add(new(At($"parameters.{name}"), $"is '{value}'; {agent} expects an integer."));
+            else if (parameter.Type == "boolean" && value.ToLowerInvariant() is not ("yes" or "no" or "true" or "false" or "1" or "0" or "on" or "off" or "ja")) problems.Add(new(At($"parameters.{name}"), $"is '{value}'; {agent} expects yes or no."));
         }
 
         foreach (var missing in metadata.Parameters.Values.Where(parameter => parameter.Required && string.IsNullOrEmpty(parameter.Default) && !given.ContainsKey(parameter.Name)))

@@ -13,7 +13,7 @@ internal sealed partial record Account(string Name, uint UserId, uint[] Groups)
     /// <summary>Makes a file or folder its own.</summary>
     public void Give(string path)
     {
-        if (chown(path, UserId, uint.MaxValue) != 0) throw new System.ComponentModel.Win32Exception(Marshal.GetLastPInvokeError(), $"Cannot give {path} to {Name}: {Marshal.GetLastPInvokeErrorMessage()}");
+        if (chown(path, UserId, uint.MaxValue) != 0) throw new System.ComponentModel.Win32Exception(Marshal.GetLastPInvokeError(), $"Cannot change the owner of {path} to {Name}: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
     /// <summary>Returns the account, or null when there is none of this name.</summary>

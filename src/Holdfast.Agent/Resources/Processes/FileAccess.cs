@@ -17,7 +17,7 @@ internal static partial class FileAccess
         if (WhyNotReachable(path, account) is { } reason) return reason;
         if (Status(path) is not { } status) return "does not exist";
         if ((status.Mode & TypeMask) != RegularType) return "is not a file";
-        return MayExecute(status, account) ? null : $"may not be executed by {account.Name}";
+        return MayExecute(status, account) ? null : $"is not executable by {account.Name}";
     }
 
     /// <summary>Says why <paramref name="account"/> cannot read the file, or null when it can.</summary>
@@ -28,7 +28,7 @@ internal static partial class FileAccess
         if ((status.Mode & TypeMask) != RegularType) return "is not a file";
         if (account.IsRoot) return null;
         var bit = status.UserId == account.UserId ? 0b100_000_000 : account.Groups.Contains(status.GroupId) ? 0b000_100_000 : 0b000_000_100;
-        return (status.Mode & bit) != 0 ? null : $"may not be read by {account.Name}";
+        return (status.Mode & bit) != 0 ? null : $"is not readable by {account.Name}";
     }
 
     /// <summary>Says why <paramref name="account"/> cannot work in the folder, or null when it can.</summary>
@@ -36,15 +36,15 @@ internal static partial class FileAccess
     {
         if (WhyNotReachable(path, account) is { } reason) return reason;
         if (Status(path) is not { } status) return "does not exist";
-        if ((status.Mode & TypeMask) != DirectoryType) return "is not a folder";
-        return MayExecute(status, account) ? null : $"may not be entered by {account.Name}";
+        if ((status.Mode & TypeMask) != DirectoryType) return "is not a directory";
+        return MayExecute(status, account) ? null : $"is not accessible to {account.Name}";
     }
 
     private static string? WhyNotReachable(string path, Account account)
     {
         for (var folder = Path.GetDirectoryName(path); folder is { Length: > 1 }; folder = Path.GetDirectoryName(folder))
         {
-            if (Status(folder) is { } status && !MayExecute(status, account)) return $"is under {folder}, which {account.Name} may not enter";
+            if (Status(folder) is { } status && !MayExecute(status, account)) return $"is under {folder}, which {account.Name} cannot access";
         }
 
         return null;

@@ -12,7 +12,7 @@ internal sealed class ProcessResourceType : IResourceType
     [
         new("command", PropertyShape.List, Required: true, "The program and its arguments; it must stay in the foreground."),
         .. RunAs.Rules,
-        new("stop-signal", PropertyShape.Text, Required: false, "The signal that ends it gracefully, such as TERM, INT or QUIT. The default is TERM.", InPlace: true),
+        new("stop-signal", PropertyShape.Text, Required: false, "The signal that stops the program gracefully, such as TERM, INT or QUIT. The default is TERM.", InPlace: true),
     ];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)

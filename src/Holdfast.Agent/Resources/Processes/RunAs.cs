@@ -20,9 +20,9 @@ public sealed record RunAs(string User, string? Directory, string[] Environment)
 
     internal static PropertyRule[] Rules { get; } =
     [
-        new("user", PropertyShape.Text, Required: false, $"The account it runs as. The default is nobody; write root to run as root."),
+        new("user", PropertyShape.Text, Required: false, $"The account to run as. The default is nobody; root must be set explicitly."),
         new("directory", PropertyShape.Text, Required: false, "The working directory, an absolute path. The default is /."),
-        new("environment", PropertyShape.Map, Required: false, "Variables added to a small clean environment; names starting with HOLDFAST_ are reserved."),
+        new("environment", PropertyShape.Map, Required: false, "Variables added to a minimal environment; names starting with HOLDFAST_ are reserved."),
         Names.ComputerName.Rule,
     ];
 
@@ -35,7 +35,7 @@ public sealed record RunAs(string User, string? Directory, string[] Environment)
             var path = ResourceProperties.PathOf(role, resource, $"environment.{name}");
             if (name.StartsWith("HOLDFAST_", StringComparison.Ordinal)) yield return new(path, "names starting with HOLDFAST_ are reserved; choose another name.");
             else if (!IsVariableName(name)) yield return new(path, $"'{name}' is not a variable name; use letters, digits and '_', not starting with a digit.");
-            if (value.Contains('\0', StringComparison.Ordinal)) yield return new(path, "contains a NUL character, which no variable can hold.");
+            if (value.Contains('\0', StringComparison.Ordinal)) yield return new(path, "contains a NUL character, which is not allowed in an environment variable.");
         }
     }
 

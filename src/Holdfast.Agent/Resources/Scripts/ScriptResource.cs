@@ -69,13 +69,13 @@ internal sealed partial class ScriptResource(ResourceContext context, string tag
     }
 
     private static string? Complaint(RunResult result, string property, TimeSpan limit) =>
-        result.TimedOut ? $"the {property} command did not end within {Declarations.Durations.Format(limit)}"
+        result.TimedOut ? $"the {property} command timed out after {Declarations.Durations.Format(limit)}"
         : result.ExitCode != 0 ? $"the {property} command exited with {result.ExitCode}: {ResourceFailure.LastLine(result.Output)}"
         : null;
 
     private static partial class Log // Event ids 3100-3199: resources.
     {
-        [LoggerMessage(3110, LogLevel.Warning, "{Unit} is ended with everything in it, because its offline command failed: {Reason}")]
+        [LoggerMessage(3110, LogLevel.Warning, "Killing all processes of {Unit} because its offline command failed: {Reason}")]
         public static partial void OfflineFailed(ILogger logger, string unit, string reason);
     }
 }

@@ -10,11 +10,11 @@ internal sealed class ScriptResourceType : IResourceType
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
-        new("online", PropertyShape.List, Required: true, "The command that brings it online; it ends when that is done, within start-timeout. Daemons it leaves behind belong to the resource."),
-        new("check", PropertyShape.List, Required: false, "The command that asks whether it is well; without one it is taken to be.", InPlace: true),
-        new("offline", PropertyShape.List, Required: true, "The command that takes it offline, within stop-timeout; whatever is left then is killed. It must not fail when nothing is online.", InPlace: true),
+        new("online", PropertyShape.List, Required: true, "The start command. It must exit within start-timeout. Daemons that it starts belong to the resource."),
+        new("check", PropertyShape.List, Required: false, "The health check command. Without one, the resource is assumed to be healthy.", InPlace: true),
+        new("offline", PropertyShape.List, Required: true, "The stop command. It must exit within stop-timeout, and succeed when nothing is running. Remaining processes are killed.", InPlace: true),
         .. RunAs.Rules,
-        new("check-interval", PropertyShape.Text, Required: false, "The pause between checks, from 100ms to 1h. The default is 5s.", InPlace: true),
+        new("check-interval", PropertyShape.Text, Required: false, "The interval between checks, from 100ms to 1h. The default is 5s.", InPlace: true),
     ];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)

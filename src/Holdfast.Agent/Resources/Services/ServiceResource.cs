@@ -51,8 +51,8 @@ internal sealed partial class ServiceResource(ResourceContext context, string ta
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
         var unit = await ServiceUnit.FindAsync(_name, context.Time, cancellationToken);
-        if (unit is not { LoadState: "loaded" }) throw ResourceFailure.Of("service-missing", $"systemd of node {context.Node} {ServiceResourceType.WhyUnusable(unit, _name)}.");
-        if (File.Exists($"{Grants}/{unit.Id}")) throw ResourceFailure.Of("service-granted", $"Another role runs {_name} on node {context.Node}.", "A service belongs to one role; take it out of one of them.");
+        if (unit is not { LoadState: "loaded" }) throw ResourceFailure.Of("service-missing", $"systemd on node {context.Node} {ServiceResourceType.WhyUnusable(unit, _name)}.");
+        if (File.Exists($"{Grants}/{unit.Id}")) throw ResourceFailure.Of("service-granted", $"Another role runs {_name} on node {context.Node}.", "A service can belong to only one role; remove it from the other.");
 
         var result = await RunAsync(Start, context.Resource.StartTimeout, tag, unit, cancellationToken).AsEffectOf("start-failed", $"{_name} could not be started");
         if (result is { TimedOut: false, ExitCode: 0 }) return;
@@ -69,7 +69,7 @@ internal sealed partial class ServiceResource(ResourceContext context, string ta
             var unit = await ServiceUnit.FindAsync(_name, context.Time, cancellationToken);
             var result = await RunAsync(Stop, context.Resource.StopTimeout, "", unit, cancellationToken);
             if (result.TimedOut) await RunAsync("systemctl --no-ask-password kill --signal=KILL \"$1\"", TimeSpan.FromSeconds(10), "", unit, cancellationToken);
-            if (result is not { TimedOut: false, ExitCode: 0 }) Log.StopFailed(context.Logger, _name, result.TimedOut ? "it takes too long" : ResourceFailure.LastLine(result.Output));
+            if (result is not { TimedOut: false, ExitCode: 0 }) Log.StopFailed(context.Logger, _name, result.TimedOut ? "timed out" : ResourceFailure.LastLine(result.Output));
         }
         catch (LeashRefusedException refusal)
         {
@@ -83,7 +83,7 @@ internal sealed partial class ServiceResource(ResourceContext context, string ta
     public async Task<string?> CheckAsync(CancellationToken cancellationToken) =>
         await ServiceUnit.FindAsync(_name, context.Time, cancellationToken) switch
         {
-            null => "systemd does not answer",
+            null => "systemd does not respond",
             { ActiveState: "active" or "reloading" or "activating" } => null,
             { ActiveState: var state, Result: "" or "success" } => $"{_name} is {state}",
             { ActiveState: var state, Result: var result } => $"{_name} is {state} ({result})",

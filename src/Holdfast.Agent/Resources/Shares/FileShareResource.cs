@@ -101,7 +101,7 @@ internal sealed partial class FileShareResource(ResourceContext context, string 
 
     private static partial class Log // Event ids 3100-3199: resources.
     {
-        [LoggerMessage(3170, LogLevel.Warning, "Client {Client} of {Unit} could not be told that its server is another now: {Reason}")]
+        [LoggerMessage(3170, LogLevel.Warning, "Client {Client} of {Unit} could not be prompted to reconnect: {Reason}")]
         public static partial void NotWoken(ILogger logger, IPEndPoint client, string unit, string reason);
     }
 }

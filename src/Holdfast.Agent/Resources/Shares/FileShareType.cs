@@ -20,14 +20,14 @@ internal sealed class FileShareType : IResourceType
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
-        new("protocol", PropertyShape.Text, Required: true, "How clients reach it: nfs (version 4, by NFS-Ganesha) or smb (versions 2 and 3, by Samba)."),
-        new("path", PropertyShape.Text, Required: true, "The folder, on a disk of the role that this depends on."),
+        new("protocol", PropertyShape.Text, Required: true, "The protocol: nfs (version 4, with NFS-Ganesha) or smb (versions 2 and 3, with Samba)."),
+        new("path", PropertyShape.Text, Required: true, "The directory to share. It must be on a disk in depends-on."),
         new("share", PropertyShape.Text, Required: false, "The name that clients use. The default is the resource's name."),
-        new("port", PropertyShape.Text, Required: false, "The TCP port on the addresses that this depends on. The default is 2049 for nfs and 445 for smb."),
-        new("read-only", PropertyShape.Text, Required: false, "Whether clients may only read: yes or no (the default)."),
-        new("clients", PropertyShape.List, Required: false, "For nfs, required: the addresses and networks that may use it, such as 10.0.0.0/24; * is everybody. Root of a client is nobody here."),
-        new("users", PropertyShape.List, Required: false, "For smb: the accounts that may use it; each needs a password: smbpasswd -c STATE/smb.conf -a ACCOUNT on the node that has the role. Without any, everybody may, as nobody."),
-        new("state", PropertyShape.Text, Required: false, "The folder for what the server must remember (who had what open, passwords), on the same disk. The default is .holdfast-share/NAME at the top of the disk."),
+        new("port", PropertyShape.Text, Required: false, "The TCP port on the addresses in depends-on. The default is 2049 for nfs and 445 for smb."),
+        new("read-only", PropertyShape.Text, Required: false, "Whether the share is read-only: yes or no (the default)."),
+        new("clients", PropertyShape.List, Required: false, "Required for nfs: the allowed addresses and networks, such as 10.0.0.0/24, or * for all. A client's root is mapped to nobody."),
+        new("users", PropertyShape.List, Required: false, "For smb: the allowed accounts. Set each password on the owner with 'smbpasswd -c STATE/smb.conf -a ACCOUNT'. Without accounts, everyone has guest access as nobody."),
+        new("state", PropertyShape.Text, Required: false, "The directory for the server's recovery records and passwords, on the same disk. The default is .holdfast-share/NAME at the top of the disk."),
     ];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
@@ -35,30 +35,30 @@ internal sealed class FileShareType : IResourceType
         string At(string property) => ResourceProperties.PathOf(role, resource, property);
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "protocol", Nfs, Smb)) yield return problem;
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "read-only", "yes", "no")) yield return problem;
-        if (resource.Text("path") is null) yield return new(At("path"), "is empty; give the folder to share.");
+        if (resource.Text("path") is null) yield return new(At("path"), "is empty; give the directory to share.");
         foreach (var property in (string[])["path", "state"])
         {
             foreach (var problem in ResourceProperties.CheckAbsolutePath(role, resource, property)) yield return problem;
-            if (resource.Text(property) is { } path && !path.All(IsPlain)) yield return new(At(property), $"'{path}' has a character that cannot stand in a server's configuration; use letters, digits and / . _ - space.");
-            else if (resource.Text(property) is { } folder && folder.StartsWith('/') && RoleDisks.Find(role, resource, folder) is null) yield return new(At(property), $"{folder} is on no disk of this role that it depends on; it would not be on the next node.");
+            if (resource.Text(property) is { } path && !path.All(IsPlain)) yield return new(At(property), $"'{path}' contains an unsupported character; use letters, digits and / . _ - space.");
+            else if (resource.Text(property) is { } folder && folder.StartsWith('/') && RoleDisks.Find(role, resource, folder) is null) yield return new(At(property), $"{folder} is not on a disk in depends-on, so it would be missing after a failover.");
         }
 
-        if (resource.Text("share") is { } share && !(share.Length <= 80 && share.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-'))) yield return new(At("share"), $"'{share}' is not a name for a share; use at most 80 letters, digits, '_' and '-'.");
+        if (resource.Text("share") is { } share && !(share.Length <= 80 && share.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-'))) yield return new(At("share"), $"'{share}' is not a valid share name; use at most 80 letters, digits, '_' and '-'.");
         foreach (var problem in ResourceProperties.CheckPort(role, resource)) yield return problem;
-        if (NetworkNameType.AddressesOf(role, resource).Count == 0) yield return new(At("depends-on"), "names no ip-address of this role; a share needs an address that clients find it at.");
+        if (NetworkNameType.AddressesOf(role, resource).Count == 0) yield return new(At("depends-on"), "names no ip-address of this role; a share needs an address to listen on.");
         if (resource.Text("protocol") is Nfs)
         {
-            if (resource.List("clients").IsEmpty) yield return new(At("clients"), "is missing; name the addresses or networks that may use it, or * for everybody.");
+            if (resource.List("clients").IsEmpty) yield return new(At("clients"), "is missing; list the allowed addresses or networks, or * for all.");
             foreach (var client in resource.List("clients").Where(client => client != "*" && !IPAddress.TryParse(client, out _) && !IPNetwork.TryParse(client, out _)))
                 yield return new(At("clients"), $"'{client}' is not an address, a network such as 10.0.0.0/24, or *.");
-            if (!resource.List("users").IsEmpty) yield return new(At("users"), "counts only for smb.");
+            if (!resource.List("users").IsEmpty) yield return new(At("users"), "applies only to smb.");
             if (NetworkNameType.AddressesOf(role, resource).Count > 1) yield return new(At("depends-on"), "names more than one ip-address; an nfs server listens on one.");
         }
         else
         {
-            if (!resource.List("clients").IsEmpty) yield return new(At("clients"), "counts only for nfs; use the node's firewall for smb.");
+            if (!resource.List("clients").IsEmpty) yield return new(At("clients"), "applies only to nfs; use the node's firewall for smb.");
             foreach (var user in resource.List("users").Where(user => user.Length == 0 || !user.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-' or '.')))
-                yield return new(At("users"), $"'{user}' is not an account.");
+                yield return new(At("users"), $"'{user}' is not a valid account name.");
         }
     }
 
@@ -67,9 +67,9 @@ internal sealed class FileShareType : IResourceType
         var path = ResourceProperties.PathOf(role, resource, "protocol");
         List<SpecProblem> problems = [];
         var (program, package) = resource.Text("protocol") is Nfs ? ("ganesha.nfsd", "nfs-ganesha and nfs-ganesha-vfs") : ("smbd", "samba");
-        if (CommandCheck.FindProgram(program) is null) problems.Add(new(path, $"node {context.Node} has no {program}; install {package} there, and disable their services: the cluster runs a server of its own."));
+        if (CommandCheck.FindProgram(program) is null) problems.Add(new(path, $"node {context.Node} has no {program}; install {package} there, and disable their services: the cluster runs its own server."));
         foreach (var user in resource.List("users").Where(user => Account.Find(user) is null))
-            problems.Add(new(ResourceProperties.PathOf(role, resource, "users"), $"node {context.Node} has no account '{user}'; create it there, with the same number on every node."));
+            problems.Add(new(ResourceProperties.PathOf(role, resource, "users"), $"node {context.Node} has no account '{user}'; create it there, with the same UID on every node."));
         return Task.FromResult<IReadOnlyList<SpecProblem>>(problems);
     }
 

@@ -21,13 +21,13 @@ internal sealed class VaultServerType : IResourceType
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
-        new("path", PropertyShape.Text, Required: true, "The folder below which the vaults are, on a disk of the role that this depends on. The account must be able to write there."),
-        new("port", PropertyShape.Text, Required: false, "The TCP port on the addresses that this depends on. The default is 8000."),
-        new("append-only", PropertyShape.Text, Required: false, "Whether nothing but locks can be removed, so that who breaks into a client cannot delete its backups: yes or no (the default)."),
-        new("quota", PropertyShape.Text, Required: false, "How much all vaults together may take, such as 500G or 2T. The default is what fits the disk."),
-        new("tls-cert", PropertyShape.Text, Required: false, "The server's certificate and those that sign it, a PEM file on the role's disk or on every node. The default is to speak without TLS."),
-        new("tls-key", PropertyShape.Text, Required: false, "The certificate's key, a PEM file. The default is the same file."),
-        new("users", PropertyShape.Text, Required: false, "The file of users (holdfast vault-server user). Without it, everybody may use all vaults."),
+        new("path", PropertyShape.Text, Required: true, "The directory that holds the vaults. It must be on a disk in depends-on and writable by 'user'."),
+        new("port", PropertyShape.Text, Required: false, "The TCP port on the addresses in depends-on. The default is 8000."),
+        new("append-only", PropertyShape.Text, Required: false, "Whether clients can delete only locks, so that a compromised client cannot delete its backups: yes or no (the default)."),
+        new("quota", PropertyShape.Text, Required: false, "The size limit for all vaults together, such as 500G or 2T. The default is no limit."),
+        new("tls-cert", PropertyShape.Text, Required: false, "The server's certificate chain, a PEM file on the role's disk or on every node. The default is no TLS."),
+        new("tls-key", PropertyShape.Text, Required: false, "The private key, a PEM file. The default is the tls-cert file."),
+        new("users", PropertyShape.Text, Required: false, "The users file (see 'holdfast vault-server user'). Without it, all vaults are open to unauthenticated clients."),
         .. RunAs.Rules,
     ];
 
@@ -42,11 +42,11 @@ internal sealed class VaultServerType : IResourceType
             foreach (var problem in ResourceProperties.CheckAbsolutePath(role, resource, property)) yield return problem;
         }
 
-        if (resource.Text("path") is not { } path) yield return new(At("path"), "is empty; give the folder of the vaults.");
-        else if (path.StartsWith('/') && RoleDisks.Find(role, resource, path) is null) yield return new(At("path"), $"{path} is on no disk of this role that it depends on; it would not be on the next node.");
+        if (resource.Text("path") is not { } path) yield return new(At("path"), "is empty; give the directory for the vaults.");
+        else if (path.StartsWith('/') && RoleDisks.Find(role, resource, path) is null) yield return new(At("path"), $"{path} is not on a disk in depends-on, so it would be missing after a failover.");
         if (resource.Text("quota") is { } quota && !IsSize(quota)) yield return new(At("quota"), $"'{quota}' is not a size such as 500G.");
-        if (resource.Text("tls-key") is not null && resource.Text("tls-cert") is null) yield return new(At("tls-key"), "is given without tls-cert.");
-        if (NetworkNameType.AddressesOf(role, resource).Count == 0) yield return new(At("depends-on"), "names no ip-address of this role; a vault server needs an address that clients find it at.");
+        if (resource.Text("tls-key") is not null && resource.Text("tls-cert") is null) yield return new(At("tls-key"), "requires tls-cert.");
+        if (NetworkNameType.AddressesOf(role, resource).Count == 0) yield return new(At("depends-on"), "names no ip-address of this role; a vault server needs an address to listen on.");
     }
 
     public Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken)
