@@ -14,7 +14,7 @@ public sealed record DiskReservation(IReadOnlyList<ReservationKey> Keys, Reserva
     public static DiskReservation? Read(string device)
     {
         using var disk = DiskPaths.Open(device);
-        return disk?.Read();
+        return disk?.Read() is { } present ? present with { WorkingPaths = disk.CountWorking(present) } : null;
     }
 
     /// <summary>The same for who must not be held up by a disk that takes its time: on a thread of its own.</summary>

@@ -14,7 +14,7 @@ internal sealed class DiskPaths : IDisposable
 
     private DiskPaths() { }
 
-    /// <summary>Gets the paths that are down or refused to register.</summary>
+    /// <summary>Gets the paths that are down.</summary>
     public IReadOnlyList<string> Skipped => _skipped;
 
     /// <summary>Opens the disk that a device is on; null when no path works.</summary>
@@ -32,17 +32,31 @@ internal sealed class DiskPaths : IDisposable
         return disk._paths.Count > 0 ? disk : null;
     }
 
-    public DiskReservation? Read() =>
-        _paths.Select(path => path.Read()).FirstOrDefault(present => present is not null) is { } present
-            ? present with { WorkingPaths = _paths.Count }
-            : null;
+    public DiskReservation? Read() => _paths.Select(path => path.Read()).FirstOrDefault(present => present is not null);
 
-    /// <summary>Registers every path; succeeds when at least one is registered.</summary>
+    /// <summary>Counts the paths that respond. They are asked only when there are fewer keys than paths.</summary>
+    public int CountWorking(DiskReservation present) =>
+        _paths.Count <= Math.Max(1, present.Keys.Count) ? _paths.Count : _paths.Count(path => path.Read() is not null);
+
+    /// <summary>Registers every path that responds; at least one must.</summary>
     public int Register(ReservationKey key)
     {
         var results = _paths.ConvertAll(path => path.Register(key));
-        _skipped.AddRange(_paths.Where((_, index) => results[index] != 0).Select(path => path.Path));
-        return results.Contains(0) ? 0 : results[^1];
+        if (!results.Contains(0))
+            return results[^1];
+
+        foreach (var (path, result) in _paths.Zip(results).Where(pair => pair.Second != 0))
+        {
+            if (path.Read() is not null)
+            {
+                Unregister(key); // Multipath would use this path, and its writes would fail.
+                return result;
+            }
+
+            _skipped.Add(path.Path);
+        }
+
+        return 0;
     }
 
     /// <summary>Unregisters every path. A conflict is no failure: that path is not registered with this key.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Calendars;
+using Holdfast.Cluster.Naming;
 using Holdfast.Management.Repository.Queries;
 using Microsoft.AspNetCore.Http;
 
@@ -17,7 +18,7 @@ internal static class ListQueries
     }).ToDictionary(filter => filter.Name, filter => filter.Meaning);
 
     /// <summary>One value; null when it is not given.</summary>
-    public static string? Text(HttpContext http, string name) => http.Request.Query[name].ToString() is { Length: > 0 } text ? text : null;
+    public static string? Text(HttpContext http, string name) => http.Request.Query[name].ToString() is { Length: > 0 } text ? name == "node" ? NodeName.Normalize(text) : text : null;
 
     /// <summary>A time; null when it is not given.</summary>
     /// <exception cref="HoldfastException">Code <c>request.invalid</c>.</exception>

@@ -1,6 +1,7 @@
 using Holdfast.Agent.Api;
 using Holdfast.Agent.Declarations;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Naming;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
@@ -20,6 +21,7 @@ internal sealed class JobDesk(AgentLink agent, ClusterFollower follower)
     /// <exception cref="HoldfastException">Code <c>node.not-found</c>, or what the node says of the declaration.</exception>
     public async Task<(string Operation, string Job)> BeginAsync(string what, string node, IEnumerable<string> body, Person by, CancellationToken cancellationToken)
     {
+        node = NodeName.Normalize(node);
         if (follower.Status?.Nodes.All(known => known.Name != node) != false) throw new HoldfastException(ErrorKind.NotFound, "node.not-found", $"Node '{node}' does not exist.", "List nodes with GET /api/v1/nodes.");
         var job = $"{what}-{Convert.ToHexStringLower(Guid.NewGuid().ToByteArray())[..10]}";
         string[] declaration = ["kind: Job", $"name: {job}", .. body, $"placement: {{ required: [{Quoted(node)}] }}", $"user: {Quoted(Environment.UserName)}", $"remove-after: {Durations.Format(Kept)}"];

@@ -36,7 +36,7 @@ internal sealed partial class DiskLock(ResourceContext context)
         try
         {
             await context.Leash.ReserveAsync(new ReserveRequest(Unit, context.Warrant, path), cancellationToken).AsEffectOf("disk-reserved", $"{path} could not be reserved");
-            _initialPaths = present.WorkingPaths;
+            _initialPaths = (await DiskReservation.ReadAsync(path, cancellationToken))?.WorkingPaths;
             return IsHeld = true;
         }
         catch (HoldfastException error) when (!IsRequired && !DiskResourceType.TrustsReservation(context.Resource) && present.Holder is null)
