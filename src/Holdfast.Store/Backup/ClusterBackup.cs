@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Settings;
 using Holdfast.Store.Registry;
 
@@ -31,7 +32,15 @@ public sealed record ClusterBackup(
         return new(
             RegistryJson.Decode(settings.Value, RegistryJson.Default.ClusterSettings), now, takenBy, read.StoreId, read.Revision,
             read.Records.Where(record => !OfTheMoment.Any(prefix => record.Key.StartsWith(prefix, StringComparison.Ordinal)))
-                .ToImmutableSortedDictionary(record => record.Key, record => record.Value.Value, StringComparer.Ordinal));
+                .ToImmutableSortedDictionary(record => record.Key, record => WithoutQuotedSecrets(record.Key, record.Value.Value), StringComparer.Ordinal));
+    }
+
+    /// <summary>Older builds quoted the secret options of fence agents in audit records.</summary>
+    private static ReadOnlyMemory<byte> WithoutQuotedSecrets(string key, ReadOnlyMemory<byte> value)
+    {
+        if (!key.StartsWith(RegistryKeys.Audit, StringComparison.Ordinal) || value.Span.IndexOf("fence_"u8) < 0) return value;
+        var record = RegistryJson.Decode(value, RegistryJson.Default.AuditRecord);
+        return RegistryJson.Encode(record with { What = FenceSecrets.Mask(record.What) }, RegistryJson.Default.AuditRecord);
     }
 
     /// <summary>Of no record, before the first rotation, nothing.</summary>
