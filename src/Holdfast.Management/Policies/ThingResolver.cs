@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Declarations;
+using Holdfast.Cluster.Naming;
 
 namespace Holdfast.Management.Policies;
 
@@ -16,7 +17,7 @@ internal static class ThingResolver
         var untold = new List<UntoldThing>();
         for (var i = 0; i < policy.Things.Length; i++)
         {
-            var (thing, field) = (policy.Things[i], $"things[{i}]");
+            var (thing, field) = (WithNormalizedNode(policy.Things[i]), $"things[{i}]");
             if (thing.With is { } role && !inventory.Roles.Contains(role))
             {
                 problems.Add(new($"{field}.with", NearestName.Sentence("role", role, inventory.Roles)));
@@ -44,6 +45,9 @@ internal static class ThingResolver
 
         return ([.. found.Values], [.. untold]);
     }
+
+    private static PolicyThing WithNormalizedNode(PolicyThing thing) =>
+        thing with { Node = NodeName.Normalize(thing.Node), Name = thing.Kind == ThingKind.Node ? NodeName.Normalize(thing.Name) : thing.Name };
 
     private static IEnumerable<UntoldThing> UntoldOf(PolicyThing thing, PolicyInventory inventory) => thing.Kind switch
     {

@@ -74,6 +74,7 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
         // Else what is meant as a password there would be taken for a part of the address, and shown.
         if (put.Location.StartsWith("rest:", StringComparison.Ordinal) && !(Uri.TryCreate(put.Location["rest:".Length..], UriKind.Absolute, out var address) && address.Host.Length > 0)) throw Invalid("location", "must have a valid URL after rest:.");
         if (put.PasswordFile is not { } file || !file.StartsWith('/')) throw Invalid("passwordFile", "must be an absolute path.");
+        put = put with { Node = NodeName.Normalize(put.Node) };
         if (put.Node is { } node && follower.Status?.Nodes.All(known => known.Name != node) == true) throw Invalid("node", $"'{node}' does not exist.");
         // A login that is written into the address is a login all the same: the address is shown to everybody.
         var (location, written) = VaultPlace.Split(put.Location);
