@@ -13,8 +13,8 @@ internal static class ListQueries
     /// <summary>What every list takes, for the document.</summary>
     public static Dictionary<string, string> Described(params (string Name, string Meaning)[] filters) => filters.Concat(new (string Name, string Meaning)[]
     {
-        ("from", "The earliest time, included (RFC 3339)."), ("to", "The latest time, excluded (RFC 3339)."),
-        ("limit", "How many rows: 1 to 500, 100 by default."), ("after", "What the page before called next."),
+        ("from", "Start time, inclusive (RFC 3339)."), ("to", "End time, exclusive (RFC 3339)."),
+        ("limit", "Page size, 1 to 500. Default: 100."), ("after", "Pagination cursor: the next value of the previous page."),
     }).ToDictionary(filter => filter.Name, filter => filter.Meaning);
 
     /// <summary>One value; null when it is not given.</summary>
