@@ -275,7 +275,7 @@ public sealed class StepTests(Browser browser)
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Target node" }).ClickAsync();
         await page.GetByRole(AriaRole.Option, new() { Name = contents.Machine, Exact = true }).ClickAsync();
         var target = Path.Combine(browser.Service.State, "restored");
-        await page.GetByRole(AriaRole.Textbox, new() { Name = "Folder" }).FillAsync(target);
+        await page.GetByRole(AriaRole.Textbox, new() { Name = "Directory" }).FillAsync(target);
         await window.PressAsync("Next");
         var restore = page.GetByRole(AriaRole.Button, new() { Name = "Restore", Exact = true });
         await Assertions.Expect(restore).ToBeDisabledAsync();

@@ -71,18 +71,19 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     /// <exception cref="HoldfastException">Code <c>restore.invalid</c>.</exception>
     internal static void RequirePlace(RestoreAsked asked)
     {
-        if (asked.Target is not { } target || !target.StartsWith('/')) throw Invalid("target: is no folder by its full path.", "Give a folder of its own, or / for where the paths came from.");
+        if (asked.Target is not { } target || !target.StartsWith('/')) throw Invalid("target: must be an absolute path.", "Use a separate directory, or / for the original location.");
         if (asked.Database is { } database)
         {
             if (database.WhyNot() is { } reason) throw Invalid($"database.{reason.Field}: {reason.Reason}", "Nothing was changed.");
-            if (asked.Snapshot is not null || asked.Paths is { Count: > 0 }) throw Invalid("database: is named beside files.", "Name a snapshot and its paths, or a database; its base backup is database.base.");
-            if (target == "/") throw Invalid("target: is the root.", "A database is restored beside what is there: name a folder that is empty or not there, or of a dump a file.");
+            if (asked.Snapshot is not null || asked.Paths is { Count: > 0 }) throw Invalid("database: cannot be combined with snapshot or paths.", "To select a base backup, use database.base.");
+            if (target == "/") throw Invalid("target: cannot be / for a database.", "Use a new or empty directory, or a new file for a dump.");
             return;
         }
 
         if (string.IsNullOrEmpty(asked.Snapshot)) throw Invalid("snapshot: is missing.", "GET /api/v1/snapshots lists them.");
-        if (asked.Paths?.FirstOrDefault(path => !path.StartsWith('/') || path == "/") is { } bad) throw Invalid($"paths: '{bad}' is no path below the root.", "Give paths as the snapshot has them, such as /srv/data.");
-        if (target == "/" && asked.Paths is not { Count: > 0 }) throw Invalid("target: is the root, and no paths are named.", "Name what to bring back to where it came from, or restore the whole to a folder of its own.");
+        if (asked.Paths?.FirstOrDefault(path => !path.StartsWith('/') || path.Contains('\0') || IsRoot(path)) is { } bad) throw Invalid($"paths: '{bad}' must be an absolute path other than /.", "Use paths as the snapshot lists them, such as /srv/data.");
+        if (target.Contains('\0')) throw Invalid("target: contains a zero byte.", "Nothing was changed.");
+        if (IsRoot(target) && asked.Paths is not { Count: > 0 }) throw Invalid("target: / requires paths.", "Select the paths to restore in place, or restore the whole snapshot to a separate directory.");
     }
 
     /// <summary>The databases that backups are of.</summary>
@@ -97,7 +98,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
 
     private async Task<RestoreAnswer> PreviewAsync(VaultRecord vault, RestoreAsked asked, CancellationToken cancellationToken)
     {
-        var told = await vaults.LookAsync(vault, asked.Node, new LookRequest(LookKind.RestorePreview, Snapshot: asked.Snapshot, Paths: asked.Paths, Target: asked.Target, Database: asked.Database), cancellationToken);
+        var told = await vaults.LookAsync(vault, asked.Node, new LookRequest(LookKind.RestorePreview, Snapshot: asked.Snapshot, Paths: PatternsOf(asked), Target: asked.Target, Database: asked.Database), cancellationToken);
         if (asked.Database is { } database)
         {
             var plan = JsonSerializer.Deserialize(told, MachineJson.Default.DatabasePreview)!;
@@ -106,8 +107,16 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
 
         var lines = Lines(told).Select(line => JsonSerializer.Deserialize(line, MachineJson.Default.PreviewLine)!).ToList();
         var summary = lines.LastOrDefault(line => line.MessageType == "summary");
-        return new RestoreAnswer(null, null, "Nothing was changed.", [.. lines.Where(line => line.MessageType == "action").Take(MostChanges).Select(line => new RestoreStep(line.Path!, line.Action!, line.Bytes))],
-            new Dictionary<string, long> { ["files"] = summary?.FilesRestored ?? 0, ["bytes"] = summary?.BytesRestored ?? 0, ["deleted"] = summary?.Deleted ?? 0 });
+        // Overwrites come first, so that the limit cannot hide them.
+        var steps = lines.Where(line => line.MessageType == "action").OrderBy(line => line.Action != "update").Select(line => new RestoreStep(line.Path!, line.Action!, line.Bytes)).ToList();
+        var missing = (asked.Paths ?? []).Where(path => summary?.Unmatched?.Contains(PatternOf(path)) == true).ToList();
+        var warning = summary is { Incomplete: true } ? "The snapshot is incomplete: its backup missed some data. " : "";
+        return new RestoreAnswer(null, null, warning + (missing.Count > 0 ? $"Not in the snapshot: {string.Join(", ", missing)}. " : "") + "Nothing was changed.", [.. steps.Take(MostChanges)],
+            new Dictionary<string, long>
+            {
+                ["files"] = summary?.FilesRestored ?? 0, ["bytes"] = summary?.BytesRestored ?? 0, ["deleted"] = summary?.Deleted ?? 0,
+                ["overwritten"] = steps.Count(step => step.Action == "update"),
+            });
     }
 
     private async Task<RestoreAnswer> BeginAsync(VaultRecord vault, RestoreAsked asked, Person by, CancellationToken cancellationToken)
@@ -115,10 +124,38 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
         string[] access = ["--vault", vault.Location, "--password-file", vault.PasswordFile];
         IEnumerable<string> command = asked.Database is { } database
             ? [.. database.Command(asked.Target), .. access, .. database.Names()]
-            : ["restore", .. access, "--target", asked.Target, "--verify", .. (asked.Paths ?? []).SelectMany(path => (string[])["--include", path]), "--", asked.Snapshot!];
+            : ["restore", .. access, "--target", asked.Target, "--verify", .. await GuardTargetAsync(vault, asked, cancellationToken), .. PatternsOf(asked).SelectMany(path => (string[])["--include", path]), "--", asked.Snapshot!];
         var (operation, job) = await jobs.BeginAsync("restore", asked.Node, JobDesk.Command(command), by, cancellationToken);
-        return new RestoreAnswer(operation, job, $"Job {job} restores on {asked.Node}.");
+        return new RestoreAnswer(operation, job, $"Restore job {job} started on {asked.Node}.");
     }
+
+    /// <summary>The arguments that keep a restore from overwriting files without confirmation.</summary>
+    private async Task<string[]> GuardTargetAsync(VaultRecord vault, RestoreAsked asked, CancellationToken cancellationToken)
+    {
+        if (asked.Overwrite || IsRoot(asked.Target)) return [];
+        var upgrade = await agent.GetAsync("v1/upgrade", ApiJson.Default.UpgradeStatus, cancellationToken);
+        if (upgrade.Format >= 2 || upgrade.Nodes.Any(node => node.Node == asked.Node && node.Format >= 2)) return ["--no-overwrite"];
+
+        // A node of record format 1 lacks that option, so its dry run decides.
+        const string Hint = "Choose an empty directory, or set overwrite to true.";
+        try
+        {
+            if ((await PreviewAsync(vault, asked, cancellationToken)).Changes is not [{ Action: "update" } first, ..]) return [];
+            throw new HoldfastException(ErrorKind.Conflict, "restore.would-overwrite", $"The restore would overwrite {asked.Target}{first.Path}. Nothing was changed.", Hint);
+        }
+        catch (HoldfastException unknown) when (unknown.Code is "usage.image-option" or "look.too-long" or "look.timeout")
+        {
+            throw new HoldfastException(ErrorKind.Conflict, "restore.would-overwrite", $"Node {asked.Node} cannot check this restore for overwrites until it is upgraded.",
+                $"Check {asked.Target} yourself, then set overwrite to true.", unknown);
+        }
+    }
+
+    private static string[] PatternsOf(RestoreAsked asked) => [.. (asked.Paths ?? []).Select(PatternOf)];
+
+    // Paths are literal, and nodes of every version take patterns.
+    private static string PatternOf(string path) => string.Concat(path.Select(character => character is '\\' or '*' or '?' or '[' ? $"\\{character}" : $"{character}"));
+
+    private static bool IsRoot(string path) => Path.GetFullPath(path) == "/";
 
     private static IEnumerable<string> Lines(byte[] text) => Encoding.UTF8.GetString(text).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 

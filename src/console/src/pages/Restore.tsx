@@ -29,18 +29,18 @@ export function Restore({ vault, snapshot }: { vault: string; snapshot: string }
   const placed = choice.node !== '' && (choice.inPlace || choice.target.startsWith('/'));
   return (
     <PageFrame title={`Restore from ${snapshot.slice(0, 8)}`} trail={[{ to: '/snapshots', text: 'Snapshots' }]} lead={`Snapshot in vault ${vault}. Nothing is written before the last step.`}
-      actions={can('GET /databases') && <Button variant="default" onClick={() => go(path`/restore-database/${vault}`)}>A database instead…</Button>}>
+      actions={can('GET /databases') && <Button variant="default" onClick={() => go(path`/restore-database/${vault}`)}>Restore a database…</Button>}>
       <Panel title="Restore">
         <Stepper active={step} onStepClick={to => { if (to < 1 || choice.paths.length > 0) setStep(to === 2 && !placed ? 1 : to); }} size="xs" mb="md">
-          <Stepper.Step label="What" description={choice.paths.length > 0 ? count(choice.paths.length, 'item') : undefined} />
-          <Stepper.Step label="Where to" />
+          <Stepper.Step label="Source" description={choice.paths.length > 0 ? count(choice.paths.length, 'item') : undefined} />
+          <Stepper.Step label="Destination" />
           <Stepper.Step label="Dry run" />
         </Stepper>
         {step === 0 && <Browse vault={vault} snapshot={snapshot} chosen={choice.paths} onChange={paths => setChoice({ ...choice, paths })} />}
         {step === 1 && <Where choice={choice} onChange={setChoice} />}
         {step === 2 && (
           <RestoreRehearsal request={{ vault, snapshot, paths: choice.paths, target: choice.inPlace ? '/' : choice.target, node: choice.node }} overwrites={choice.inPlace} done={clear}
-            facts={[['What', choice.paths.join(', ')], ['On', choice.node], ['To', choice.inPlace ? 'where it came from' : choice.target]]} />
+            facts={[['Files', choice.paths.join(', ')], ['Node', choice.node], ['Destination', choice.inPlace ? 'Original location' : choice.target]]} />
         )}
         <Group justify="flex-end" gap="xs" mt="md">
           {step > 0 && <Button variant="default" onClick={() => setStep(step - 1)}>Back</Button>}
@@ -58,13 +58,13 @@ function Browse({ vault, snapshot, chosen, onChange }: { vault: string; snapshot
   const can = useCan();
   return (
     <Stack gap="xs">
-      <Breadcrumbs aria-label="Folder">
-        <Anchor component="button" type="button" size="sm" onClick={() => setFolder('/')}>Top</Anchor>
+      <Breadcrumbs aria-label="Current directory">
+        <Anchor component="button" type="button" size="sm" onClick={() => setFolder('/')}>Root</Anchor>
         {steps.map((step, i) => <Anchor key={i} component="button" type="button" size="sm" onClick={() => setFolder(`/${steps.slice(0, i + 1).join('/')}`)}>{step}</Anchor>)}
       </Breadcrumbs>
       <div className="panel">
-        <DataTable<FileEntry> label={`Files in ${folder}`} rows={files.items} error={files.error} pending={files.pending} more={files.more} loadingMore={files.loadingMore} rowKey={row => row.name} empty="The folder is empty." columns={[
-          { title: 'Take', look: 'tight', cell: row => {
+        <DataTable<FileEntry> label={`Files in ${folder}`} rows={files.items} error={files.error} pending={files.pending} more={files.more} loadingMore={files.loadingMore} rowKey={row => row.name} empty="This directory is empty." columns={[
+          { title: 'Select', look: 'tight', cell: row => {
             const full = joinPath(folder, row.name);
             const implied = chosen.some(other => other !== full && below(full, other));
             return <Checkbox size="xs" aria-label={`Restore ${row.name}`} checked={implied || chosen.includes(full)} disabled={implied} onChange={() => onChange(toggled(chosen, full))} />;
@@ -79,7 +79,7 @@ function Browse({ vault, snapshot, chosen, onChange }: { vault: string; snapshot
       </div>
       {chosen.length > 0 && (
         <div>
-          <Text size="sm" fw={600}>Chosen</Text>
+          <Text size="sm" fw={600}>Selected</Text>
           {chosen.map(item => <Group key={item} gap={6}><span className="mono">{item}</span><Button size="compact-xs" variant="default" aria-label={`Do not restore ${item}`} onClick={() => onChange(chosen.filter(other => other !== item))}>Remove</Button><Text size="xs" c="dimmed">{folderOf(item)}</Text></Group>)}
         </div>
       )}
@@ -91,13 +91,13 @@ function Where({ choice, onChange }: { choice: Choice; onChange: (choice: Choice
   return (
     <Stack gap="sm" maw={560}>
       <RestoreNode value={choice.node} onChange={node => onChange({ ...choice, node })} />
-      <Radio.Group label="To" value={choice.inPlace ? 'place' : 'folder'} onChange={value => onChange({ ...choice, inPlace: value === 'place' })}>
+      <Radio.Group label="Restore to" value={choice.inPlace ? 'place' : 'folder'} onChange={value => onChange({ ...choice, inPlace: value === 'place' })}>
         <Stack gap={6} mt={6}>
-          <Radio value="folder" label="A folder of its own" description="Nothing that is there now is touched." />
-          <Radio value="place" label="Where it came from" description="What differs is written over. The dry run shows it." />
+          <Radio value="folder" label="A separate directory" description="You are asked before any existing file is overwritten." />
+          <Radio value="place" label="Original location" description="Files that differ are overwritten. The dry run lists them." />
         </Stack>
       </Radio.Group>
-      {!choice.inPlace && <TextInput label="Folder" required placeholder="/srv/restored" value={choice.target} error={choice.target !== '' && !choice.target.startsWith('/') ? 'It must begin with /.' : undefined} onChange={event => onChange({ ...choice, target: event.currentTarget.value })} spellCheck={false} />}
+      {!choice.inPlace && <TextInput label="Directory" required placeholder="/srv/restored" value={choice.target} error={choice.target !== '' && !choice.target.startsWith('/') ? 'Enter an absolute path.' : undefined} onChange={event => onChange({ ...choice, target: event.currentTarget.value })} spellCheck={false} />}
     </Stack>
   );
 }

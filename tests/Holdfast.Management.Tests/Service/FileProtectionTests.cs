@@ -1,0 +1,118 @@
+using System.Net;
+using System.Text.Json;
+
+namespace Holdfast.Management.Tests.Service;
+
+[Collection(DevCollection.Name)]
+public sealed class FileProtectionTests(DevService dev)
+{
+    [Fact]
+    public async Task Selected_paths_are_literal_and_overwriting_needs_confirmation()
+    {
+        await using var vault = await KnownVault.CreateAsync(dev, "literal");
+        var data = Directory.CreateDirectory($"{vault.Folder}/data").FullName;
+        string[] selected = ["${HOME}", "*", "a\rb", "a\\b", "report [final].txt"];
+        foreach (var name in (string[])[.. selected, "ab", "a b", "report f.txt"])
+            await File.WriteAllTextAsync($"{data}/{name}", "saved");
+        await vault.RunAsync("backup", data);
+        var node = (await dev.Admin.GetAsync("nodes"))[0].GetProperty("name").GetString();
+        var restored = $"{vault.Folder}/out{data}";
+
+        Assert.Equal("completed", Text(await RestoreAsync(Request(selected)), "state"));
+        Assert.Equal(selected, Directory.GetFiles(restored).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+
+        await File.WriteAllTextAsync($"{restored}/*", "edited");
+        var preview = await dev.Admin.PostAsync("restores", Request(["*", "typo?"], dryRun: true));
+        Assert.Equal(1, preview.GetProperty("figures").GetProperty("overwritten").GetInt64());
+        Assert.Contains($"{data}/typo?", Text(preview, "reason"), StringComparison.Ordinal);
+        Assert.Contains("would overwrite", Text(await RestoreAsync(Request(selected)), "reason"), StringComparison.Ordinal);
+        Assert.Equal("edited", await File.ReadAllTextAsync($"{restored}/*"));
+
+        await RestoreAsync(Request(selected, overwrite: true));
+        Assert.Equal("saved", await File.ReadAllTextAsync($"{restored}/*"));
+        Assert.Equal(
+            (HttpStatusCode.NotFound, "restore.no-match"),
+            await dev.Admin.RefusedAsync(HttpMethod.Post, "restores", Request(["typo"], dryRun: true))
+        );
+
+        object Request(string[] names, bool dryRun = false, bool overwrite = false) =>
+            new
+            {
+                vault = vault.Name,
+                snapshot = "latest",
+                paths = names.Select(name => $"{data}/{name}"),
+                target = $"{vault.Folder}/out",
+                node,
+                dryRun,
+                overwrite,
+            };
+    }
+
+    [Fact]
+    public async Task A_policy_run_that_missed_its_data_fails_and_is_partial_until_empty_is_allowed()
+    {
+        await using var vault = await KnownVault.CreateAsync(dev, "emptied");
+        var data = Directory.CreateDirectory($"{vault.Folder}/data").FullName;
+        await File.WriteAllTextAsync($"{data}/a", "saved");
+        try
+        {
+            Assert.Equal("completed", Text(await BackUpAsync(data, "off"), "state"));
+            File.Delete($"{data}/a");
+
+            var missed = await BackUpAsync(data, "off");
+
+            Assert.Equal("failed", Text(missed, "state"));
+            Assert.Equal("partial", StatusOf(missed, await vault.CatalogueAsync()));
+            Assert.Equal("partial", StatusOf(missed, await vault.ListAsync()));
+            Assert.Equal("completed", Text(await BackUpAsync(data, "on"), "state"));
+        }
+        finally
+        {
+            (await dev.Admin.SendAsync(HttpMethod.Delete, "policies/emptied")).Dispose();
+        }
+    }
+
+    private static string? Text(JsonElement element, string name) => element.GetProperty(name).GetString();
+
+    private static string? StatusOf(JsonElement run, IEnumerable<JsonElement> snapshots) =>
+        Text(snapshots.Single(snapshot => Text(snapshot, "id") == Text(run, "snapshot")), "status");
+
+    private async Task<JsonElement> BackUpAsync(string data, string allowEmpty)
+    {
+        using var policy = new StringContent(
+            $"""
+            kind: Policy
+            name: emptied
+            user: {Environment.UserName}
+            things:
+              - tree: {data}/
+                allow-empty: {allowEmpty}
+            vaults: [emptied]
+            schedule: on-demand
+            """
+        );
+        await dev.Admin.PostAsync("apply", policy);
+        var job = (await dev.Admin.GetAsync("jobs"))
+            .EnumerateArray()
+            .Select(each => Text(each, "name")!)
+            .Single(name => name.StartsWith("emptied-", StringComparison.Ordinal));
+        return await EndOfAsync($"{job}:{Text(await dev.Admin.PostAsync($"jobs/{job}/run"), "run")}");
+    }
+
+    private async Task<JsonElement> RestoreAsync(object request) =>
+        await EndOfAsync(Text(await dev.Admin.PostAsync("restores", request), "operation")!);
+
+    private async Task<JsonElement> EndOfAsync(string id)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
+        while (true)
+        {
+            using var answer = await dev.Admin.Http.GetAsync($"api/v1/operations/{Uri.EscapeDataString(id)}", limit.Token);
+            var operation = JsonElement.Parse(await answer.Content.ReadAsStringAsync(limit.Token));
+            if (answer.IsSuccessStatusCode && Text(operation, "ended") is not null)
+                return operation;
+            await poll.WaitForNextTickAsync(limit.Token);
+        }
+    }
+}
