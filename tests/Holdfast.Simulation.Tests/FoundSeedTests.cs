@@ -16,6 +16,6 @@ public sealed class FoundSeedTests
     {
         Assert.NotEmpty(found);
 
-        Storm.Play(seed);
+        Storm.Play(seed, failsafe: false);
     }
 }

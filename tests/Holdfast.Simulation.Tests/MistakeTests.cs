@@ -12,7 +12,7 @@ public sealed class MistakeTests
     /// <summary>Where the search begins for mistakes that take long to notice from seed 1 on. It only saves time: when seeds get other stories, it goes on from there.</summary>
     private static readonly Dictionary<Mistake, int> FirstSeed = new() { [Mistake.LeaseFromReply] = 341, [Mistake.UnstartedIsFree] = 7 };
 
-    public static TheoryData<Mistake> MetByStorms => [.. Enum.GetValues<Mistake>().Where(mistake => mistake != Mistake.None && (mistake == Mistake.SuspendUnnoticed || !DirectedFaults.All.Contains(mistake)))];
+    public static TheoryData<Mistake> MetByStorms => [.. Enum.GetValues<Mistake>().Where(mistake => mistake != Mistake.None && !FailsafeFaults.All.Contains(mistake) && (mistake == Mistake.SuspendUnnoticed || !DirectedFaults.All.Contains(mistake)))];
 
     public static TheoryData<Mistake> Directed => [.. DirectedFaults.All];
 

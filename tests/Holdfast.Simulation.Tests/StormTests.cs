@@ -17,7 +17,7 @@ public sealed class StormTests
         Assert.True(result.Tally.VirtualHours >= Slice / 6.0);
         Assert.True(result.Tally.Faults.Values.Sum() >= Slice * 20);
         Assert.Equal(Enum.GetValues<Fault>(), result.Tally.Faults.Keys);
-        Assert.All([result.Tally.Takeovers, result.Tally.Expiries, result.Tally.LostAcknowledgements, result.Tally.Incarnations], met => Assert.True(met > Slice / 2));
+        Assert.All([result.Tally.Takeovers, result.Tally.Expiries, result.Tally.Resumptions, result.Tally.LostAcknowledgements, result.Tally.Incarnations], met => Assert.True(met > Slice / 2));
     }
 
     [Theory]

@@ -31,6 +31,7 @@ internal static class StatusReport
             Revision = runtime.Feed.Position,
             AnsweredBy = runtime.Node.Value,
             Store = !quorate ? "no-quorum" : voters.All(node => node.State == "up") ? "ok" : "degraded",
+            Lease = runtime.LeaseMode.Mode,
             Nodes = nodes,
             Roles = Roles(runtime, view, seen),
             SharedVolumes = SharedVolumes.Places(view, seen.Wall),
@@ -128,7 +129,9 @@ internal static class StatusReport
         if (runtime.Feed.Trouble is { } trouble) yield return $"The cluster store is unreachable: {trouble} Showing the last known state.";
         if (view.Settings is { Stopped: true }) yield return "The cluster is stopped: roles and jobs, including backups, do not run. To start it: holdfast cluster start";
         if (runtime.MemberWaits is { } waits) yield return waits;
-        if (!runtime.Keeper.Holds) yield return $"Node {runtime.Node} holds no lease: {runtime.Keeper.Standing.Reason}. It runs no roles.";
+        foreach (var path in runtime.FailsafePaths?.Warnings ?? []) yield return path;
+        if (runtime.LeaseMode.Warning is { } leaseWarning) yield return leaseWarning;
+        else if (!runtime.Keeper.Holds) yield return $"Node {runtime.Node} holds no lease: {runtime.Keeper.Standing.Reason}. It runs no roles.";
         var down = voters.Where(node => node.State != "up").Select(node => node.Name).ToList();
         if (down.Count > 0 && voters.Count - down.Count == (voters.Count / 2) + 1) yield return $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down: the cluster loses quorum if one more voter fails. Bring {(down.Count == 1 ? "it" : "them")} back online.";
         if (voters.Count == 2) yield return "The cluster has two voters and loses quorum if either fails. Add a third node or a witness ('holdfast node join --witness').";

@@ -13,7 +13,7 @@ namespace Holdfast.Agent.Doctor;
 internal sealed class Examination(NodeRuntime runtime, string version, string stateDirectory, TimeProvider time)
 {
     private static readonly TimeSpan PeerLimit = TimeSpan.FromSeconds(20);
-    private static readonly ICheck[] Checks = [new NetworkCheck(), new MtuCheck(), new DiskCheck(), new StoreCheck(), new RecordsCheck(), new TimingCheck(), new ResetCheck(), new CertificateCheck(), new NamesCheck(), new PowerCheck(), new ReservationCheck()];
+    private static readonly ICheck[] Checks = [new NetworkCheck(), new MtuCheck(), new DiskCheck(), new StoreCheck(), new RecordsCheck(), new TimingCheck(), new FailsafeCheck(), new ResetCheck(), new CertificateCheck(), new NamesCheck(), new PowerCheck(), new ReservationCheck()];
 
     /// <summary>Looks with every node's eyes.</summary>
     public async Task<DoctorReport> OfClusterAsync(CancellationToken cancellationToken)

@@ -3,6 +3,7 @@ using Holdfast.Agent.Api;
 using Holdfast.Agent.Backups;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
+using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Fencing;
 using Holdfast.Agent.Health;
 using Holdfast.Agent.Jobs;
@@ -52,6 +53,8 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     private readonly EtcdCluster? _leaderAsk;
     private readonly SecondKiller _secondKiller;
     private readonly LeftBehind _leftBehind;
+    private readonly UdpFailsafeNetwork _failsafeNetwork;
+    private readonly PromiseExchange _promises;
     private readonly MemberStart? _memberStart;
     private readonly JobSpool _spool;
 
@@ -76,7 +79,12 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
 
         Registry = new ClusterRegistry(Traces.IsOn ? new TracedStore(follower.Store) : follower.Store);
         _progress = new ProgressMonitor(_clock);
-        Keeper = new LeaseKeeper(Node, Registry, Feed, leash, own, _clock, _time, _progress, journal, loggers.CreateLogger<LeaseKeeper>(), ProvenMark);
+        _failsafeNetwork = new UdpFailsafeNetwork(Node, name => Feed.Current?.View.Nodes.GetValueOrDefault(name).Value, _time);
+        Keeper = new LeaseKeeper(Node, Registry, Feed, leash, own, _clock, _time, _progress, journal, loggers.CreateLogger<LeaseKeeper>(), ProvenMark) { Network = _failsafeNetwork };
+        _promises = new PromiseExchange(Node, Feed, Keeper, _clock, _time);
+        _failsafeNetwork.Handler = _promises.Answer;
+        FailsafePaths = Keys is null ? null : new FailsafePathMonitor(Node, _failsafeNetwork, Feed, Keys, _time, journal);
+        LeaseMode = new LeaseModeReporter(Node, Keeper, _promises, leash, _clock, _time, journal);
         _secondKiller = new SecondKiller(Keeper, leash, _clock, _time, journal, SweepWithoutLeash);
         Planner = new PlannerLoop(Node, Registry, Feed, Keeper, _clock, _time, _progress, journal, loggers.CreateLogger<PlannerLoop>()) { OnlyWatches = identity.Client };
         Peers = PeersWithin(PeerClient.InquiryLimit);
@@ -87,7 +95,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         _spool = new JobSpool(files.Spool, ledgers, journal, _time);
         Jobs = new JobDesk(new JobDeskContext(ledgers, Feed, leash, _spool, files, Path.Combine(options.StateDirectory, "log"), Environment.ProcessPath!, journal, _time, (places, token) => Logins!.FindAsync(places, token)));
         Freezes = new DiskFreezes(Node, Feed, leash, journal, _time);
-        var context = new RoleRunContext(Node, leash, _takeoverPeers is null ? LonelyPeers.Instance : _takeoverPeers, _probes, Path.Combine(options.StateDirectory, "log"), _clock, _time, journal, loggers.CreateLogger<RoleRun>(), Jobs, options.RunDirectory, Freezes);
+        var context = new RoleRunContext(Node, leash, _takeoverPeers is null ? LonelyPeers.Instance : _takeoverPeers, _probes, Path.Combine(options.StateDirectory, "log"), _clock, _time, journal, loggers.CreateLogger<RoleRun>(), Jobs, options.RunDirectory, Freezes) { WasSuspendedSince = Keeper.WasSuspendedSince };
         Runner = new RoleRunner(Registry, Feed, Keeper, Planner, context, _progress, loggers.CreateLogger<RoleRunner>());
         Operations = new ClusterOperations(Node, Registry, Feed, Planner, journal, _time);
         Declaring = new Declaring(Node, Operations, leash, Peers is null ? LonelyPeers.Instance : Peers, Peers, options.JudgeJob);
@@ -135,6 +143,11 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     public ClusterFeed Feed => _follower.Feed;
 
     public LeaseKeeper Keeper { get; }
+
+    public LeaseModeReporter LeaseMode { get; }
+
+    /// <summary>Gets what tests the paths to the other nodes; null with the embedded store.</summary>
+    public FailsafePathMonitor? FailsafePaths { get; }
 
     public PlannerLoop Planner { get; }
 
@@ -224,6 +237,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         List<Task> loops =
         [
             Keeper.RunAsync(ending.Token), Planner.RunAsync(ending.Token), Runner.RunAsync(ending.Token), _secondKiller.RunAsync(ending.Token),
+            _promises.RunAsync(ending.Token), KeepAsync("lease events", LeaseMode.RunAsync),
             KeepAsync("membership check", _leftBehind.RunAsync), KeepAsync("voter list update", FollowVotersAsync), KeepAsync("timing profile update", FollowProfileAsync), KeepAsync("reactivation after restart", ActivateAsync),
             KeepAsync("evicted node cleanup", new EvictionKeeper(this, _journal, _time).RunAsync),
             KeepAsync("health monitoring", new HealthMonitor(Node, Registry, Feed, Keeper, LookAtMachine, _time, _journal).RunAsync),
@@ -231,6 +245,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
             KeepAsync("version reporting", new BuildKeeper(this, _journal, _time).RunAsync),
             KeepAsync("job result delivery", _spool.RunAsync), KeepAsync("unreadable record check", new RecordWatch(Feed, _journal).RunAsync),
         ];
+        if (FailsafePaths is { } paths) loops.Add(KeepAsync("the failsafe network", paths.RunAsync));
         if (PowerSwitches is { } switches && !Identity.Client)
         {
             loops.Add(KeepAsync("power fencing", new PowerKeeper(Node, Registry, Feed, Keeper, Planner, switches, _time, _journal).RunAsync));
@@ -309,6 +324,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _probes.Dispose();
+        _failsafeNetwork.Dispose();
         MemberTurn.Dispose();
         _leaderAsk?.Dispose();
         Peers?.Dispose();

@@ -13,8 +13,8 @@ namespace Holdfast.Agent.Leases;
 
 /// <summary>
 /// Keeps this node's lease: registers an incarnation that the leash minted, renews it, and tells the leash until when it may
-/// let roles run (DESIGN section 6; leases rules 1 to 7). It never extends anything by itself: only an acknowledged attempt,
-/// counted from before it was sent, does.
+/// let roles run (DESIGN section 6; leases rules 1 to 7). It never extends anything by itself: only an acknowledged attempt
+/// or a complete round of promises, counted from before it was sent, does.
 /// </summary>
 internal sealed partial class LeaseKeeper(
     NodeName node, ClusterRegistry registry, ClusterFeed feed, ILeash leash, TimingProfile profile,
@@ -85,7 +85,12 @@ internal sealed partial class LeaseKeeper(
                 Log.NoLease(logger, exception.Message);
             }
 
-            if (Standing.Incarnation != 0) Standing = new(0, null, "the incarnation is over");
+            await ExclusiveAsync(() =>
+            {
+                Terms = null;
+                if (Standing.Incarnation != 0) Standing = new(0, null, "the incarnation is over");
+                return Task.CompletedTask;
+            });
             await time.PauseAsync(RetryDelay, cancellationToken);
         }
     }
@@ -94,7 +99,7 @@ internal sealed partial class LeaseKeeper(
     public void OnExpired(long incarnation, string reason)
     {
         if (Standing.Incarnation != incarnation) return;
-        journal.Add("lease.expired", $"Incarnation {incarnation} is over: {reason}. Every role on this node was ended.");
+        journal.Add("lease.expired", $"Incarnation {incarnation} ended: {reason}. All roles on this node were stopped.");
         _over.Cancel();
     }
 
@@ -138,7 +143,7 @@ internal sealed partial class LeaseKeeper(
             if (own is { } record && record.Value.Incarnation == held.Incarnation && record.Value.BootId == held.BootId && record.Value.State == LeaseState.Live)
             {
                 GoOnFrom(record);
-                Standing = new(held.Incarnation, held.Deadline.ToReading(), "taken up again after a restart of the agent");
+                Standing = new(held.Incarnation, held.Deadline.ToReading(), "resumed after an agent restart");
                 return held.Incarnation;
             }
 
@@ -166,6 +171,7 @@ internal sealed partial class LeaseKeeper(
     private void GoOnFrom(Versioned<LeaseRecord>? found)
     {
         _foundAt = _revision = found?.Revision ?? 0;
+        (_policyRoles, _rolesRevision) = (null, found?.Value.RolesRevision ?? 0);
         _foundMark = found?.Value.CopyMark ?? 0;
     }
 
@@ -181,14 +187,22 @@ internal sealed partial class LeaseKeeper(
             if (own is not { } record || record.Value.State == LeaseState.Ended || record.Value.BootId == bootId) return own;
 
             var (firstSeen, silence, look) = (clock.Now, record.Value.Duration + record.Value.Margin, RenewInterval / 4);
+            var lastAnswer = firstSeen;
             Log.WaitingOut(logger, record.Value.Incarnation, silence);
             while (true)
             {
                 var left = silence - clock.Now.ObservedSince(firstSeen);
-                await Task.Delay(left < look ? left + PollDelay : look, time, cancellationToken);
+                await Task.Delay(left < TimeSpan.Zero ? PollDelay : left < look ? left + PollDelay : look, time, cancellationToken);
                 var again = await registry.FindAsync(RegistryKeys.Lease(node), RegistryJson.Default.LeaseRecord, cancellationToken);
                 if (again?.Revision != record.Revision) break;
-                if (clock.Now.ObservedSince(firstSeen) >= silence) return again;
+                if (clock.Now.ObservedSince(firstSeen) < silence) continue;
+                var answer = await AskToReplaceAsync(record, cancellationToken);
+                if (answer != PromiseAnswer.None) lastAnswer = clock.Now;
+
+                // Promisers that are down extend nothing, and a holder without them does not outlast its suspension.
+                if (answer == PromiseAnswer.Granted || clock.Now.ObservedSince(lastAnswer) >= (silence * 2) + FailsafeRules.SuspensionLimit) return again;
+                Standing = Standing with { Reason = $"it waits for another node to confirm over UDP that its lease from before the reboot is over, or for {FailsafeRules.SuspensionLimit.TotalSeconds:0} s without an answer" };
+                await Task.Delay(look, time, cancellationToken);
             }
         }
     }
@@ -206,6 +220,10 @@ internal sealed partial class LeaseKeeper(
             {
                 try
                 {
+                    // After a lapse the store may be a restored one, where the same revision is a tombstone (leases rule 26).
+                    var hasLapsed = _maySuspend && Standing.ArmedUntil is not null && !Holds;
+                    if (hasLapsed && !await ReadBackAsync(incarnation, cancellationToken)) return;
+                    sentAt = clock.Now;
                     if (!await AttemptAsync(incarnation, sentAt, cancellationToken)) return;
                 }
                 catch (StoreUnavailableException exception)
@@ -224,14 +242,22 @@ internal sealed partial class LeaseKeeper(
     {
         var profile = Profile; // It may be set to another one meanwhile.
         if (profile.KillTime < KillTime) await SetKillTimeAsync(profile.KillTime, cancellationToken);
+        var view = feed.Current?.View;
+        if (view is not null) await UpdateSuspensionAsync(view, cancellationToken);
         var next = new LeaseRecord
         {
             Node = node, Incarnation = incarnation, Nonce = Guid.NewGuid().ToString("N"), Duration = profile.LeaseDuration,
             Margin = profile.Margin, State = LeaseState.Live, BootId = _bootId,
+            Promisers = view is null ? null : FailsafeRules.PromisersOf(view, node), RolesRevision = _rolesRevision,
             CopyMark = copyMark?.Invoke() ?? _foundMark, // What the store remembers of a copy that is not proven yet is the evidence against it (ADR 35).
         };
-        _ledger = _ledger.Sending(next.Nonce, sentAt, next.Duration);
-        await CapAsync(incarnation, sentAt.Plus(next.Duration), cancellationToken);
+        _ledger = _ledger.WithoutExpired(sentAt).Sending(next.Nonce, sentAt, next.Duration);
+        await ExclusiveAsync(() =>
+        {
+            if (HasTerms(next)) return Task.CompletedTask;
+            Terms = null; // Until this attempt is settled, observers may go by either record.
+            return CapAsync(incarnation, sentAt.Plus(next.Duration), cancellationToken);
+        });
         var outcome = await registry.RenewLeaseAsync(next, _revision, cancellationToken);
         RenewalTook = clock.Now.ObservedSince(sentAt);
         if (outcome is CommitOutcome.Committed committed)
@@ -242,6 +268,12 @@ internal sealed partial class LeaseKeeper(
 
         // Lost or unknown: the record itself says which attempt was the last to get through.
         if (outcome is CommitOutcome.Unknown unknown) Log.Unknown(logger, unknown.Reason);
+        return await ReadBackAsync(incarnation, cancellationToken);
+    }
+
+    /// <summary>Continues from the record that the store holds. Returns false when the incarnation is over.</summary>
+    private async Task<bool> ReadBackAsync(long incarnation, CancellationToken cancellationToken)
+    {
         Versioned<LeaseRecord>? found;
         try
         {
@@ -249,8 +281,10 @@ internal sealed partial class LeaseKeeper(
         }
         catch (UnreadableRecordException unreadable) when (Standing.ArmedUntil is not null)
         {
-            // Somebody wrote what is no lease over it. Nobody can have ended this incarnation: until its deadline they have to wait, and its leash refuses to be armed after that. So the next attempt replaces it.
-            journal.Add("lease.unreadable", $"{unreadable.Message} It is written anew.");
+            if (!Standing.RunsAt(clock.Now)) return await GiveUpAsync(incarnation, "its lease record is unreadable", cancellationToken);
+
+            // Somebody wrote what is no lease over it. Nobody can have ended this incarnation: until its deadline they have to wait. So the next attempt replaces it.
+            journal.Add("lease.unreadable", $"{unreadable.Message} The node is rewriting it.");
             _revision = unreadable.Revision;
             return true;
         }
@@ -261,6 +295,13 @@ internal sealed partial class LeaseKeeper(
             return true;
         }
 
+        if (found is null && Standing.ArmedUntil is not null && !Standing.RunsAt(clock.Now))
+            return await GiveUpAsync(incarnation, "its lease record was deleted", cancellationToken);
+
+        // The lease that was waited out has been renewed: its holder was only suspended (leases rule 25).
+        if (found is { Value.State: not LeaseState.Ended } other && other.Value.Incarnation < incarnation && other.Value.BootId != _bootId && other.Revision != _revision)
+            return await GiveUpAsync(incarnation, "another machine with this node's name renewed its lease", cancellationToken);
+
         if (found is null || (found.Value.Value.Incarnation < incarnation && Standing.ArmedUntil is null))
         {
             _revision = found?.Revision ?? 0; // The registration did not get through; try it again.
@@ -270,7 +311,12 @@ internal sealed partial class LeaseKeeper(
         // A clone that minted the same number at the same moment is told apart by its boot (leases rule 7).
         var verdict = found.Value.Value;
         var why = verdict.Incarnation != incarnation ? $"incarnation {verdict.Incarnation} has taken its place"
-            : verdict.BootId != _bootId ? "another machine goes by the name of this one, and has registered this incarnation" : $"its lease is {verdict.State}".ToLowerInvariant();
+            : verdict.BootId != _bootId ? "another machine with this node's name registered this incarnation" : $"its lease is {verdict.State}".ToLowerInvariant();
+        return await GiveUpAsync(incarnation, why, cancellationToken);
+    }
+
+    private async Task<bool> GiveUpAsync(long incarnation, string why, CancellationToken cancellationToken)
+    {
         await leash.ExpireAsync(incarnation, why, cancellationToken);
         return false;
     }
@@ -291,16 +337,23 @@ internal sealed partial class LeaseKeeper(
 
     private async Task AcknowledgeAsync(LeaseRecord record, long revision, CancellationToken cancellationToken)
     {
+        var isNew = revision != _revision;
         _revision = revision;
         _foundAt = Math.Min(_foundAt, revision); // A store that went back meanwhile might not come that far again for hours.
         _ledger = _ledger.Settled(record);
         _unseen.Enqueue((revision, clock.Now));
         if (record.Duration == Profile.LeaseDuration && record.Margin == Profile.Margin && KillTime != Profile.KillTime) await SetKillTimeAsync(Profile.KillTime, cancellationToken);
         if (_ledger.DeadlineAfter(record) is not { } deadline) return; // An unknown nonce extends nothing (leases rule 1).
-        var armed = await leash.ArmAsync(record.Incarnation, deadline.ToLeash(), cancellationToken);
         var first = Standing.ArmedUntil is null;
-        Standing = new(record.Incarnation, armed.ToReading(), first ? "registered" : Standing.Reason);
-        if (first) journal.Add("lease.registered", $"Incarnation {record.Incarnation} of this node is registered; its lease lives {record.Duration.TotalMilliseconds:0} ms from each renewal.");
+        await ExclusiveAsync(async () =>
+        {
+            var armed = await ArmAsync(record.Incarnation, deadline, cancellationToken);
+            if (!Holds) Promises.CountFrom(first ? clock.Now : clock.Now.Plus(FailsafeRules.Grace));
+            if (isNew) Promises.OnRenewed(revision, deadline.Plus(-record.Duration), clock.Now, Profile);
+            if (isNew) Terms = record;
+            Standing = new(record.Incarnation, armed, first ? "registered" : Standing.Reason) { RenewedUntil = Standing.RenewedUntil is null ? null : deadline };
+        });
+        if (first) journal.Add("lease.registered", $"Incarnation {record.Incarnation} of this node is registered with a lease of {record.Duration.TotalMilliseconds:0} ms.");
     }
 
     /// <summary>Gets how long a loop may stand still before the node stops renewing: longer than a lease, since a busy machine is not a dead one.</summary>
@@ -356,10 +409,10 @@ internal sealed partial class LeaseKeeper(
         [LoggerMessage(2101, LogLevel.Warning, "A renewal of the node lease was not answered: {Reason}")]
         public static partial void Unknown(ILogger logger, string reason);
 
-        [LoggerMessage(2102, LogLevel.Error, "The node lease is not renewed because {What} stands still")]
+        [LoggerMessage(2102, LogLevel.Error, "The node lease is not renewed because this component is stalled: {What}")]
         public static partial void Stalled(ILogger logger, string what);
 
-        [LoggerMessage(2103, LogLevel.Information, "Waiting out incarnation {Incarnation} of this node from before its restart, {Wait}")]
+        [LoggerMessage(2103, LogLevel.Information, "Waiting {Wait} for the lease of incarnation {Incarnation} from before the reboot to expire")]
         public static partial void WaitingOut(ILogger logger, long incarnation, TimeSpan wait);
     }
 }

@@ -8,6 +8,12 @@ namespace Holdfast.Agent.Leases;
 /// <param name="Reason">Why there is none, or since when there is one: one sentence.</param>
 internal sealed record LeaseStanding(long Incarnation, ClockReading? ArmedUntil, string Reason)
 {
-    /// <summary>Whether the node may act at <paramref name="now"/>.</summary>
-    public bool HeldAt(ClockReading now) => ArmedUntil is { } until && !now.HasReached(until);
+    /// <summary>Gets the deadline that the store last granted, if promises have extended it since.</summary>
+    public ClockReading? RenewedUntil { get; init; }
+
+    /// <summary>Whether the leash lets roles run at <paramref name="now"/>.</summary>
+    public bool RunsAt(ClockReading now) => ArmedUntil is { } until && !now.HasReached(until);
+
+    /// <summary>Whether the node may act at <paramref name="now"/>. Promises keep roles running, but allow no planning.</summary>
+    public bool HeldAt(ClockReading now) => RunsAt(now) && !(RenewedUntil is { } renewed && now.HasReached(renewed));
 }

@@ -14,6 +14,7 @@ internal sealed class SecondKiller(LeaseKeeper keeper, ILeash leash, INodeClock 
     private readonly Lock _gate = new();
     private Watched? _watched;
     private long _swept;
+    private (Watched Watched, ClockReading? Requested)? _silent;
 
     private TimeSpan Grace => keeper.KillTime / 4;
 
@@ -47,8 +48,15 @@ internal sealed class SecondKiller(LeaseKeeper keeper, ILeash leash, INodeClock 
         {
             await Task.Delay(Pause(), time, cancellationToken);
             if (Watch() is not { } watched || !clock.Now.HasReached(watched.Until.Plus(Grace))) continue;
+
+            // Suspended roles need no killer until the leash is sent a deadline that could resume them (leases rule 26).
+            var requested = keeper.RequestedDeadline;
+            if (_silent == (watched, requested)) continue;
+            var mayResume = requested is { } deadline && !clock.Now.HasReached(deadline);
             if (await StateAsync(cancellationToken) is { } state)
             {
+                if (state.Silent && !mayResume) _silent = (watched, requested);
+
                 // It lives and looks at the deadline itself; an agent that was frozen must not take it for hanging.
                 if (state.Incarnation != watched.Incarnation || (state.Expired && state.Clean)) OnClean(watched.Incarnation);
                 continue;
@@ -56,8 +64,22 @@ internal sealed class SecondKiller(LeaseKeeper keeper, ILeash leash, INodeClock 
 
             _swept = watched.Incarnation;
             OnClean(_swept);
-            journal.Add("leash.hangs", $"The leash did not end incarnation {_swept} at its deadline; the agent ends its roles.");
+            journal.Add("leash.hangs", $"The leash did not end incarnation {_swept} at its deadline. The agent is killing the roles instead.");
             sweep();
+            _ = ExpireAsync(_swept, cancellationToken);
+        }
+    }
+
+    /// <summary>Keeps a leash that wakes up from resuming an incarnation whose roles were killed without it.</summary>
+    private async Task ExpireAsync(long incarnation, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await leash.ExpireAsync(incarnation, "the leash did not respond at the deadline", cancellationToken);
+        }
+        catch (Exception exception) when (exception is LeashRefusedException or IOException)
+        {
+            // The incarnation or the leash is gone already.
         }
     }
 

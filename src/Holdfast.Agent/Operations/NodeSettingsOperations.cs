@@ -11,6 +11,7 @@ using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Upgrades;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 
@@ -49,8 +50,10 @@ internal sealed class NodeSettingsOperations(ClusterOperations operations, Clust
         var kept = FenceSecrets.Find(settings.Power).Where(option => FenceSecrets.IsPlaceholder(option.Value)).Select(option => option.Name).ToList();
         problems.AddRange(kept.Except(FenceSecrets.Find(known.Settings?.Power).Select(option => option.Name))
             .Select(name => ("power", $"has a placeholder for {name}, but node {node} has no such secret; give its value.")));
+        if (settings.SecondAddress is { } second && HolderOf(second, node) is { } holder) problems.Add(("secondAddress", $"is already an address of node {holder.Name}."));
         if (problems.Count > 0)
             throw new HoldfastException(ErrorKind.Invalid, "node.settings-invalid", $"Invalid settings for node {node}:\n{string.Join('\n', problems.Select(problem => $"{problem.Name} {problem.Message}".TrimStart()))}", "Nothing was changed.");
+        RecordFormat.Require(settings, operations.Format, $"Node {node}");
         var password = isKept ? null : settings.PowerPassword;
         if (password is not null) settings = settings with { PowerPassword = NewMarker() };
         var (power, secretPower) = await PreparePowerAsync(node, settings.Power, known.Settings?.Power, cancellationToken);
@@ -106,6 +109,11 @@ internal sealed class NodeSettingsOperations(ClusterOperations operations, Clust
     }
 
     private static string NewMarker() => Sealed + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(4));
+
+    private NodeRecord? HolderOf(string address, NodeName changed) =>
+        operations.Situation().View.Nodes.Values.Select(node => node.Value)
+            .Where(node => node.Intent != NodeIntent.Evicted)
+            .FirstOrDefault(node => node.Address == address || (node.Name != changed && node.Settings?.SecondAddress == address));
 
     private static string RevisionOf(NodeSettings settings) => Revisions.Of(settings with { Power = FenceSecrets.Mask(settings.Power), Revision = null }, ApiJson.Default.NodeSettings);
 

@@ -28,6 +28,7 @@ internal static class NodeSettingsReading
             "storeMilliseconds" => settings with { StoreMilliseconds = Number(item) },
             "power" => settings with { Power = Text(item) },
             "powerPassword" => settings with { PowerPassword = Text(item) },
+            "secondAddress" => settings with { SecondAddress = Text(item)?.ToLowerInvariant() },
             "revision" => settings with { Revision = Text(item) },
             _ => Unknown(settings, item.Name),
         });

@@ -81,11 +81,11 @@ internal sealed class PeerClient : IPeers, IDisposable
         }
         catch (Exception exception) when (exception is HttpRequestException or CryptographicException or TaskCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"{token.Address}, which the token names, does not answer: {exception.Message}", "Check the network and that the Holdfast agent runs there.", exception);
+            throw new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"{token.Address} (from the join token) does not answer: {exception.Message}", "Check the network and that the Holdfast agent runs there.", exception);
         }
 
         if (authority.GetCertHashString(HashAlgorithmName.SHA256) != token.AuthorityFingerprint)
-            throw new HoldfastException(ErrorKind.Forbidden, "join.not-this-cluster", $"{token.Address} does not belong to the cluster that the token was made by.", "Make a new token with 'holdfast cluster token' on a node of the cluster.");
+            throw new HoldfastException(ErrorKind.Forbidden, "join.not-this-cluster", $"{token.Address} does not belong to the cluster that issued the token.", "Create a new token with 'holdfast cluster token' on a node of the cluster.");
         var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = TimeSpan.FromSeconds(5) };
         AuthorityTrust.Require(handler.SslOptions, () => [authority]);
         return new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(60) };
@@ -116,7 +116,7 @@ internal sealed class PeerClient : IPeers, IDisposable
 
     // Whoever answered is not trusted yet: only the code is taken from it, not what it would have people do.
     private static HoldfastException Refused(JoinToken token, HoldfastException told) => told.Code == JoinToken.AuthorityReplacedCode ? JoinToken.AuthorityReplaced()
-        : new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"{token.Address}, which the token names, cannot say whose it is now.", "See 'holdfast cluster status' there, then try again.", told);
+        : new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"{token.Address} (from the join token) did not return its certificate authority.", "See 'holdfast cluster status' there, then try again.", told);
 
     /// <inheritdoc/>
     public async Task<(NodeName Node, string Target)?> WhoMountsAsync(string fileSystemUuid, CancellationToken cancellationToken)

@@ -40,7 +40,8 @@ internal sealed partial class PlannerLoop(
     public (ClusterView View, Observations Seen)? Situation()
     {
         if (feed.Current is not { } state) return null;
-        return (state.View, new Observations { Now = clock.Now, Wall = time.GetUtcNow(), Interruptions = Interruptions, Leases = state.Sightings });
+        var now = clock.Now;
+        return (state.View, new Observations { Now = now, Wall = time.GetUtcNow(), Interruptions = Interruptions, Leases = state.Sightings, Protected = keeper.Promises.Protected(state.View, now) });
     }
 
     /// <summary>Plans until cancelled.</summary>
@@ -107,6 +108,9 @@ internal sealed partial class PlannerLoop(
         }
 
         if (!keeper.Holds) return again; // Only a node with a valid lease plans (leases rule 13).
+
+        // A promise may have been given since the plan was made (leases rule 22).
+        if (!plan.Steps.OfType<PlanStep.EndLease>().All(end => keeper.Promises.TryBeginTakeover(view.Leases[end.Next.Node], clock.Now))) return TimeSpan.Zero;
         var (outcome, steps) = await registry.CommitPlanAsync(node, view, plan.Steps, cancellationToken);
         if (outcome is CommitOutcome.Committed) foreach (var step in steps) Tell(step);
         if (outcome is CommitOutcome.Unknown unknown) Log.Unknown(logger, unknown.Reason);
@@ -137,14 +141,14 @@ internal sealed partial class PlannerLoop(
         switch (step)
         {
             case PlanStep.EndLease end:
-                journal.Add("lease.ended", $"Incarnation {end.Next.Incarnation} of node {end.Next.Node} is over. {step.Because.Sentence}", because: step.Because.Rule);
+                journal.Add("lease.ended", $"Incarnation {end.Next.Incarnation} of node {end.Next.Node} ended. {step.Because.Sentence}", because: step.Because.Rule);
                 break;
             case PlanStep.Place place:
                 var (kind, text) = place.Next.Phase switch
                 {
-                    PlacementPhase.Assigned => ("role.assigned", $"Role {place.Next.Role} goes to {place.Next.Owner} at epoch {place.Next.Epoch}."),
-                    PlacementPhase.Releasing => ("role.releasing", $"Role {place.Next.Role} leaves {place.Next.Owner}."),
-                    PlacementPhase.Failed => ("role.failed", $"Role {place.Next.Role} is left failed."),
+                    PlacementPhase.Assigned => ("role.assigned", $"Role {place.Next.Role} is assigned to {place.Next.Owner} at epoch {place.Next.Epoch}."),
+                    PlacementPhase.Releasing => ("role.releasing", $"Role {place.Next.Role} is stopping on {place.Next.Owner}."),
+                    PlacementPhase.Failed => ("role.failed", $"Role {place.Next.Role} has failed and stays offline."),
                     _ => ("role.released", $"Role {place.Next.Role} has no owner."),
                 };
                 journal.Add(kind, $"{text} {step.Because.Sentence}", place.Next.Role.Value, epoch: place.Next.Epoch.ToString(), because: step.Because.Rule);
@@ -182,7 +186,7 @@ internal sealed partial class PlannerLoop(
         [LoggerMessage(2200, LogLevel.Warning, "The planner cannot reach the store: {Reason}")]
         public static partial void StoreUnavailable(ILogger logger, string reason);
 
-        [LoggerMessage(2201, LogLevel.Warning, "Whether a plan was committed is unknown: {Reason}")]
+        [LoggerMessage(2201, LogLevel.Warning, "The outcome of a plan commit is unknown: {Reason}")]
         public static partial void Unknown(ILogger logger, string reason);
     }
 }

@@ -97,6 +97,8 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
         if (ViewBuilder.From(old).Settings is not { } settings)
             throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", $"The database {database.Address} contains no cluster.", "Restore the database from a database backup, or create a new cluster and restore a configuration backup into it.");
         var generation = Generations.Fresh(Math.Max(settings.Generation, runtime.Identity.Generation), time.GetUtcNow());
+        if (runtime.Identity.Client && ViewBuilder.From(old).Leases.Values.Any(lease => lease.Value.Promisers is not null))
+            throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {runtime.Node} is a client and cannot end failsafe mode on the members.", "Run this command on a member.");
         var shutFor = StoreRebirth.ShutFor(old, runtime.Profile);
         while (clock.Now.ObservedSince(shutSince) < shutFor) await Task.Delay(Poll, time, cancellationToken);
         await tell($"waited {shutFor.TotalMilliseconds:0} ms for all leases to expire");
@@ -133,6 +135,7 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
 
     private async Task EndIncarnationAsync(CancellationToken cancellationToken)
     {
+        runtime.Keeper.StopPromising(); // The other nodes' leases must run out while the store is shut (leases rule 17).
         var held = await leash.GetStateAsync(cancellationToken);
         if (held.Incarnation != 0 && !held.Expired) await leash.ExpireAsync(held.Incarnation, "the cluster is being recovered", cancellationToken);
         using var limit = new CancellationTokenSource(StartLimit, time);

@@ -184,7 +184,11 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
     {
         try
         {
-            return await look();
+            // A suspended resource fails every probe, which says nothing about its health.
+            var asked = context.Clock.Now;
+            if (context.WasSuspendedSince(asked)) return null;
+            var outcome = await look();
+            return context.WasSuspendedSince(asked) ? null : outcome;
         }
         catch (Exception exception) when (exception is not (OperationCanceledException or LeashRefusedException or HoldfastException))
         {

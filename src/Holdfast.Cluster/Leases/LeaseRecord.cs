@@ -1,5 +1,6 @@
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Upgrades;
 
 namespace Holdfast.Cluster.Leases;
 
@@ -51,6 +52,24 @@ public sealed record LeaseRecord
 
     /// <summary>Gets the last attempt to switch the machine off; null when there was none.</summary>
     public PowerCut? PowerCut { get; init; }
+
+    /// <summary>
+    /// Gets the only nodes that may end this lease, separated by commas. Their promises extend it (leases rule 20).
+    /// Null when any node may end it and only the store extends it.
+    /// </summary>
+    [SinceFormat(2)]
+    public string? Promisers { get; init; }
+
+    /// <summary>
+    /// Gets the newest revision of any role that the node knew when it chose which disks stay mounted during a
+    /// suspension (leases rule 27); 0 when none do.
+    /// </summary>
+    [SinceFormat(2)]
+    public long RolesRevision { get; init; }
+
+    /// <summary>Returns <see cref="Promisers"/> as names.</summary>
+    public IEnumerable<NodeName> PromiserNames() =>
+        (Promisers ?? "").Split(',').Where(name => EntityName.IsValid(name)).Select(name => new NodeName(name));
 
     /// <summary>Whether nothing happened since an earlier record of this lease but that its node, alive then and now, renewed it.</summary>
     public bool IsRenewalOf(LeaseRecord earlier) => earlier.State == LeaseState.Live && this with { Nonce = earlier.Nonce, CopyMark = earlier.CopyMark } == earlier;

@@ -72,6 +72,9 @@ public sealed class RenewalLedger
         return named <= 0 ? this : new(_attempts.RemoveRange(0, named));
     }
 
+    /// <summary>Forgets the oldest attempts whose deadline has passed, so that a long outage does not fill the ledger.</summary>
+    public RenewalLedger WithoutExpired(ClockReading now) => new([.. _attempts.SkipWhile(attempt => now.HasReached(attempt.Deadline))]);
+
     private int IndexOf(string nonce)
     {
         for (var i = 0; i < _attempts.Length; i++)

@@ -1,3 +1,5 @@
+using Holdfast.Cluster.Upgrades;
+
 namespace Holdfast.Cluster.Nodes;
 
 /// <summary>What an administrator set a node to, in its record. What is null is as of a node that nobody set anything of.</summary>
@@ -35,6 +37,10 @@ public sealed record NodeSettings
 
     /// <summary>Gets the password for <see cref="Power"/>: when it is set, the password itself, of at most 200 characters; in a node's record only which one it is, never what it is.</summary>
     public string? PowerPassword { get; init; }
+
+    /// <summary>Gets the node's IP address on a second network, which failsafe mode uses too. The default is none. Not for clients.</summary>
+    [SinceFormat(2)]
+    public string? SecondAddress { get; init; }
 
     /// <summary>Gets which state of the settings this is: a change that was made of another one is refused. Null for whatever is there; never in a node's record.</summary>
     public string? Revision { get; init; }

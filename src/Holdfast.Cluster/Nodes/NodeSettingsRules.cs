@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Net;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Leases;
 
@@ -17,12 +18,12 @@ public static class NodeSettingsRules
 
     private static readonly ImmutableArray<string> OfEveryNode = ["description", "diskFreePercent", "memoryFreePercent", "storeMilliseconds"];
     private static readonly ImmutableArray<string> OfWorkers = ["description", "jobs", "bandwidth", "diskFreePercent", "memoryFreePercent", "storeMilliseconds"];
-    private static readonly ImmutableArray<string> OfMembers = [.. OfWorkers, "power", "powerPassword"];
+    private static readonly ImmutableArray<string> OfMembers = [.. OfWorkers, "power", "powerPassword", "secondAddress"];
 
     /// <summary>The names of what can be set of a node of some kind.</summary>
     public static ImmutableArray<string> NamesOf(NodeKind kind) => kind switch
     {
-        NodeKind.Witness => OfEveryNode,
+        NodeKind.Witness => [.. OfEveryNode, "secondAddress"],
         NodeKind.Client => OfWorkers,
         _ => OfMembers,
     };
@@ -51,6 +52,8 @@ public static class NodeSettingsRules
             problems.Add(("powerPassword", $"has a control character, or more than {PowerSwitch.LongestPassword} characters."));
         if (settings is { Power: null, PowerPassword: not null }) problems.Add(("powerPassword", "requires the power setting."));
         if (kind != NodeKind.Member && settings.Power is not null) problems.Add(("power", "does not apply to a witness or client."));
+        if (settings.SecondAddress is { } second && !IsHostAddress(second)) problems.Add(("secondAddress", "must be an IP address that other nodes can reach, without a prefix length or port, such as 10.1.0.7."));
+        if (kind == NodeKind.Client && settings.SecondAddress is not null) problems.Add(("secondAddress", "does not apply to a client."));
         if (kind == NodeKind.Witness)
         {
             foreach (var name in new[] { settings.Jobs is null ? null : "jobs", settings.Bandwidth is null ? null : "bandwidth" }.OfType<string>()) problems.Add((name, "does not apply to a witness, which runs no jobs."));
@@ -73,11 +76,19 @@ public static class NodeSettingsRules
     [
         ("description", settings.Description), ("jobs", Text(settings.Jobs)), ("bandwidth", Size(settings.Bandwidth)),
         ("diskFreePercent", Text(settings.DiskFreePercent)), ("memoryFreePercent", Text(settings.MemoryFreePercent)), ("storeMilliseconds", Text(settings.StoreMilliseconds)),
-        ("power", FenceSecrets.Mask(settings.Power)), ("powerPassword", settings.PowerPassword),
+        ("power", FenceSecrets.Mask(settings.Power)), ("powerPassword", settings.PowerPassword), ("secondAddress", settings.SecondAddress),
     ];
 
     /// <summary>How many bytes a second a run may send that its job and its node limit: the smaller one counts.</summary>
     public static long? Bandwidth(long? ofJob, long? ofNode) => ofJob is { } job && ofNode is { } node ? Math.Min(job, node) : ofJob ?? ofNode;
+
+    // The parser also accepts "10.1" and "[::2]:80", so the text must be the address's usual form.
+    private static bool IsHostAddress(string text) =>
+        IPAddress.TryParse(text, out var address)
+        && address.ToString().Equals(text, StringComparison.OrdinalIgnoreCase)
+        && !IPAddress.IsLoopback(address)
+        && address is { IsIPv6LinkLocal: false, IsIPv6Multicast: false }
+        && address.GetAddressBytes() is not ([0, ..] or [>= 224, _, _, _]);
 
     private static TimeSpan LeaseOf(NodeKind kind, TimingProfile profile) => (kind == NodeKind.Client ? TimingProfile.Client : profile).LeaseDuration;
 

@@ -96,4 +96,7 @@ public sealed record Observations
 
     /// <summary>Gets, for each node, when its lease's present revision was first received.</summary>
     public ImmutableDictionary<NodeName, LeaseObservation> Leases { get; init; } = ImmutableDictionary<NodeName, LeaseObservation>.Empty;
+
+    /// <summary>Gets the leases that this node must not end yet, each with the time to wait (leases rule 21).</summary>
+    public ImmutableDictionary<NodeName, TimeSpan> Protected { get; init; } = ImmutableDictionary<NodeName, TimeSpan>.Empty;
 }

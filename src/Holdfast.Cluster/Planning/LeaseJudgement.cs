@@ -71,7 +71,8 @@ internal sealed class LeaseJudgement
         {
             if (standing is not { Standing: LeaseStanding.Live or LeaseStanding.Closing, Lease.Value: var lease, Counted: { } counted }) continue;
             if (counted < LeaseArithmetic.FreshFor(lease)) yield return LeaseArithmetic.FreshFor(lease) - counted;
-            yield return LeaseArithmetic.SilenceNeeded(lease) - counted;
+            var left = LeaseArithmetic.SilenceNeeded(lease) - counted;
+            yield return left > standing.ProtectedFor ? left : standing.ProtectedFor;
         }
     }
 
@@ -91,12 +92,13 @@ internal sealed class LeaseJudgement
         var standing = lease.Value.State switch
         {
             LeaseState.Ended => LeaseStanding.Ended,
-            _ when LeaseArithmetic.IsSilent(lease.Value, counted) => LeaseStanding.Silent,
+            _ when LeaseArithmetic.IsSilent(lease.Value, counted) && !seen.Protected.ContainsKey(node) => LeaseStanding.Silent,
             LeaseState.Closing => LeaseStanding.Closing,
             _ => LeaseStanding.Live,
         };
         return new(node, record, lease, standing, counted)
         {
+            ProtectedFor = seen.Protected.GetValueOrDefault(node),
             Quarantine = record?.Quarantine is { } quarantine && seen.Wall < quarantine.Until ? quarantine : null,
             Problem = view.Health.TryGetValue(node, out var health) ? health.Value.Problems.FirstOrDefault()?.Sentence : null,
             SchedulerStop = view.StoppedSchedulers.TryGetValue(node, out var stop) ? stop.Value : null,

@@ -32,6 +32,9 @@ internal enum LeaseStanding
 /// <param name="Counted">How long the lease's present revision has been seen unchanged; null when the count has not started.</param>
 internal sealed record NodeStanding(NodeName Node, NodeRecord? Record, Versioned<LeaseRecord>? Lease, LeaseStanding Standing, TimeSpan? Counted)
 {
+    /// <summary>Gets how much longer this observer must leave the lease alone, however old it is.</summary>
+    public TimeSpan ProtectedFor { get; init; }
+
     /// <summary>Gets the quarantine that it is in now.</summary>
     public Quarantine? Quarantine { get; init; }
 

@@ -22,18 +22,21 @@ internal sealed class AddressKeeper(LeashShell shell) : GuardThread("addresses",
     protected override long Pass(LeashInstant now)
     {
         int count;
-        bool sweeping, alive;
+        bool sweeping, alive, suspended;
         lock (Shell.Gate)
         {
             Shell.Core.Tick(now);
             alive = Shell.Core is { Armed: true, Expired: false } || Shell.Settings.IgnoreDeadline;
             sweeping = Shell.Core is { Expired: true, Clean: false };
+            suspended = Shell.Core.Suspended;
             count = Copy(_units, UnitKind.Address);
         }
 
         if (count == 0) return Never;
         if (sweeping && !Shell.Settings.IgnoreDeadline) return Revoke(count) ? Never : now.BootNanoseconds + 1_000_000;
         if (!alive) return Never;
+        if (suspended) return now.BootNanoseconds + (Withdraw(count) ? RefreshEvery : 1_000_000);
+        if (!Restore(count)) return now.BootNanoseconds;
         if (now.BootNanoseconds < _refreshAt) return _refreshAt;
         for (var i = 0; i < count; i++) Refresh((AddressUnit)_units[i]);
         // Another role's address may be next in line. Each gets a pass of its own, which checks the deadline first.
@@ -60,6 +63,43 @@ internal sealed class AddressKeeper(LeashShell shell) : GuardThread("addresses",
         {
             if (unit.Phase == UnitPhase.Held) _netlink.Refresh(unit.Address);
         }
+    }
+
+    /// <summary>Removes the addresses for a suspension. Sockets that are bound to them stay open.</summary>
+    private bool Withdraw(int count)
+    {
+        var all = true;
+        for (var i = 0; i < count; i++)
+        {
+            var unit = (AddressUnit)_units[i];
+            if (unit.Gone || unit.IsWithdrawn) continue;
+            _netlink.Delete(unit.Address);
+            unit.IsWithdrawn = !_netlink.IsPresent(unit.Address, out _);
+            all &= unit.IsWithdrawn;
+        }
+
+        return all;
+    }
+
+    /// <summary>Adds withdrawn addresses again. False when the new deadline has passed meanwhile.</summary>
+    private bool Restore(int count)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            var unit = (AddressUnit)_units[i];
+            if (!unit.IsWithdrawn) continue;
+            lock (Shell.Gate)
+            {
+                Shell.Core.Tick(BootClock.Now);
+                if (Shell.Core.Suspended || Shell.Core.Expired) return false;
+                (unit.IsRestoring, unit.IsWithdrawn) = (true, false);
+            }
+
+            if (!unit.Gone) Refresh(unit);
+            unit.IsRestoring = false;
+        }
+
+        return true;
     }
 
     private bool Revoke(int count)

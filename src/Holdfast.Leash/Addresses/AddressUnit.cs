@@ -9,6 +9,15 @@ namespace Holdfast.Leash.Addresses;
 /// <summary>An address that the leash answers for.</summary>
 internal sealed class AddressUnit(AddressRequest request, InterfaceAddress address) : UnitEntry(request.Unit, UnitKind.Address, request.Warrant, request.Tag)
 {
+    private volatile bool _isWithdrawn;
+    private volatile bool _isRestoring;
+
+    /// <summary>Gets or sets whether it is verified absent for a suspension. Cleared under the gate before it is restored.</summary>
+    public bool IsWithdrawn { get => _isWithdrawn; set => _isWithdrawn = value; }
+
+    /// <summary>Gets or sets whether it is being added again after a suspension.</summary>
+    public bool IsRestoring { get => _isRestoring; set => _isRestoring = value; }
+
     public InterfaceAddress Address { get; } = address;
 
     /// <summary>Gets what is held while the kernel's state of it is changed: a refresh must not follow a removal.</summary>

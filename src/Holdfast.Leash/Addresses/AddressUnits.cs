@@ -132,7 +132,7 @@ internal sealed class AddressUnits(LeashShell shell, RevokeList revokes)
         lock (shell.Gate)
         {
             // Announcing an address that went elsewhere would draw its traffic here.
-            if (unit.Gone || unit.Phase != UnitPhase.Held || shell.Core.Check(unit.Warrant, BootClock.Now) is not null) return;
+            if (unit.Gone || unit.Phase != UnitPhase.Held || shell.Core.Check(unit.Warrant, BootClock.Now) is not null || shell.Core.Suspended) return;
         }
 
         Announcer.Announce(unit.Address);

@@ -12,7 +12,7 @@ namespace Holdfast.Leash.Core;
 /// <item>A closed epoch stays closed (leases rule 11).</item>
 /// </list>
 /// </summary>
-internal sealed class LeashCore
+internal sealed partial class LeashCore
 {
     /// <summary>The most effects that a node holds at once; the guard copies the list into a buffer of this size.</summary>
     public const int Capacity = 4096;
@@ -59,22 +59,24 @@ internal sealed class LeashCore
 
     public IReadOnlyDictionary<string, RoleEpoch> ClosedEpochs => _closed;
 
-    /// <summary>Latches the expiry when either clock has reached the deadline (leases rule 3), or when the machine was suspended (rule 16). Returns whether it did so now.</summary>
+    /// <summary>Suspends or expires when either clock has reached the deadline (leases rule 3), and expires when the machine slept (rule 16). Returns whether either happened now.</summary>
     public bool Tick(LeashInstant now)
     {
         var slept = _lastSeen != default && now.BootNanoseconds - _lastSeen.BootNanoseconds - (now.RawNanoseconds - _lastSeen.RawNanoseconds) > SuspendJumpNanoseconds;
         _lastSeen = now;
         if (!Armed || Expired) return false;
-        if (HasReached(now, Deadline)) Latch(Deadline, now, "the lease ran out");
-        else if (slept) Latch(now, now, "the machine was suspended");
+        if (HasReached(now, Deadline) && !slept && _suspensionLimit > TimeSpan.Zero) return Suspend(now);
+        if (HasReached(now, Deadline) && !Silent) Latch(Deadline, now, "the lease ran out");
+        else if (slept || Silent) Latch(now, now, slept ? "the machine was suspended" : "the lease ran out");
         return Expired;
     }
 
     /// <summary>Latches at once, whatever the deadline: shutdown.</summary>
     public void ExpireNow(string reason, LeashInstant now)
     {
-        if (Incarnation == 0 || Expired || Tick(now)) return;
-        Latch(now, now, reason);
+        if (Incarnation == 0 || Expired) return;
+        Tick(now);
+        if (!Expired) Latch(Suspended && !Silent ? Deadline : now, now, reason);
     }
 
     /// <summary>Stops everything from starting, for good.</summary>
@@ -91,7 +93,7 @@ internal sealed class LeashCore
         next = Math.Max(_lastMinted, floor) + 1;
         if (Closing) return new(Refusal.Expired, "The leash is shutting down.");
         if (Incarnation != 0 && !Expired) return new(Refusal.NotClean, $"Incarnation {Incarnation} has not ended; expire it first.");
-        if (!Clean || HasRoleUnits()) return new(Refusal.NotClean, $"Something of incarnation {Incarnation} is left: {Describe()}.");
+        if (!Clean || HasRoleUnits()) return new(Refusal.NotClean, $"Incarnation {Incarnation} still has active resources: {Describe()}.");
         return null;
     }
 
@@ -100,20 +102,21 @@ internal sealed class LeashCore
     {
         if (next <= _lastMinted) throw new InvalidOperationException($"Incarnation {next} is not above {_lastMinted}.");
         _lastMinted = Incarnation = next;
+        Obstacle = null;
         ForgetPrepared();
         (Armed, Expired, Clean, Deadline, ExpiryReason) = (false, false, true, default, "");
     }
 
-    /// <summary>Extends the deadline; never shortens it.</summary>
+    /// <summary>Extends the deadline; never shortens it. Ends a suspension.</summary>
     public Refusal? Arm(long incarnation, LeashInstant deadline, LeashInstant now)
     {
         if (RefuseIncarnation(incarnation, now) is { } refusal) return refusal;
-        if (HasReached(now, deadline)) return new(Refusal.Expired, "The deadline asked for is already past.");
+        if (HasReached(now, deadline)) return Armed && _suspensionLimit > TimeSpan.Zero ? null : new(Refusal.Expired, "The requested deadline has already passed.");
         if (!Armed) _lastSeen = now; // Before, nobody may have looked for long, and slew adds up.
         Deadline = Armed
             ? new(Math.Max(Deadline.BootNanoseconds, deadline.BootNanoseconds), Math.Max(Deadline.RawNanoseconds, deadline.RawNanoseconds))
             : deadline;
-        Armed = true;
+        (Armed, Suspended, Silent) = (true, false, false);
         return null;
     }
 
@@ -143,7 +146,7 @@ internal sealed class LeashCore
         if (RefuseIncarnation(warrant.Incarnation, now) is { } refusal) return refusal;
         if (!Armed) return new(Refusal.Expired, $"Incarnation {Incarnation} has no deadline yet; nothing starts before it is armed.");
         return _closed.TryGetValue(warrant.Role, out var closed) && warrant.Epoch.CompareTo(closed) <= 0
-            ? new(Refusal.EpochClosed, $"Epoch {warrant.Epoch} of role {warrant.Role} is closed here (up to {closed}); coming back needs a new placement.")
+            ? new(Refusal.EpochClosed, $"Epoch {warrant.Epoch} of role {warrant.Role} is closed on this node (up to {closed}). The role needs a new placement.")
             : null;
     }
 
@@ -156,8 +159,8 @@ internal sealed class LeashCore
     /// <summary>Whether a prepared effect may be made now. Refused, it is to be taken off the list; nothing of it was made.</summary>
     public Refusal? BeginPrepared(UnitEntry entry, LeashInstant now)
     {
-        if (Check(entry.Warrant, now) is { } refusal) return refusal;
-        if (entry.Gone) return Refusal.Failure($"{entry.Unit} was stopped while it started.");
+        if (CheckStart(entry, now) is { } refusal) return refusal;
+        if (entry.Gone) return Refusal.Failure($"{entry.Unit} was stopped while starting.");
         entry.Phase = UnitPhase.Pending;
         return null;
     }
@@ -170,7 +173,7 @@ internal sealed class LeashCore
     {
         var refusal = Check(entry.Warrant, now);
         if (entry.Phase == UnitPhase.Pending) entry.Phase = UnitPhase.Held;
-        else refusal ??= Refusal.Failure($"{entry.Unit} was stopped while it started.");
+        else refusal ??= Refusal.Failure($"{entry.Unit} was stopped while starting.");
         return refusal;
     }
 
@@ -212,7 +215,7 @@ internal sealed class LeashCore
     {
         foreach (var entry in _units)
         {
-            if (!entry.Gone && entry.Warrant.Role == role) return new(Refusal.NotClean, $"{entry.Unit} ({entry.Kind}) of role {role} is left here; stop it first.");
+            if (!entry.Gone && entry.Warrant.Role == role) return new(Refusal.NotClean, $"{entry.Unit} ({entry.Kind}) of role {role} is still active; stop it first.");
         }
 
         if (!_closed.TryGetValue(role, out var closed) || epoch.CompareTo(closed) > 0) _closed[role] = epoch;
@@ -234,9 +237,9 @@ internal sealed class LeashCore
     private Refusal? List(UnitEntry entry, UnitPhase phase, LeashInstant now)
     {
         if (RefuseName(entry) is { } misnamed) return misnamed;
-        if (Check(entry.Warrant, now) is { } refusal) return refusal;
-        if (Find(entry.Unit, entry.Kind) is { } held) return Refusal.Failure($"{entry.Unit} is held already (epoch {held.Warrant.Epoch}, {held.Phase}); stop it first.");
-        if (_units.Count >= Capacity) return Refusal.Failure($"The leash holds {Capacity} units; that is its limit.");
+        if (CheckStart(entry, now) is { } refusal) return refusal;
+        if (Find(entry.Unit, entry.Kind) is { } held) return Refusal.Failure($"{entry.Unit} is already active (epoch {held.Warrant.Epoch}, {held.Phase}); stop it first.");
+        if (_units.Count >= Capacity) return Refusal.Failure($"The leash has reached its limit of {Capacity} units.");
         entry.Phase = phase;
         _units.Add(entry);
         return null;
@@ -254,7 +257,7 @@ internal sealed class LeashCore
         return entry.Kind == UnitKind.Process ? null : Refusal.Failure($"{entry.Unit}: addresses and file systems belong to roles, not to infrastructure.");
     }
 
-    private void Latch(LeashInstant from, LeashInstant now, string reason) => (Expired, Clean, _expiredFrom, _latchedAt, ExpiryReason) = (true, false, from, now, reason);
+    private void Latch(LeashInstant from, LeashInstant now, string reason) => (Expired, Clean, Suspended, Silent, _expiredFrom, _latchedAt, ExpiryReason) = (true, false, false, false, from, now, reason);
 
     private Refusal? RefuseIncarnation(long incarnation, LeashInstant now)
     {
@@ -264,8 +267,8 @@ internal sealed class LeashCore
     }
 
     private Refusal WrongIncarnation(long incarnation) => new(Refusal.Incarnation, Incarnation == 0
-        ? $"Incarnation {incarnation} is not this leash's: it has minted none since it started."
-        : $"Incarnation {incarnation} is not the present one ({Incarnation}).");
+        ? $"Incarnation {incarnation} is unknown: the leash has created none since it started."
+        : $"Incarnation {incarnation} is not the current one ({Incarnation}).");
 
     private bool HasRoleUnits()
     {

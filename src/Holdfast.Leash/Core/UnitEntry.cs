@@ -37,6 +37,9 @@ internal abstract class UnitEntry(string unit, UnitKind kind, Warrant warrant, s
     /// <summary>Gets or sets whether it was seen to be gone. It stays listed until the queue has tidied up, but stands in nobody's way.</summary>
     public bool Gone { get => _gone; set => _gone = value; }
 
+    /// <summary>Gets whether the kernel can make it silent without ending it (leases rule 26).</summary>
+    public virtual bool CanSuspend => true;
+
     /// <summary>Gets whether it lives outside the lease (the node's etcd member).</summary>
     public bool IsInfrastructure => Warrant.Role is null;
 }

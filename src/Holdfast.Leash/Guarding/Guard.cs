@@ -17,6 +17,7 @@ internal sealed class Guard(LeashShell shell, ResetRecorder recorder) : GuardThr
 
     private readonly UnitEntry[] _units = new UnitEntry[LeashCore.Capacity];
     private volatile Watchdog? _watchdog;
+    private (bool Suspended, bool Expired) _seen;
     private bool _resetting;
 
     /// <summary>Gets whether the sweep has outlived K and something can still write.</summary>
@@ -42,7 +43,9 @@ internal sealed class Guard(LeashShell shell, ResetRecorder recorder) : GuardThr
         lock (Shell.Gate)
         {
             var core = Shell.Core;
-            told = core.Tick(now);
+            core.Tick(now);
+            told = _seen != (core.Suspended, core.Expired); // Another thread may have noticed the deadline first.
+            _seen = (core.Suspended, core.Expired);
             sweeping = core is { Expired: true, Clean: false };
             if (sweeping)
             {
@@ -58,6 +61,12 @@ internal sealed class Guard(LeashShell shell, ResetRecorder recorder) : GuardThr
                 var slow = overdue && !stuck;
                 told |= stuck != Stuck || slow != Slow;
                 (Stuck, Slow) = (stuck, slow);
+            }
+            else if (core.Suspended)
+            {
+                // Once the roles are silent the watchdog has no deadline to enforce.
+                left = core.Silent ? null : LeashCore.Left(now, core.Deadline);
+                next = now.BootNanoseconds + (core.Silent ? 25 * Millisecond : Millisecond);
             }
             else if (core is { Armed: true, Expired: false })
             {

@@ -19,7 +19,7 @@ public interface ILeash : IAsyncDisposable
     /// <exception cref="LeashRefusedException">The present incarnation has not ended, or something of it is left.</exception>
     Task<long> MintAsync(long floor, CancellationToken cancellationToken);
 
-    /// <summary>Extends the deadline; it never shortens it. Returns what the leash is armed until.</summary>
+    /// <summary>Extends the deadline; it never shortens it. Suspended roles resume. Returns what the leash is armed until.</summary>
     Task<LeashInstant> ArmAsync(long incarnation, LeashInstant deadline, CancellationToken cancellationToken);
 
     /// <summary>Lowers the deadline before a renewal with a shorter duration is sent (leases rule 4).</summary>
@@ -27,6 +27,9 @@ public interface ILeash : IAsyncDisposable
 
     /// <summary>Says what K is: how long after the deadline everything has to be gone, before others take over. A shorter one is said before the lease that it belongs to is sent.</summary>
     Task SetKillTimeAsync(TimeSpan killTime, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Sets what happens at the deadline. A leash that does not know this request kills the roles.</summary>
+    Task SetSuspensionAsync(SuspensionPolicy policy, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Ends the incarnation at once, as if the deadline had passed. <see cref="LeashEvent.Clean"/> follows when nothing is left.</summary>
     Task ExpireAsync(long incarnation, string reason, CancellationToken cancellationToken);
@@ -69,14 +72,14 @@ public interface ILeash : IAsyncDisposable
     /// Holds a mounted file system still: what was written is on the disk, its journal is empty, and whoever writes waits. It ends by itself at its limit,
     /// <see cref="FreezeRequest.KeptForSeconds"/> after it was last kept, when anything of the role is stopped, and at the deadline.
     /// </summary>
-    Task FreezeAsync(FreezeRequest request, CancellationToken cancellationToken) => throw new LeashRefusedException("leash.failed", "This leash cannot hold a file system still.");
+    Task FreezeAsync(FreezeRequest request, CancellationToken cancellationToken) => throw new LeashRefusedException("leash.failed", "This leash cannot freeze file systems.");
 
     /// <summary>Puts the end of a freeze off once more, within its limit.</summary>
     /// <exception cref="LeashRefusedException">It has ended; writes came between, and a new freeze would be of another moment.</exception>
-    Task KeepFrozenAsync(string unit, CancellationToken cancellationToken) => throw new LeashRefusedException("leash.failed", "This leash cannot hold a file system still.");
+    Task KeepFrozenAsync(string unit, CancellationToken cancellationToken) => throw new LeashRefusedException("leash.failed", "This leash cannot freeze file systems.");
 
     /// <summary>Ends a freeze. Returns when writers go on, with whether they had waited without a break.</summary>
-    Task<ThawResult> ThawAsync(string unit, CancellationToken cancellationToken) => throw new LeashRefusedException("leash.failed", "This leash cannot hold a file system still.");
+    Task<ThawResult> ThawAsync(string unit, CancellationToken cancellationToken) => throw new LeashRefusedException("leash.failed", "This leash cannot freeze file systems.");
 
     /// <summary>Closes an epoch of a role for good: nothing of the role is left here, and nothing starts here again at this epoch or an older one (leases rule 11).</summary>
     /// <exception cref="LeashRefusedException">Something of the role is left.</exception>

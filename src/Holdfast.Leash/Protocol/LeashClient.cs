@@ -87,6 +87,10 @@ public sealed class LeashClient : ILeash
         _revision >= 1 ? AskAsync(FrameKind.SetKillTime, writer => writer.Long(killTime.Ticks), cancellationToken) : Task.CompletedTask;
 
     /// <inheritdoc/>
+    public Task SetSuspensionAsync(SuspensionPolicy policy, CancellationToken cancellationToken) =>
+        _revision >= 3 ? AskAsync(FrameKind.SetSuspension, writer => writer.Long(policy.Limit.Ticks).Texts(policy.FencedMounts), cancellationToken) : Task.CompletedTask;
+
+    /// <inheritdoc/>
     public Task ExpireAsync(long incarnation, string reason, CancellationToken cancellationToken) =>
         AskAsync(FrameKind.Expire, writer => writer.Long(incarnation).Text(reason), cancellationToken);
 

@@ -172,6 +172,12 @@ public sealed record LeashState
     /// <summary>Gets whether nothing of any ended incarnation is left.</summary>
     public required bool Clean { get; init; }
 
+    /// <summary>Gets whether the roles are suspended: their processes are frozen and their addresses withdrawn.</summary>
+    public bool Silent { get; init; }
+
+    /// <summary>Gets whether this machine lets the leash freeze processes.</summary>
+    public bool CanFreeze { get; init; }
+
     /// <summary>Gets the deadline.</summary>
     public required LeashInstant Deadline { get; init; }
 

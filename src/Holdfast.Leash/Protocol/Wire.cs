@@ -29,6 +29,7 @@ internal enum FrameKind : byte
     SetKillTime = 21,
     Reserve = 22,
     Release = 23,
+    SetSuspension = 24,
 
     Done = 64,
     Refused = 65,
@@ -51,7 +52,7 @@ internal static class Wire
     public const int Version = 3;
 
     /// <summary>What was added since the version began: the leash says it in its answer to the hello, and is asked nothing that is newer.</summary>
-    public const int Revision = 2;
+    public const int Revision = 3;
 
     public const int HeaderBytes = 9;
 

@@ -48,7 +48,7 @@ internal static class WireMessages
     {
         writer.Text(state.BootId).Long(state.Incarnation).Flag(state.Expired).Flag(state.Clean).Instant(state.Deadline).Long(state.WorstSweep.Ticks).Int(state.Units.Length);
         foreach (var unit in state.Units) writer.Text(unit.Unit).Byte((byte)unit.Kind).Text(unit.Role).Epoch(unit.Epoch).Text(unit.Tag).Int(unit.ProcessId);
-        return writer;
+        return writer.Flag(state.Silent).Flag(state.CanFreeze);
     }
 
     public static LeashState ReadState(ref WireReader reader)
@@ -63,6 +63,6 @@ internal static class WireMessages
             state.Units[i] = new(reader.Text(), (UnitKind)reader.Byte(), reader.OptionalText(), reader.Epoch(), reader.Text(), reader.Int());
         }
 
-        return state;
+        return reader.IsAtEnd ? state : state with { Silent = reader.Flag(), CanFreeze = reader.Flag() };
     }
 }

@@ -32,6 +32,9 @@ internal sealed class ServiceRevocation(string service, string grant, string con
         return true;
     }
 
+    /// <summary>Freezes or thaws the service's processes. False when it has no cgroup that can be frozen.</summary>
+    public bool SetFrozen(bool frozen) => Hierarchies.Any(hierarchy => Write(hierarchy, "cgroup.freeze", frozen ? '1' : '0'));
+
     /// <summary>Kills every process of the group by one write; returns whether there were any.</summary>
     private bool KillIn(string hierarchy)
     {

@@ -71,7 +71,7 @@ internal sealed class ControlSeat(LeashShell shell, AgentKeeper? agents, Action<
             return;
         }
 
-        Log.Write("agent-hangs", $"process {process.Id} has not said for {(LookInterval * LooksInVain).TotalSeconds:0.#} s that it lives; it is killed, so that another goes on");
+        Log.Write("agent-hangs", $"process {process.Id} sent no heartbeat for {(LookInterval * LooksInVain).TotalSeconds:0.#} s; replacing it");
         process.Signal(Libc.SIGKILL);
     }
 

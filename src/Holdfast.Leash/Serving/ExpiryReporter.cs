@@ -12,10 +12,12 @@ internal sealed class ExpiryReporter(LeashShell shell, RevokeList revokes, Guard
     private long _expiredTold;
     private long _cleanTold;
     private bool _stuckTold;
+    private bool _wasSilent;
     private long _slowTold;
 
     public void Look()
     {
+        LogSuspension();
         long incarnation;
         bool expired, clean;
         string reason;
@@ -26,6 +28,7 @@ internal sealed class ExpiryReporter(LeashShell shell, RevokeList revokes, Guard
             var core = shell.Core;
             (incarnation, expired, clean, reason, took) = (core.Incarnation, core.Expired, core.Clean, core.ExpiryReason, core.LastSweep);
             if (!expired) return;
+            if (core.Obstacle is { } obstacle) reason = $"{reason} ({obstacle.Unit})";
             // A process leaves the list when its namespace's parent was reaped. With the deliberate fault nothing is really gone.
             if (clean && !shell.Settings.IgnoreDeadline) gone = [.. core.Units.Where(unit => unit.Gone && unit is not ProcessUnit)];
         }
@@ -62,7 +65,17 @@ internal sealed class ExpiryReporter(LeashShell shell, RevokeList revokes, Guard
         _stuckTold = guard.Stuck;
         if (!clean || _cleanTold == incarnation) return;
         _cleanTold = incarnation;
-        Log.Write("clean", $"nothing of incarnation {incarnation} is left; it took {took.TotalMilliseconds:0.0} ms");
+        Log.Write("clean", $"all resources of incarnation {incarnation} stopped in {took.TotalMilliseconds:0.0} ms");
         shell.Tell(new LeashEvent.Clean(incarnation, took));
+    }
+
+    private void LogSuspension()
+    {
+        bool silent, expired;
+        lock (shell.Gate) (silent, expired) = (shell.Core.Silent, shell.Core.Expired);
+        if (silent == _wasSilent) return;
+        _wasSilent = silent;
+        if (silent) Log.Write("suspended", "the lease ran out; processes are frozen and addresses withdrawn");
+        else if (!expired) Log.Write("resumed", "the lease was extended; the roles continue");
     }
 }

@@ -8,6 +8,7 @@ using Holdfast.Leash.Protocol;
 using Holdfast.Leash.Recovery;
 using Holdfast.Leash.Reservations;
 using Holdfast.Leash.Revoking;
+using Holdfast.Leash.Suspension;
 using Holdfast.Leash.Units;
 
 namespace Holdfast.Leash.Serving;
@@ -35,38 +36,42 @@ internal sealed class LeashHost
         var left = Leftovers.Sweep(_settings.RunDirectory, infrastructure: true, SweepLimit);
         if (left.Length > 0)
         {
-            Log.Write("not-clean", $"a predecessor left what cannot be ended: {string.Join("; ", left)}");
+            Log.Write("not-clean", $"cannot clean up after the previous leash: {string.Join("; ", left)}");
             return 1;
         }
 
         RevokeList.Write(_settings.RunDirectory, []);
         // A state folder without an incarnation is that of a new node. What this machine closed in another cluster says nothing about the roles of this one, whose epochs begin anew.
         var core = new LeashCore(incarnations.Last, incarnations.Last == 0 ? [] : ClosedEpochs.Load(_settings.RunDirectory));
-        var shell = _shell = new LeashShell(_settings, core, _reactor);
+        using var roleGroup = isolation == Isolation.Namespaces ? RoleGroup.TryCreate() : null;
+        var shell = _shell = new LeashShell(_settings, core, _reactor) { KillTime = _settings.KillTime, RoleGroup = roleGroup };
         shell.End = () =>
         {
             if (!_ending) End(); // A second request is no impatience.
         };
-        var guard = Guard(shell, out var revokes, out var revoker);
+        var suspender = new Suspender(shell);
+        var guard = Guard(shell, suspender, out var revokes, out var revoker);
         if (_settings.WatchdogDevice is { } device) guard.Feed(shell.Watchdog = Watchdog.Open(device)); // It runs as soon as it is open, so the guard stands before.
-        var commands = new UnitCommand(isolation, LeashSettings.ScopeOf(_settings.RunDirectory));
+        var commands = new UnitCommand(isolation, LeashSettings.ScopeOf(_settings.RunDirectory), roleGroup?.JoinCommand ?? "");
         _processes = new ProcessUnits(shell, commands, isolation, revokes);
         revoker.Revoked = _processes.Revoked;
-        var handler = new RequestHandler(shell, incarnations, _processes, new CommandRuns(shell, _processes, commands), new AddressUnits(shell, revokes), new MountUnits(shell, revokes), new Freezes(shell), new ReservationUnits(shell));
+        var addresses = new AddressUnits(shell, revokes);
+        suspender.Resumed = addresses.AnnounceAll;
+        var handler = new RequestHandler(shell, incarnations, _processes, new CommandRuns(shell, _processes, commands), addresses, new MountUnits(shell, revokes), new Freezes(shell), new ReservationUnits(shell));
         _reactor.AfterBatch = new ExpiryReporter(shell, revokes, guard).Look;
         if (_settings.Agent.Length > 0) _agent = new AgentKeeper(shell);
         new LeashServer(shell, handler, _agent).Open();
         using var term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, EndOn);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, EndOn);
         var locked = RealTime.TryLockMemory();
-        Log.Write("ready", $"run folder {_settings.RunDirectory}, last incarnation {incarnations.Last}, units in {Describe(isolation)}, real-time priority {(guard.IsRealTime ? "yes" : "no")}, memory locked {(locked ? "yes" : "no")}, standby agent {(_settings.KeepsStandby ? "yes" : "no")}");
+        Log.Write("ready", $"run directory {_settings.RunDirectory}, last incarnation {incarnations.Last}, units in {Describe(isolation)}, real-time priority {(guard.IsRealTime ? "yes" : "no")}, memory locked {(locked ? "yes" : "no")}, standby agent {(_settings.KeepsStandby ? "yes" : "no")}");
         _agent?.Start();
         _reactor.Run();
         shell.Watchdog?.Close();
         return 0;
     }
 
-    private Guard Guard(LeashShell shell, out RevokeList revokes, out Revoker revoker)
+    private Guard Guard(LeashShell shell, Suspender suspender, out RevokeList revokes, out Revoker revoker)
     {
         revokes = new RevokeList(_settings.RunDirectory);
         var recorder = new ResetRecorder(shell);
@@ -77,12 +82,13 @@ internal sealed class LeashHost
         shell.WakeGuards = () =>
         {
             guard.Wake();
+            suspender.Wake();
             addresses.Wake();
             outside.Wake();
             WakeMounts(shell);
         };
         WarmUp();
-        return recorder.Start() && guard.Start() && addresses.Start() && outside.Start() ? guard : throw new IOException("The machine has no room for the threads that end roles at the deadline.");
+        return recorder.Start() && guard.Start() && suspender.Start() && addresses.Start() && outside.Start() ? guard : throw new IOException("Cannot start the threads that enforce the lease deadline. Check the memory and task limits.");
     }
 
     private static void WakeMounts(LeashShell shell)
@@ -144,7 +150,7 @@ internal sealed class LeashHost
         }
 
         _ending = true;
-        Log.Write("ending", "asked to end; the agent hands over its roles first");
+        Log.Write("ending", "shutdown requested; the agent hands over its roles first");
         if (_agent is null) EndRoles();
         else _agent.Stop(_settings.StopTime, EndRoles);
     }
@@ -154,7 +160,7 @@ internal sealed class LeashHost
         var shell = _shell!;
         lock (shell.Gate)
         {
-            shell.Core.ExpireNow("the leash is ending", BootClock.Now);
+            shell.Core.ExpireNow("the leash is shutting down", BootClock.Now);
             shell.Core.Close();
         }
 

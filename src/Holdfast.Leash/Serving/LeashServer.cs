@@ -30,7 +30,7 @@ internal sealed unsafe class LeashServer
         var address = new byte[110]; // struct sockaddr_un
         address[0] = Libc.AF_UNIX;
         var name = Libc.Text(path);
-        if (name.Length > address.Length - 2) throw new IOException($"{path} is too long for a socket; choose a run folder with a shorter name.");
+        if (name.Length > address.Length - 2) throw new IOException($"{path} is too long for a socket; choose a shorter run directory.");
         name.CopyTo(address, 2);
         int bound;
         fixed (byte* bytes = address) bound = Libc.bind(_listener, bytes, address.Length);
@@ -68,7 +68,7 @@ internal sealed unsafe class LeashServer
         var length = 12;
         if (Libc.getsockopt(fd, 1, 17 /* SOL_SOCKET, SO_PEERCRED */, credentials, &length) != 0 || ((uint)credentials[1] != 0 && (uint)credentials[1] != Libc.geteuid()))
         {
-            Log.Write("connection-refused", $"user {credentials[1]} may not speak to the leash");
+            Log.Write("connection-refused", $"user {credentials[1]} may not connect to the leash");
             Libc.close(fd);
             return;
         }
@@ -100,7 +100,7 @@ internal sealed unsafe class LeashServer
         {
             var reader = new WireReader(request);
             if (kind == FrameKind.Hello) Greet(connection, id, ref reader);
-            else if (!connection.Greeted || (connection.Observes && kind != FrameKind.GetState)) Refuse(connection, id, Refusal.Failure("This connection may not ask for that."));
+            else if (!connection.Greeted || (connection.Observes && kind != FrameKind.GetState)) Refuse(connection, id, Refusal.Failure("This request is not allowed on this connection."));
             else _handler.Handle(kind, ref reader, new Reply(this, connection, id));
         }
         catch (InvalidDataException malformed)

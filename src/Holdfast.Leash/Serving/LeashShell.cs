@@ -2,6 +2,7 @@ using Holdfast.Leash.Core;
 using Holdfast.Leash.Guarding;
 using Holdfast.Leash.Native;
 using Holdfast.Leash.Protocol;
+using Holdfast.Leash.Suspension;
 
 namespace Holdfast.Leash.Serving;
 
@@ -16,7 +17,10 @@ internal sealed class LeashShell(LeashSettings settings, LeashCore core, Reactor
     public LeashCore Core { get; } = core;
 
     /// <summary>Gets or sets K: what the agent says of the leases that it has, until then the settings'. Under the gate.</summary>
-    public TimeSpan KillTime { get; set; } = settings.KillTime;
+    public TimeSpan KillTime { get => Core.KillTime; set => Core.KillTime = value; }
+
+    /// <summary>Gets the cgroup of the roles' processes; null when this machine has none to offer.</summary>
+    public RoleGroup? RoleGroup { get; init; }
 
     /// <summary>Gets or sets the watchdog; null when there is none.</summary>
     public Watchdog? Watchdog { get; set; }

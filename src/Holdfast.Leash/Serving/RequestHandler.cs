@@ -64,12 +64,13 @@ internal sealed class RequestHandler(LeashShell shell, IncarnationFile incarnati
                 break;
             case FrameKind.CloseEpoch: CloseEpoch(reader.Text(), reader.Epoch(), reply); break;
             case FrameKind.SetKillTime: reply.Done(SetKillTime(TimeSpan.FromTicks(reader.Long()))); break;
+            case FrameKind.SetSuspension: SetSuspension(new(TimeSpan.FromTicks(reader.Long()), reader.Texts()), reply); break;
             case FrameKind.End:
                 reply.Done(null);
                 shell.Reactor.Post(shell.End);
                 break;
             // An agent of a newer build may ask for what only its own leash knows; it must not lose this one for that.
-            default: reply.Refused(Refusal.Failure($"This leash does not know request {(byte)kind}; it will once the node was restarted on the build that is installed.")); break;
+            default: reply.Refused(Refusal.Failure($"This leash does not support request {(byte)kind}. Restart the node to run the installed build.")); break;
         }
     }
 
@@ -85,6 +86,8 @@ internal sealed class RequestHandler(LeashShell shell, IncarnationFile incarnati
                 Incarnation = core.Incarnation,
                 Expired = core.Expired,
                 Clean = core.Clean,
+                Silent = core.Silent,
+                CanFreeze = shell.RoleGroup is not null,
                 Deadline = core.Deadline,
                 WorstSweep = core.WorstSweep,
                 Units = [.. core.Units.Where(unit => !unit.Gone).Select(unit =>
@@ -96,7 +99,7 @@ internal sealed class RequestHandler(LeashShell shell, IncarnationFile incarnati
     private void Mint(long floor, LeashServer.Reply reply)
     {
         long next = 0;
-        var refusal = _isMinting ? Refusal.Failure("Another incarnation is just being written down.") : shell.Ask((core, now) => core.PrepareMint(floor, now, out next));
+        var refusal = _isMinting ? Refusal.Failure("Another incarnation is being saved.") : shell.Ask((core, now) => core.PrepareMint(floor, now, out next));
         if (refusal is not null)
         {
             reply.Refused(refusal);
@@ -141,8 +144,8 @@ internal sealed class RequestHandler(LeashShell shell, IncarnationFile incarnati
         _isJudged = true;
         if (shell.Watchdog is not { } watchdog) return;
         var left = LeashCore.Left(BootClock.Now, deadline);
-        if (watchdog.Judge(left, shell.KillTime)) Log.Write("watchdog", $"{shell.Settings.WatchdogDevice} resets this machine, should the leash stand still, before another node takes over");
-        else Log.Write("watchdog-late", $"{shell.Settings.WatchdogDevice} needs {watchdog.Timeout.TotalSeconds:0} s, and the lease is over in {left / 1_000_000} ms: should the leash stand still, this machine is reset only AFTER another node has taken over. The timing profile wan has leases that are long enough (holdfast cluster profile wan)");
+        if (watchdog.Judge(left, shell.KillTime)) Log.Write("watchdog", $"{shell.Settings.WatchdogDevice} resets this machine before another node takes over if the leash hangs");
+        else Log.Write("watchdog-late", $"{shell.Settings.WatchdogDevice} needs {watchdog.Timeout.TotalSeconds:0} s, but the lease expires in {left / 1_000_000} ms. If the leash hangs, this machine is reset only AFTER another node has taken over. The timing profile wan has leases that are long enough (holdfast cluster profile wan)");
     }
 
     /// <summary>Several times a second, for as long as the node lives: nothing here allocates but a refusal.</summary>
@@ -153,7 +156,7 @@ internal sealed class RequestHandler(LeashShell shell, IncarnationFile incarnati
         bool first;
         lock (shell.Gate)
         {
-            first = !shell.Core.Armed;
+            first = !shell.Core.Armed || shell.Core.Suspended;
             refusal = shell.Core.Arm(incarnation, deadline, BootClock.Now);
             armed = shell.Core.Deadline;
         }
@@ -183,6 +186,16 @@ internal sealed class RequestHandler(LeashShell shell, IncarnationFile incarnati
         reply.Done(refusal);
     }
 
+    private void SetSuspension(SuspensionPolicy policy, LeashServer.Reply reply)
+    {
+        lock (shell.Gate)
+        {
+            if (!shell.Settings.IgnoreDeadline) shell.Core.SetSuspension(policy);
+        }
+
+        reply.Done(null);
+    }
+
     private Refusal? SetKillTime(TimeSpan killTime)
     {
         if (killTime <= TimeSpan.Zero) return Refusal.Failure($"K is {killTime.TotalMilliseconds:0} ms; it must be positive.");
@@ -192,7 +205,7 @@ internal sealed class RequestHandler(LeashShell shell, IncarnationFile incarnati
             shell.KillTime = killTime;
         }
 
-        Log.Write("kill-time", $"everything is to be gone {killTime.TotalMilliseconds:0} ms after the deadline");
+        Log.Write("kill-time", $"roles must be stopped {killTime.TotalMilliseconds:0} ms after the deadline");
         _isJudged = false; // Another timing profile, with other leases.
         return null;
     }
@@ -216,7 +229,7 @@ internal sealed class RequestHandler(LeashShell shell, IncarnationFile incarnati
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
             // Closed it is, but a successor would not know: who asked must not say that it is released, and asks again.
-            reply.Refused(Refusal.Failure($"Epoch {epoch} of role {role} cannot be written down as closed: {failed.Message}"));
+            reply.Refused(Refusal.Failure($"Epoch {epoch} of role {role} cannot be recorded as closed: {failed.Message}"));
         }
     }
 }

@@ -70,6 +70,24 @@ internal sealed class ProcessUnit(string unit, Warrant warrant, string tag, bool
     /// <summary>Gets who waits for its end.</summary>
     public List<Action<Refusal?>> Ending { get; } = [];
 
+    /// <summary>Gets whether its processes run in the cgroup that the leash can freeze.</summary>
+    public bool InRoleGroup { get; init; }
+
+    /// <summary>Of the effects outside a namespace, only a service that is neither starting nor stopping can be frozen.</summary>
+    public override bool CanSuspend
+    {
+        get
+        {
+            var isAtRest = Phase == UnitPhase.Held && Entering == 0 && Beside.Length == 0;
+            foreach (var revocation in Revocations)
+            {
+                if (revocation is not ServiceRevocation || !isAtRest) return false;
+            }
+
+            return InRoleGroup;
+        }
+    }
+
     /// <summary>Ends everything in it. Under the gate; no allocation, no wait.</summary>
     public void Kill()
     {

@@ -24,7 +24,7 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
             return;
         }
 
-        var unit = new ProcessUnit(request.Unit, request.Warrant, request.Tag, hasMain: true);
+        var unit = new ProcessUnit(request.Unit, request.Warrant, request.Tag, hasMain: true) { InRoleGroup = shell.RoleGroup is not null };
         if (shell.Ask((core, now) => core.Prepare(unit, now)) is { } refusal)
         {
             answer(refusal, 0);
@@ -44,7 +44,7 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
         lock (shell.Gate) unit = shell.Core.Find(name, UnitKind.Process) as ProcessUnit;
         if (unit is null)
         {
-            unit = new ProcessUnit(name, warrant, "", hasMain: false);
+            unit = new ProcessUnit(name, warrant, "", hasMain: false) { InRoleGroup = shell.RoleGroup is not null };
             if (shell.Ask((core, now) => core.Begin(unit, now)) is { } refusal)
             {
                 answer(refusal, null);
@@ -69,9 +69,9 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
     public Refusal? Undertake(ProcessUnit unit, string[] lines)
     {
         if (lines.Length == 0 || lines.AsSpan().SequenceEqual(unit.RevocationLines)) return null;
-        if (isolation != Isolation.Namespaces) return Refusal.Failure($"{unit.Unit}: the leash runs unprivileged; it could not take back what this does outside of its processes.");
+        if (isolation != Isolation.Namespaces) return Refusal.Failure($"{unit.Unit}: the leash runs unprivileged; it cannot revoke effects outside the unit's processes.");
         Revocation?[] read = [.. lines.Select(Revocation.Parse)];
-        if (Array.IndexOf(read, null) is >= 0 and var wrong) return Refusal.Failure($"{unit.Unit}: '{lines[wrong]}' is not something that the leash can take back.");
+        if (Array.IndexOf(read, null) is >= 0 and var wrong) return Refusal.Failure($"{unit.Unit}: '{lines[wrong]}' is not an effect that the leash can revoke.");
         if (revokes.Add(unit, string.Join('\n', lines)) is { } unwritten) return unwritten;
         lock (shell.Gate) (unit.Revocations, unit.RevocationLines, unit.IsRevoked) = (read!, lines, false);
         return null;
@@ -109,7 +109,7 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
         }
 
         unit.Ending.Add(answer);
-        if (unit.Phase == UnitPhase.Preparing) Abandon(unit, Refusal.Failure($"{name} was stopped while it started."));
+        if (unit.Phase == UnitPhase.Preparing) Abandon(unit, Refusal.Failure($"{name} was stopped while starting."));
         if (unit.IsReaped) shell.Reactor.After(RevokeLimit, () => GiveUpRevoking(unit));
         if (grace > TimeSpan.Zero) shell.Reactor.After(grace, () => KillIfHeld(unit));
     }
@@ -218,7 +218,7 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
         {
             if (certain) (unit.InitPid, unit.InitFd, unit.MainPid, unit.MainFd) = (init, initFd, unit.HasMain ? main : 0, mainFd);
             refusal = shell.Core.Confirm(unit, BootClock.Now);
-            if (!certain) refusal ??= Refusal.Failure($"{unit.Unit} ended while it started.");
+            if (!certain) refusal ??= Refusal.Failure($"{unit.Unit} exited while starting.");
             if (refusal is not null) unit.Kill();
         }
 
@@ -293,7 +293,7 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
         Resolve(unit, unit.StartFailure ?? Refusal.Failure($"{unit.Unit} could not be started: its namespace ended with code {unit.ExitCode} before the command ran; its log may say why."));
         EndWaiting(unit, null);
         if (!unit.EndedByItself) return;
-        Log.Write("unit-exited", $"{unit.Unit} ended by itself with code {unit.ExitCode}");
+        Log.Write("unit-exited", $"{unit.Unit} exited with code {unit.ExitCode}");
         if (unit.HasMain) shell.Tell(new LeashEvent.UnitExited(unit.Unit, unit.Warrant.Epoch, unit.MainPid, unit.ExitCode ?? 255));
     }
 
@@ -307,7 +307,7 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
     /// <summary>Says that it takes too long. It is tried on; who asked may ask again.</summary>
     private void GiveUpRevoking(ProcessUnit unit)
     {
-        if (!unit.IsRevoked) EndWaiting(unit, Refusal.Failure($"{unit.Unit}: its processes are over, but not everything that it did outside of them is taken back ({string.Join("; ", unit.RevocationLines.Select(Revocation.Describe))})."));
+        if (!unit.IsRevoked) EndWaiting(unit, Refusal.Failure($"{unit.Unit}: its processes exited, but cleanup is incomplete ({string.Join("; ", unit.RevocationLines.Select(Revocation.Describe))})."));
     }
 
     private bool IsForgotten(ProcessUnit unit)
@@ -327,7 +327,7 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
         if (unit.Gone || unit.InitFd >= 0) return;
         if (unit.Phase == UnitPhase.Preparing)
         {
-            Abandon(unit, Refusal.Failure($"{unit.Unit}: its folder, its log or its account was not found within {StartLimit.TotalSeconds:0} s; a disk, a file server or a name service does not answer."));
+            Abandon(unit, Refusal.Failure($"{unit.Unit}: looking up its directory, log file or account took over {StartLimit.TotalSeconds:0} s; a disk, a file server or a name service does not answer."));
             return;
         }
 

@@ -5,7 +5,8 @@ using Holdfast.Leash.Serving;
 namespace Holdfast.Leash.Units;
 
 /// <summary>Builds the chains of programs that units are made of. The README of this project draws them.</summary>
-internal sealed class UnitCommand(Isolation isolation, string scope)
+/// <remarks><c>joinGroup</c> is the shell command that moves a role's process into the roles' cgroup.</remarks>
+internal sealed class UnitCommand(Isolation isolation, string scope, string joinGroup = "")
 {
     /// <summary>
     /// The init of a unit. It forks the main command, which waits for the leash's word; tells the leash that it stands; and ends
@@ -48,7 +49,7 @@ internal sealed class UnitCommand(Isolation isolation, string scope)
             Isolation.UserNamespaces => ["nsenter", $"--target={init}", "--user", "--preserve-credentials", "--pid", "--mount", "--"],
             _ => ["setpriv", "--pdeathsig", "KILL", "--"],
         };
-        return [.. enter, "sh", "-c", $"{Killable}exec \"$@\"", "sh", .. AsAccount(account), .. WithEnvironment(request.Directory, request.Environment), .. request.Command];
+        return [.. enter, "sh", "-c", $"{Killable}{JoinGroup(request.Unit)}exec \"$@\"", "sh", .. AsAccount(account), .. WithEnvironment(request.Directory, request.Environment), .. request.Command];
     }
 
     /// <summary>
@@ -89,6 +90,8 @@ internal sealed class UnitCommand(Isolation isolation, string scope)
         return ["env", "-C", directory ?? "/", .. options, .. carriers.SelectMany(carrier => new[] { "-u", carrier }), .. rename];
     }
 
+    private string JoinGroup(string unit) => unit.StartsWith('@') ? "" : joinGroup;
+
     private static string Carrier(int index) => $"HOLDFAST_GIVEN_{index}";
 
     private static string NameOf(string variable) => variable.IndexOf('=') is >= 0 and var end ? variable[..end] : "";
@@ -109,7 +112,7 @@ internal sealed class UnitCommand(Isolation isolation, string scope)
             _ => [],
         };
         IEnumerable<string> main = isolation == Isolation.Sessions ? ["setpriv", "--pdeathsig", "KILL", "--"] : [];
-        return ["setpriv", "--pdeathsig", "KILL", "--", .. unshare, "sh", "-c", isProtected ? Init : Killable + Init, MarkerOf(unit), .. main];
+        return ["setpriv", "--pdeathsig", "KILL", "--", .. unshare, "sh", "-c", isProtected ? Init : Killable + JoinGroup(unit) + Init, MarkerOf(unit), .. main];
     }
 
     /// <summary>Gives the namespace its host name, before anything of the unit runs in it.</summary>

@@ -27,11 +27,12 @@ internal static class NodeSettingsCommands
         {
             Description = "description: one line of text. jobs: maximum number of concurrent job runs. bandwidth: upload and download limit per run, in bytes per second, such as 10M; a job's own limit applies if it is lower. "
                 + $"diskFreePercent, memoryFreePercent: the node is unhealthy below these values. storeMilliseconds: the node is unhealthy if lease renewals take longer. "
+                + "secondAddress: the node's IP address on a second network; set on every node, it keeps roles running while the cluster network is down. "
                 + $"power: the fence agent and options that power the node off for 'fence: power'. powerPassword={NodeSettingsEdit.Asked}: the fence device's password, prompted for or read from standard input. '{SettingsEdit.Nothing}' restores a default.",
             Arity = ArgumentArity.OneOrMore,
         };
         return new Verb("set", "Change a node's settings atomically. Changes apply immediately, except to job runs in progress.",
-            "holdfast node set b jobs=2 bandwidth=10M", "holdfast node set b \"description=rack 4, backups\"", "holdfast node set b \"power=fence_ipmilan ip=10.0.0.7 username=admin lanplus=1\" powerPassword=-", "holdfast node set b jobs=none") { node, changes }
+            "holdfast node set b jobs=2 bandwidth=10M", "holdfast node set b \"description=rack 4, backups\"", "holdfast node set b \"power=fence_ipmilan ip=10.0.0.7 username=admin lanplus=1\" powerPassword=-", "holdfast node set b secondAddress=10.1.0.2", "holdfast node set b jobs=none") { node, changes }
             .Does(async (run, cancellationToken) =>
             {
                 var asked = run.Get(changes).Contains($"powerPassword={NodeSettingsEdit.Asked}") ? await PasswordAsync(run, run.Get(node), cancellationToken) : null;

@@ -28,6 +28,7 @@ internal static class NodeSettingsEdit
             "diskFreePercent" => settings with { DiskFreePercent = Number(name, text?.TrimEnd('%')) },
             "memoryFreePercent" => settings with { MemoryFreePercent = Number(name, text?.TrimEnd('%')) },
             "storeMilliseconds" => settings with { StoreMilliseconds = Number(name, text) },
+            "secondAddress" => settings with { SecondAddress = text },
             "power" => settings with { Power = text, PowerPassword = text is null ? null : settings.PowerPassword },
             "powerPassword" when text is not null and not Asked => throw new UsageException("setting", "A password on the command line is visible to every user of this machine.", $"Use powerPassword={Asked} to enter it at a prompt or on standard input."),
             "powerPassword" => settings with { PowerPassword = text is null ? null : password },

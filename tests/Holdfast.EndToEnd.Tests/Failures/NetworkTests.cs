@@ -25,7 +25,6 @@ public sealed class NetworkTests(ThreeNodes lab) : IAsyncLifetime
         var taker = await TakenOverAsync("cable", owner);
 
         lab.Beats("cable").RequireOneAtATime();
-        Assert.Empty(owner.FindRole("cable"));
         Assert.False(await owner.HasAddressAsync("10.77.0.150"));
         await lab.UntilAsync(async () => (await lab.AskAsync("10.77.0.150", 7150)).StartsWith(taker.Name, StringComparison.Ordinal), "clients reach the new owner");
         await Cluster.RefusedAsync(owner, 5, "store.unavailable", "role", "move", "cable", "--to", owner.Name); // Alone it decides nothing.
@@ -33,6 +32,7 @@ public sealed class NetworkTests(ThreeNodes lab) : IAsyncLifetime
         await owner.PlugCableAsync();
         await lab.AllUpAsync();
         Assert.True(await IncarnationAsync(owner) > incarnation);
+        Assert.Empty(owner.FindRole("cable"));
         Assert.Same(taker, await lab.OnlineAsync("cable"));
         await Cluster.MoveAsync(owner, "cable", owner.Name);
         lab.Beats("cable").RequireOneAtATime();
@@ -67,14 +67,14 @@ public sealed class NetworkTests(ThreeNodes lab) : IAsyncLifetime
     }
 
     [ClusterFact]
-    public async Task With_two_of_three_nodes_gone_the_last_one_ends_its_roles_and_all_is_well_when_one_returns()
+    public async Task With_two_of_three_nodes_gone_the_last_one_suspends_its_roles_and_all_is_well_when_one_returns()
     {
         var owner = await BeginAsync("last", "10.77.0.154", 7154);
         var others = Cluster.Hosts.Where(host => host != owner).ToList();
 
         foreach (var other in others) await other.PowerOffAsync();
 
-        await lab.UntilAsync(() => owner.FindRole("last").Count == 0, "without a majority the role ends");
+        await lab.UntilAsync(async () => (await owner.LookAsync("cluster"))?.Text("lease") == "suspended", "without a majority the role is suspended");
         await lab.UntilAsync(async () => (await owner.LookAsync("cluster"))?.Text("store") == "no-quorum", "the node says that it has no majority");
         Assert.False(await owner.HasAddressAsync("10.77.0.154"));
 
@@ -92,12 +92,12 @@ public sealed class NetworkTests(ThreeNodes lab) : IAsyncLifetime
         await TakenOverAsync(role, owner);
 
         lab.Beats(role).RequireOneAtATime();
-        Assert.Empty(owner.FindRole(role));
         Assert.False(await owner.HasAddressAsync(address));
 
         await owner.HealAsync();
         await lab.AllUpAsync();
         Assert.True(await IncarnationAsync(owner) > incarnation);
+        Assert.Empty(owner.FindRole(role));
         await lab.OnlineAsync(role);
         lab.Beats(role).RequireOneAtATime();
     }

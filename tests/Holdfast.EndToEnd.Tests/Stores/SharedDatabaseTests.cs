@@ -43,19 +43,19 @@ public sealed class SharedDatabaseTests(TwoNodesAndDatabase lab) : IClassFixture
     }
 
     [ClusterFact]
-    public async Task Without_the_database_roles_end_in_time_and_come_back_by_themselves()
+    public async Task Without_the_database_roles_keep_running()
     {
         await Cluster.ApplyAsync(lab["a"], Declarations.Beating("beat", Address));
         var owner = await lab.OnlineAsync("beat");
 
         await lab.Database.Host.PullCableAsync();
-        await lab.UntilAsync(async () => !await owner.HasAddressAsync(Address), "the role ended");
-        var ended = BootClock.Now;
+        await lab.UntilAsync(async () => (await owner.LookAsync("cluster"))?.Text("lease") == "failsafe", "the owner is in failsafe mode");
+        Assert.StartsWith(owner.Name, await lab.AskAsync(Address, 7100), StringComparison.Ordinal);
         await lab.Database.Host.PlugCableAsync();
 
         await lab.OnlineAsync("beat");
-        await lab.UntilAsync(() => lab.Beats("beat").Runs()[^1].First > ended, "it beats again");
-        lab.Beats("beat").RequireOneAtATime();
+        await lab.UntilAsync(async () => (await owner.LookAsync("cluster"))?.Text("lease") == "held", "the owner renews again");
+        Assert.Single(lab.Beats("beat").Runs());
     }
 
     [ClusterFact]
@@ -77,7 +77,7 @@ public sealed class SharedDatabaseTests(TwoNodesAndDatabase lab) : IClassFixture
         await lab.Standby.QueryAsync("select pg_promote()");
         foreach (var host in (LabHost[])[a, b])
         {
-            await lab.UntilAsync(async () => !await host.HasAddressAsync(Address), $"nothing runs on {host.Name}");
+            await lab.UntilAsync(async () => (await host.LookAsync("cluster"))?.Text("lease") is "failsafe" or "suspended", $"{host.Name} cannot renew");
             await lab.UntilAsync(async () => (await Cluster.TryCommandAsync(host, "cluster", "status", "--json")).Output.Contains("holdfast cluster recover", StringComparison.Ordinal), $"{host.Name} says what to do");
         }
 

@@ -30,10 +30,20 @@ public sealed class ServiceTests(ThreeNodesWithSystemd lab) : IClassFixture<Thre
         await lab["b"].PullCableAsync();
         var taker = await TakenOverAsync(lab["b"]);
         Assert.Equal("active", await StateAsync(taker));
-        Assert.Contains(await StateAsync(lab["b"]), (string[])["inactive", "failed"]);
-        Assert.Empty(Workers(lab["b"]));
+        Assert.Contains("frozen 1", await lab["b"].ShellAsync("cat /sys/fs/cgroup/system.slice/nginx.service/cgroup.events"), StringComparison.Ordinal);
         await lab["b"].PlugCableAsync();
         await lab.AllUpAsync();
+        Assert.Contains(await StateAsync(lab["b"]), (string[])["inactive", "failed"]);
+        Assert.Empty(Workers(lab["b"]));
+
+        // When nobody takes over, the same processes continue.
+        var workers = Workers(taker);
+        await lab.Lab.SilenceAsync();
+        await lab.UntilAsync(async () => (await taker.LookAsync("cluster"))?.Text("lease") == "suspended", "the service is suspended");
+        await lab.Lab.EndSilenceAsync();
+        await lab.AllUpAsync();
+        Assert.Contains("frozen 0", await taker.ShellAsync("cat /sys/fs/cgroup/system.slice/nginx.service/cgroup.events"), StringComparison.Ordinal);
+        Assert.Equal(workers, Workers(taker));
 
         // Nobody starts it where the role is not: not by hand, and not by what systemd does by itself.
         var byHand = await lab["b"].RunAsync(["systemctl", "start", "nginx"], ClusterFixture.Limit);

@@ -164,6 +164,6 @@ public sealed class HangingDiskTests
             Libc.kill(reader, 18 /* SIGCONT */);
         }
 
-        await leash.SaysAsync("clean: nothing of incarnation");
+        await leash.SaysAsync("clean: all resources of incarnation");
     }
 }

@@ -13,7 +13,7 @@ internal static class CampaignReport
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{tally.Seeds} seeds from {result.First} in {result.Took.TotalSeconds:0.0} s: {result.SeedsPerSecond:0.0} seeds a second, {result.VirtualHoursPerHour:0} cluster-hours an hour"));
         if (tally.Seeds > 0)
         {
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"met: {faults} faults ({(double)faults / tally.Seeds:0.0} a seed), {tally.Takeovers} takeovers, {tally.Expiries} leases run out, {tally.LostAcknowledgements} lost acknowledgements, {tally.Incarnations} incarnations"));
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"met: {faults} faults ({(double)faults / tally.Seeds:0.0} a seed), {tally.Takeovers} takeovers, {tally.Expiries} leases run out, {tally.Resumptions} suspended resources resumed, {tally.LostAcknowledgements} lost acknowledgements, {tally.Incarnations} incarnations"));
             Console.WriteLine("      " + string.Join(", ", tally.Faults.Select(fault => $"{fault.Key} {fault.Value}")));
         }
 
@@ -32,6 +32,7 @@ internal static class CampaignReport
         json.WriteNumber("virtualHours", Math.Round(result.Tally.VirtualHours, 3));
         json.WriteNumber("virtualHoursPerHour", Math.Round(result.VirtualHoursPerHour, 1));
         json.WriteNumber("takeovers", result.Tally.Takeovers);
+        json.WriteNumber("resumptions", result.Tally.Resumptions);
         json.WriteNumber("expiries", result.Tally.Expiries);
         json.WriteNumber("lostAcknowledgements", result.Tally.LostAcknowledgements);
         json.WriteNumber("incarnations", result.Tally.Incarnations);

@@ -33,4 +33,11 @@ public enum Fault
     OtherTiming,
     Clone,
     StandbyBehind,
+
+    // Only in clusters with failsafe mode.
+    NetworkSilent,
+    StoreCutForAll,
+    PeersCutOff,
+    PeersSlow,
+    CannotFreeze,
 }

@@ -35,7 +35,7 @@ internal sealed class Storm
     private int _faults, _healing;
     private bool _together;
 
-    private Storm(SimulationRun simulation, Mistake mistake, Tally tally)
+    private Storm(SimulationRun simulation, Mistake mistake, bool failsafe, Tally tally)
     {
         (_simulation, _tally, _random) = (simulation, tally, simulation.Random);
         // A tighter profile costs more time to simulate and meets no more in it, so it gets its share of that, not of the seeds.
@@ -43,16 +43,17 @@ internal sealed class Storm
         _longer = _profile with { Name = $"{_profile.Name}, longer", LeaseDuration = _profile.LeaseDuration * 1.5 };
         var mixed = _random.Next(4) == 0;
         var names = new[] { "a", "b", "c", "d", "e" }[..(_random.Next(10) switch { 0 => 2, 1 => 4, 2 => 5, _ => 3 })];
-        _cluster = new SimulatedCluster(simulation, mistake, names.ToDictionary(name => name, _ => mixed && _random.Next(2) == 0 ? _longer : _profile));
+        _cluster = new SimulatedCluster(simulation, mistake, names.ToDictionary(name => name, _ => mixed && _random.Next(2) == 0 ? _longer : _profile)) { HasFailsafe = failsafe };
         _roles = [.. Enumerable.Range(1, 1 + _random.Next(3)).Select(i => $"r{i}")];
     }
 
-    /// <summary>Plays one seed.</summary>
+    /// <summary>Plays one seed. By default four seeds of five have failsafe mode, unless the mistake is in a rule that needs none.</summary>
     /// <exception cref="SimulationException">An invariant broke.</exception>
-    public static Tally Play(long seed, Mistake mistake = Mistake.None)
+    public static Tally Play(long seed, Mistake mistake = Mistake.None, bool? failsafe = null)
     {
+        var hasFailsafe = failsafe ?? (mistake == Mistake.None ? seed % 5 != 0 : FailsafeFaults.All.Contains(mistake));
         var tally = new Tally { Seeds = 1 };
-        var run = SimulationRun.Play(seed, simulation => new Storm(simulation, mistake, tally).RunAsync());
+        var run = SimulationRun.Play(seed, simulation => new Storm(simulation, mistake, hasFailsafe, tally).RunAsync());
         (tally.VirtualHours, tally.Steps) = (run.Time.Now.TotalHours, run.Steps);
         return tally;
     }
@@ -67,7 +68,7 @@ internal sealed class Storm
         {
             // Now and then several at once, now and then time enough to recover.
             await _simulation.Delay(_random.Next(3) == 0 ? _simulation.Between(1, 500) : _simulation.Between(1, average * 2.5));
-            await TryAsync(All[_random.Next(All.Length)], _cluster.Nodes.Values.ElementAt(_random.Next(_cluster.Nodes.Count)));
+            await TryAsync(All[_random.Next(_cluster.HasFailsafe ? All.Length : (int)Fault.NetworkSilent)], _cluster.Nodes.Values.ElementAt(_random.Next(_cluster.Nodes.Count)));
         }
 
         _simulation.Note("the storm is over");
@@ -84,6 +85,7 @@ internal sealed class Storm
     {
         _tally.Takeovers = _cluster.Checker.Takeovers;
         _tally.Incarnations = _cluster.Checker.Incarnations;
+        _tally.Resumptions = _cluster.Resumptions;
         _tally.Expiries = _cluster.Expiries;
         _tally.LostAcknowledgements = _cluster.Health.LostAcknowledgements;
     }
@@ -209,6 +211,29 @@ internal sealed class Storm
             case Fault.NodeCutOff or Fault.RequestsLost or Fault.AnswersLost when !node.Store.IsCut:
                 node.Store.Cut(fault switch { Fault.NodeCutOff => Direction.Both, Fault.RequestsLost => Direction.ToStore, _ => Direction.FromStore });
                 return () => Do(() => node.Store.Heal());
+            case Fault.NetworkSilent or Fault.StoreCutForAll:
+                foreach (var each in _cluster.Nodes.Values)
+                {
+                    each.Store.Cut();
+                    if (fault == Fault.NetworkSilent) each.Network.CutOff = Direction.Both;
+                }
+
+                return () => Task.WhenAll(_cluster.Nodes.Values.Select(ReconnectAsync));
+            case Fault.PeersCutOff:
+                node.Network.CutOff = (Direction)random.Next(1, 4);
+                return () => Do(() => node.Network.CutOff = Direction.None);
+            case Fault.PeersSlow:
+                node.Network.Latency = _profile.LeaseDuration;
+                return () => Do(() => node.Network.Latency = TimeSpan.FromMilliseconds(2));
+            case Fault.CannotFreeze when !node.Leash.IsDead && Take(node):
+                var unfrozen = node.Leash;
+                unfrozen.CannotFreeze = true;
+                return Free(node, async () =>
+                {
+                    unfrozen.CannotFreeze = false;
+                    await _simulation.Delay(_longer.KillTime * 2);
+                    if (node.Kernel.IsDead) await node.BootAsync(); // Half of K was too short to kill, so it was reset.
+                });
             case Fault.WatchBroken:
                 node.Store.BreakWatches();
                 return () => Task.CompletedTask;
@@ -277,6 +302,15 @@ internal sealed class Storm
             default:
                 return null;
         }
+    }
+
+    /// <summary>After an outage each path returns at its own time.</summary>
+    private async Task ReconnectAsync(SimulatedNode node)
+    {
+        await _simulation.Delay(_simulation.Between(0, _profile.LeaseDuration.TotalMilliseconds / 2));
+        node.Network.CutOff = Direction.None;
+        await _simulation.Delay(_simulation.Between(0, _profile.LeaseDuration.TotalMilliseconds * 1.5));
+        node.Store.Heal();
     }
 
     /// <summary>What operators do. It may be refused, or its answer never come, because its node is in trouble.</summary>

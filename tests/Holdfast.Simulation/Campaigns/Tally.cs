@@ -24,6 +24,9 @@ public sealed class Tally
     /// <summary>Gets or sets how many incarnations were registered.</summary>
     public long Incarnations { get; set; }
 
+    /// <summary>Gets or sets how often a suspended unit resumed.</summary>
+    public long Resumptions { get; set; }
+
     public void Count(Fault fault) => Faults[fault] = Faults.GetValueOrDefault(fault) + 1;
 
     /// <summary>Adds what another counted.</summary>
@@ -35,6 +38,7 @@ public sealed class Tally
         Steps += other.Steps;
         Takeovers += other.Takeovers;
         Expiries += other.Expiries;
+        Resumptions += other.Resumptions;
         LostAcknowledgements += other.LostAcknowledgements;
         Incarnations += other.Incarnations;
     }

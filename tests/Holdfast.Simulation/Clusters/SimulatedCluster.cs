@@ -48,6 +48,7 @@ internal sealed class SimulatedCluster
         });
         Nodes = machines.ToImmutableSortedDictionary(machine => machine.Key, machine => new SimulatedNode(simulation, new NodeName(machine.Key), _world, machine.Value));
         _machines.AddRange(Nodes.Values);
+        _world.Find = name => _machines.Find(machine => machine.Name == name && !machine.Kernel.IsDead);
         Registry = new ClusterRegistry(Store);
     }
 
@@ -73,6 +74,12 @@ internal sealed class SimulatedCluster
         if (View().Placements.GetValueOrDefault(new(role)).Value is { Phase: PlacementPhase.Assigned } placement && placement.Epoch.ToLeash() == unit.Warrant.Epoch)
             _simulation.Fail($"A new agent of {placement.Owner} stops {unit.Unit}, which it found running at the present epoch {placement.Epoch}.");
     };
+
+    /// <summary>Gets whether the cluster is founded with the record format that has failsafe mode and suspension.</summary>
+    public bool HasFailsafe { get => _world.HasFailsafe; init => _world.HasFailsafe = value; }
+
+    /// <summary>Gets how often a suspended unit resumed.</summary>
+    public int Resumptions => _world.Resumptions;
 
     public SimulatedStore Store { get; }
 
@@ -101,6 +108,17 @@ internal sealed class SimulatedCluster
         return clone;
     }
 
+    /// <summary>Adds a member and starts its agent.</summary>
+    public async Task<SimulatedNode> JoinAsync(string name)
+    {
+        var first = Nodes.Values.First();
+        var node = new SimulatedNode(_simulation, new NodeName(name), _world, first.Profile);
+        _machines.Add(node);
+        await WriteAsync(RegistryKeys.Node(node.Name), View().Nodes[first.Name].Value with { Name = node.Name }, RegistryJson.Default.NodeRecord);
+        await node.StartAgentAsync();
+        return node;
+    }
+
     /// <summary>Founds the cluster, starts every agent, and declares roles.</summary>
     public async Task<SimulatedCluster> StartAsync(IEnumerable<RoleSpec> roles)
     {
@@ -113,7 +131,7 @@ internal sealed class SimulatedCluster
 
     public async Task FoundAsync()
     {
-        await WriteAsync(RegistryKeys.Settings, new ClusterSettings { Id = "id", Name = "simulated", Profile = Nodes.Values.First().Profile.Name, Generation = 1 }, RegistryJson.Default.ClusterSettings);
+        await WriteAsync(RegistryKeys.Settings, new ClusterSettings { Id = "id", Name = "simulated", Profile = Nodes.Values.First().Profile.Name, Generation = 1, Format = HasFailsafe ? 2 : 1 }, RegistryJson.Default.ClusterSettings);
         foreach (var node in Nodes.Values)
         {
             await WriteAsync(RegistryKeys.Node(node.Name), new NodeRecord

@@ -1,4 +1,5 @@
 using Holdfast.Agent.Events;
+using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Operations;
@@ -39,7 +40,8 @@ internal sealed class SimulatedAgent
         Registry = new ClusterRegistry(store);
         Feed = _standby?.Feed ?? new ClusterFeed(store, surroundings.FeedClock ?? clock, simulation.Time);
         Progress = new ProgressMonitor(_mistake == Mistake.RenewWithoutProgress ? new FixedClock(default) : clock);
-        Keeper = new LeaseKeeper(node, Registry, Feed, leash, profile, clock, simulation.Time, Progress, journal, NullLogger<LeaseKeeper>.Instance);
+        Keeper = new LeaseKeeper(node, Registry, Feed, leash, profile, clock, simulation.Time, Progress, journal, NullLogger<LeaseKeeper>.Instance) { Network = surroundings.Network };
+        Exchange = new PromiseExchange(node, Feed, Keeper, clock, simulation.Time);
         var planning = _mistake == Mistake.EndAtOnce ? new ClockAhead(clock, TimeSpan.FromHours(1)) : clock;
         Planner = new PlannerLoop(node, Registry, Feed, Keeper, planning, simulation.Time, Progress, journal, NullLogger<PlannerLoop>.Instance);
         if (surroundings is { JobFolder: { } folder, JobTime: { } time })
@@ -50,7 +52,7 @@ internal sealed class SimulatedAgent
             Jobs = new JobDesk(new JobDeskContext(ledgers, Feed, leash, Spool, files, Path.Combine(folder, "log"), "holdfast", journal, time));
         }
 
-        var context = new RoleRunContext(node, leash, LonelyPeers.Instance, _probes, "/var/log/holdfast", clock, simulation.Time, journal, NullLogger.Instance, Jobs);
+        var context = new RoleRunContext(node, leash, LonelyPeers.Instance, _probes, "/var/log/holdfast", clock, simulation.Time, journal, NullLogger.Instance, Jobs) { WasSuspendedSince = Keeper.WasSuspendedSince };
         Runner = new RoleRunner(Registry, Feed, Keeper, Planner, context, Progress, NullLogger<RoleRunner>.Instance);
         Operations = new ClusterOperations(node, Registry, Feed, Planner, journal, simulation.Time) { Dice = simulation.Random };
         _secondKiller = new SecondKiller(Keeper, leash, clock, simulation.Time, journal, () =>
@@ -72,6 +74,8 @@ internal sealed class SimulatedAgent
 
     public LeaseKeeper Keeper { get; }
 
+    public PromiseExchange Exchange { get; }
+
     public PlannerLoop Planner { get; }
 
     public RoleRunner Runner { get; }
@@ -91,6 +95,7 @@ internal sealed class SimulatedAgent
         Watch(_standby?.Following ?? Feed.RunAsync(CancellationToken.None));
         Watch(Keeper.RunAsync(CancellationToken.None));
         Watch(DispatchAsync());
+        if (Keeper.Network is not null) Watch(Exchange.RunAsync(CancellationToken.None));
         Watch(_secondKiller.RunAsync(CancellationToken.None));
         if (Spool is not null) Watch(Spool.RunAsync(CancellationToken.None));
         if (withPlanner) Watch(Planner.RunAsync(CancellationToken.None));
@@ -168,6 +173,9 @@ internal sealed class SimulatedAgent
 internal sealed record AgentSurroundings
 {
     public Mistake Mistake { get; init; }
+
+    /// <summary>Gets its path to the other nodes; null in a cluster without failsafe mode.</summary>
+    public IFailsafeNetwork? Network { get; init; }
 
     /// <summary>Gets what it was until it was given control; null when it starts only now.</summary>
     public SimulatedStandby? Standby { get; init; }

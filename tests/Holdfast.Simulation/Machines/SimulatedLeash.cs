@@ -23,13 +23,15 @@ internal sealed class SimulatedLeash
     private LeashCore _core;
     private Channel<LeashEvent> _events = Channel.CreateUnbounded<LeashEvent>();
     private bool _sweeping;
+    private Task? _regularLooks;
+    private LeashInstant _suspendedAt;
 
     /// <summary>Starts a leash on a machine where the one before left nothing, or what is adopted by mistake.</summary>
     public SimulatedLeash(SimulationRun simulation, SimulatedKernel kernel, SimulatedDisk disk, TimingProfile profile, SimulatedWorld world)
     {
         (_simulation, _kernel, _disk, _profile, _world, _mistake) = (simulation, kernel, disk, profile, world, world.Mistake);
         Actor = simulation.NewActor();
-        _core = new LeashCore(disk.LastMinted, kernel.Closed);
+        _core = new LeashCore(disk.LastMinted, kernel.Closed) { KillTime = profile.KillTime };
     }
 
     /// <summary>Gets the process.</summary>
@@ -49,6 +51,9 @@ internal sealed class SimulatedLeash
 
     /// <summary>Gets or sets the exit code of every command that is run beside a unit.</summary>
     public int RunExitCode { get; set; }
+
+    /// <summary>Gets or sets whether a freeze never takes effect, as when the kernel's cgroup lock is held.</summary>
+    public bool CannotFreeze { get; set; }
 
     public long Incarnation => _core.Incarnation;
 
@@ -107,7 +112,7 @@ internal sealed class SimulatedLeash
         Look();
         return new LeashState
         {
-            BootId = _mistake == Mistake.NoWaitOut ? "the same" : _kernel.BootId, Incarnation = _core.Incarnation, Expired = _core.Expired, Clean = _core.Clean || _mistake == Mistake.MintBeforeClean, Deadline = _core.Deadline, WorstSweep = _core.WorstSweep,
+            BootId = _mistake == Mistake.NoWaitOut ? "the same" : _kernel.BootId, Incarnation = _core.Incarnation, Expired = _core.Expired, Silent = _core.Silent, Clean = _core.Clean || _mistake == Mistake.MintBeforeClean, Deadline = _core.Deadline, WorstSweep = _core.WorstSweep,
             Units = [.. _core.Units.OfType<SimulatedUnit>().Where(unit => !unit.Gone).Select(unit => new HeldUnit(unit.Unit, unit.Kind, unit.Warrant.Role, unit.Warrant.Epoch, unit.Tag, unit.Phase == UnitPhase.Held ? unit.ProcessId : 0))],
         };
     }
@@ -127,6 +132,7 @@ internal sealed class SimulatedLeash
     {
         if (_mistake == Mistake.LeaseFromReply) deadline = _kernel.Clock.Now.Plus(_profile.LeaseDuration).ToLeash();
         Require(_core.Arm(incarnation, deadline, Now));
+        if (!_core.Suspended && !Expired) _world.Resumptions += _kernel.ResumeRoles();
         Guard();
         return _core.Deadline;
     }
@@ -136,6 +142,12 @@ internal sealed class SimulatedLeash
         if (_mistake == Mistake.NoCap) return;
         Require(_core.Cap(incarnation, deadline, Now));
         Guard();
+    }
+
+    public void SetSuspension(SuspensionPolicy policy)
+    {
+        _regularLooks ??= LookRegularlyAsync();
+        _core.SetSuspension(_mistake == Mistake.UnfencedDiskStaysMounted ? policy with { FencedMounts = [FailsafeFaults.Disk] } : policy);
     }
 
     public void Expire(long incarnation, string reason) => Require(_core.Expire(incarnation, reason, Now));
@@ -196,6 +208,27 @@ internal sealed class SimulatedLeash
     {
         _core.Tick(Now);
         if (_core is { Expired: true, Clean: false } && !_sweeping) _ = SweepAsync();
+        if (_core.Suspended && _suspendedAt != _core.Deadline) _ = SuspendAsync(_suspendedAt = _core.Deadline);
+    }
+
+    /// <summary>The real guard looks every 25 ms. After a long gap, the drift between the clocks would pass for sleep.</summary>
+    private async Task LookRegularlyAsync()
+    {
+        while (true)
+        {
+            await _simulation.Delay(TimeSpan.FromSeconds(5));
+            Look();
+        }
+    }
+
+    private async Task SuspendAsync(LeashInstant deadline)
+    {
+        _ = GuardAsync(deadline.ToReading().Plus(_profile.KillTime / 2).ToLeash());
+        _ = GuardAsync(deadline.ToReading().Plus(FailsafeRules.SuspensionLimit).ToLeash());
+        await _simulation.Delay(_simulation.Between(0.1, _profile.KillTime.TotalMilliseconds / 3));
+        if (!_core.Suspended || _core.Deadline != deadline) return;
+        if (!CannotFreeze) _kernel.SuspendRoles();
+        if (!CannotFreeze || _mistake == Mistake.SuspensionUnverified) _core.ConfirmSilent(deadline);
     }
 
     private async Task SweepAsync()

@@ -21,6 +21,8 @@ internal sealed class SimulatedLeashConnection(SimulationRun simulation, Simulat
 
     public Task CapAsync(long incarnation, LeashInstant deadline, CancellationToken cancellationToken) => DoAsync(() => leash.Cap(incarnation, deadline), cancellationToken);
 
+    public Task SetSuspensionAsync(SuspensionPolicy policy, CancellationToken cancellationToken) => DoAsync(() => leash.SetSuspension(policy), cancellationToken);
+
     public Task ExpireAsync(long incarnation, string reason, CancellationToken cancellationToken) => DoAsync(() => leash.Expire(incarnation, reason), cancellationToken);
 
     public Task<int> StartAsync(StartRequest request, CancellationToken cancellationToken) =>

@@ -29,6 +29,7 @@ internal sealed class SimulatedNode
         _kernel = NewKernel();
         Journal = new EventJournal(null, Clock, simulation.Time, NullLogger<EventJournal>.Instance) { Node = name.Value };
         Store = NewStore();
+        Network = new SimulatedPeerNetwork(simulation, world, name);
         Leash = NewLeash();
     }
 
@@ -47,6 +48,8 @@ internal sealed class SimulatedNode
     public SimulatedLeash Leash { get; private set; }
 
     public FaultyStore Store { get; private set; }
+
+    public SimulatedPeerNetwork Network { get; }
 
     public EventJournal Journal { get; }
 
@@ -92,7 +95,7 @@ internal sealed class SimulatedNode
         _simulation.Note($"{Label}: the leash dies");
         EndLeash();
         var kernel = _kernel;
-        foreach (var unit in kernel.Running.ToArray())
+        foreach (var unit in kernel.Present)
         {
             if (_world.Mistake != Mistake.NoSweepAtStart) _ = EndLaterAsync(kernel, unit, unit.Kind == UnitKind.Process ? 5 : 100);
         }
@@ -102,7 +105,7 @@ internal sealed class SimulatedNode
     public async Task StartLeashAsync()
     {
         var kernel = _kernel;
-        while (kernel.Running.Count > 0 && _world.Mistake != Mistake.NoSweepAtStart) await _simulation.Delay(TimeSpan.FromMilliseconds(2)); // It sweeps before it does anything else.
+        while (kernel.Present.Count > 0 && _world.Mistake != Mistake.NoSweepAtStart) await _simulation.Delay(TimeSpan.FromMilliseconds(2)); // It sweeps before it does anything else.
         if (kernel.IsDead || kernel != _kernel || !Leash.IsDead) return;
         Leash = NewLeash();
         await StartAgentAsync();
@@ -162,7 +165,7 @@ internal sealed class SimulatedNode
     private void SweepWithoutLeash()
     {
         _simulation.Note($"{Label}: the agent ends the roles, because the leash does not");
-        foreach (var unit in _kernel.Running.ToArray()) _ = EndLaterAsync(_kernel, unit, Profile.KillTime.TotalMilliseconds / 10);
+        foreach (var unit in _kernel.Present) _ = EndLaterAsync(_kernel, unit, Profile.KillTime.TotalMilliseconds / 10);
     }
 
     private async Task EndLaterAsync(SimulatedKernel kernel, SimulatedUnit unit, double atMostMilliseconds)
@@ -178,6 +181,7 @@ internal sealed class SimulatedNode
         var surroundings = new AgentSurroundings
         {
             JobsOutliveLeases = _world.JobsOutliveLeases, JobFolder = _world.JobFolder is { } folder ? Path.Combine(folder, Label) : null, JobTime = new SkewedTime(_simulation.Time, _world.WallClockError()),
+            Network = _world.HasFailsafe ? Network : null,
             Standby = _standby, Mistake = mistake, SweepWithoutLeash = SweepWithoutLeash, FeedClock = mistake == Mistake.CountFromDisconnect ? new ClockOfDisconnects(_simulation, Clock, Store) : null,
         };
         return new SimulatedAgent(_simulation, Name, WithMistake(Store), leash, Clock, Profile, Journal, surroundings);

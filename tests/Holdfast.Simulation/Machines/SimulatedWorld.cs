@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Naming;
 using Holdfast.Simulation.Mistakes;
 using Holdfast.Simulation.Stores;
 
@@ -24,4 +25,13 @@ internal sealed record SimulatedWorld(SimulatedStore Store, StoreHealth Health, 
 
     /// <summary>Gets or sets how many incarnations were ended by a leash.</summary>
     public int Expiries { get; set; }
+
+    /// <summary>Gets or sets how often a suspended unit resumed.</summary>
+    public int Resumptions { get; set; }
+
+    /// <summary>Gets or sets whether the cluster's record format turns failsafe mode and suspension on.</summary>
+    public bool HasFailsafe { get; set; }
+
+    /// <summary>Gets or sets which machine has a node's address.</summary>
+    public Func<NodeName, SimulatedNode?> Find { get; set; } = _ => null;
 }

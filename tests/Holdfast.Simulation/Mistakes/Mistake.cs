@@ -110,4 +110,43 @@ public enum Mistake
 
     /// <summary>Rule 18: the store fails over to a copy that lacks the last commits.</summary>
     LostCommits,
+
+    /// <summary>Rule 20: a node that joined later ends a lease that does not list it.</summary>
+    UnlistedNodeTakesOver,
+
+    /// <summary>Rule 21: the owner goes on without the promise of a node that does not answer.</summary>
+    SilenceIsPromise,
+
+    /// <summary>Rule 21: a node promises without restarting its count.</summary>
+    PromiseNotKept,
+
+    /// <summary>Rule 22: a node promises although its takeover may still commit.</summary>
+    PromiseDespiteTakeover,
+
+    /// <summary>Rule 23: a restarted agent promises although its predecessor may have sent a takeover.</summary>
+    TakeoverForgotten,
+
+    /// <summary>Rule 23: a standby agent counts from before it took control.</summary>
+    PromiseForgotten,
+
+    /// <summary>Rule 24: a machine whose lease was replaced still promises in the name of its node.</summary>
+    RosterIgnored,
+
+    /// <summary>Rule 25: a clone replaces a lease that promises still extend.</summary>
+    ReplaceWithoutConsent,
+
+    /// <summary>Rule 26: a suspended owner renews without comparing the revision of its lease.</summary>
+    ResumeWithoutCompare,
+
+    /// <summary>Rule 26: a freeze that did not happen counts as a suspension.</summary>
+    SuspensionUnverified,
+
+    /// <summary>Rule 27: a disk with <c>fence: lease</c> stays mounted during a suspension.</summary>
+    UnfencedDiskStaysMounted,
+
+    /// <summary>Rule 27: the next owner relies on a <c>fence: lease</c> that the suspended owner never saw.</summary>
+    FenceChangeIgnored,
+
+    /// <summary>Rule 28: the first node to regain the store takes over at once.</summary>
+    NoGrace,
 }

@@ -41,6 +41,7 @@ internal sealed class MistakenStore(IClusterStore store, Mistake mistake, NodeNa
         var conditions = mistake switch
         {
             Mistake.NoLeaseCondition when transaction.Writes.Any(write => write.Key == RegistryKeys.Planner) => transaction.Conditions.Where(c => !c.Key.StartsWith(RegistryKeys.Leases, StringComparison.Ordinal)),
+            Mistake.ResumeWithoutCompare => transaction.Conditions.Where(c => c.Key != _ownLease),
             Mistake.NoPlannerKey => transaction.Conditions.Where(c => c.Key != RegistryKeys.Planner),
             Mistake.NoPlacementCondition => transaction.Conditions.Where(c => !c.Key.StartsWith(RegistryKeys.Placements, StringComparison.Ordinal)),
             _ => transaction.Conditions,
@@ -88,6 +89,12 @@ internal sealed class MistakenStore(IClusterStore store, Mistake mistake, NodeNa
             case Mistake.OwnDuration when key.StartsWith(RegistryKeys.Leases, StringComparison.Ordinal) && key != _ownLease:
                 var lease = RegistryJson.Decode(value, RegistryJson.Default.LeaseRecord);
                 return RegistryJson.Encode(lease with { Duration = profile.LeaseDuration, Margin = profile.Margin }, RegistryJson.Default.LeaseRecord);
+            case Mistake.UnlistedNodeTakesOver or Mistake.FenceChangeIgnored when key.StartsWith(RegistryKeys.Leases, StringComparison.Ordinal) && key != _ownLease:
+                var other = RegistryJson.Decode(value, RegistryJson.Default.LeaseRecord);
+                other = mistake == Mistake.FenceChangeIgnored ? other with { RolesRevision = 0 } : other with { Promisers = $"{other.Promisers},{node}" };
+                return RegistryJson.Encode(other, RegistryJson.Default.LeaseRecord);
+            case Mistake.ResumeWithoutCompare when key == _ownLease:
+                return RegistryJson.Encode(RegistryJson.Decode(value, RegistryJson.Default.LeaseRecord) with { State = LeaseState.Live }, RegistryJson.Default.LeaseRecord);
             case Mistake.InheritPlacements or Mistake.UnstartedIsFree when key.StartsWith(RegistryKeys.Placements, StringComparison.Ordinal):
                 var placement = RegistryJson.Decode(value, RegistryJson.Default.Placement);
                 if (mistake == Mistake.InheritPlacements && placement.Owner == node && placement.Phase == PlacementPhase.Assigned)

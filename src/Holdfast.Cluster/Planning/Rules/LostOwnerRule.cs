@@ -16,6 +16,7 @@ internal static class LostOwnerRule
             return;
         }
 
+        if (SuspendedDiskRule.TryApply(draft, role, fate)) return;
         if (role.IsWantedOnline)
         {
             Assignment.Apply(draft, role, KindOfTakeover(placement), fate);

@@ -36,6 +36,7 @@ export interface NodeSettings {
   power?: string | null;
   /** Which password it is, never what it is. */
   powerPassword?: string | null;
+  secondAddress?: string | null;
 }
 
 export interface NodeSettingsAnswer {

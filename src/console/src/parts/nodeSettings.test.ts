@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { formOf, mistakesOf, placeholderOf, settingsOf } from './nodeSettings';
 
 const defaults = { diskFreePercent: 5, memoryFreePercent: 4, storeMilliseconds: 350 };
-const names = ['description', 'jobs', 'bandwidth', 'diskFreePercent', 'memoryFreePercent', 'storeMilliseconds', 'power'];
+const names = ['description', 'jobs', 'bandwidth', 'diskFreePercent', 'memoryFreePercent', 'storeMilliseconds', 'power', 'secondAddress'];
 const empty = formOf({});
 
 describe('the form of what a node is set to', () => {
   it('sends what it shows', () => {
-    const settings = { description: 'rack 4', jobs: 2, bandwidth: 10 * 2 ** 20, diskFreePercent: 10, memoryFreePercent: null, storeMilliseconds: 200, power: 'fence_apc ip=10.0.0.7 plug=3' };
+    const settings = { description: 'rack 4', jobs: 2, bandwidth: 10 * 2 ** 20, diskFreePercent: 10, memoryFreePercent: null, storeMilliseconds: 200, power: 'fence_apc ip=10.0.0.7 plug=3', secondAddress: '10.1.0.2' };
 
-    expect(formOf(settings)).toEqual({ description: 'rack 4', jobs: '2', bandwidth: '10MiB', diskFreePercent: '10', memoryFreePercent: '', storeMilliseconds: '200', power: 'fence_apc ip=10.0.0.7 plug=3' });
+    expect(formOf(settings)).toEqual({ description: 'rack 4', jobs: '2', bandwidth: '10MiB', diskFreePercent: '10', memoryFreePercent: '', storeMilliseconds: '200', power: 'fence_apc ip=10.0.0.7 plug=3', secondAddress: '10.1.0.2' });
     expect(settingsOf(formOf(settings), names)).toEqual(settings);
   });
 
@@ -21,7 +21,7 @@ describe('the form of what a node is set to', () => {
   });
 
   it('says what is wrong by its name, and nothing of what is left empty', () => {
-    const wrong = { description: 'x'.repeat(201), jobs: '0', bandwidth: 'fast', diskFreePercent: '51', memoryFreePercent: '1.5', storeMilliseconds: '351', power: 'reboot b' };
+    const wrong = { description: 'x'.repeat(201), jobs: '0', bandwidth: 'fast', diskFreePercent: '51', memoryFreePercent: '1.5', storeMilliseconds: '351', power: 'reboot b', secondAddress: '10.1.0.2/24' };
 
     expect(Object.keys(mistakesOf(wrong, defaults)).sort()).toEqual([...names].sort());
     expect(mistakesOf({ ...empty, bandwidth: '1000' }, defaults)).toHaveProperty('bandwidth');
