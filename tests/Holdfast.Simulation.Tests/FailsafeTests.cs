@@ -91,6 +91,21 @@ public sealed class FailsafeTests
         });
 
     [Fact]
+    public void The_agent_enforces_the_suspension_limit_when_the_leash_hangs() =>
+        Play("lan", async (simulation, cluster) =>
+        {
+            var owner = cluster["a"];
+            FailsafeFaults.Isolate(owner);
+            await simulation.Until(() => owner.Kernel.RolesSuspended, TimeSpan.FromSeconds(1), "the role is suspended");
+
+            owner.Leash.Actor.Pause();
+
+            await simulation.Delay(FailsafeRules.SuspensionLimit - TimeSpan.FromSeconds(1));
+            Assert.Single(owner.Kernel.Present);
+            await simulation.Until(() => owner.Kernel.Present.Count == 0, TimeSpan.FromSeconds(2), "the role is killed");
+        });
+
+    [Fact]
     public void A_node_that_recovers_the_store_ends_failsafe_mode_for_all() =>
         Play("lan", async (simulation, cluster) =>
         {

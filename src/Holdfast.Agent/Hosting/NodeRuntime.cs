@@ -85,7 +85,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         _failsafeNetwork.Handler = _promises.Answer;
         FailsafePaths = Keys is null ? null : new FailsafePathMonitor(Node, _failsafeNetwork, Feed, Keys, _time, journal);
         LeaseMode = new LeaseModeReporter(Node, Keeper, _promises, leash, _clock, _time, journal);
-        _secondKiller = new SecondKiller(Keeper, leash, _clock, _time, journal, SweepWithoutLeash);
+        _secondKiller = new SecondKiller(Keeper, leash, _clock, _time, journal, SweepWithoutLeash) { WasSuspendedAt = deadline => SuspensionMarker.Confirms(options.RunDirectory, deadline.ToLeash()) };
         Planner = new PlannerLoop(Node, Registry, Feed, Keeper, _clock, _time, _progress, journal, loggers.CreateLogger<PlannerLoop>()) { OnlyWatches = identity.Client };
         Peers = PeersWithin(PeerClient.InquiryLimit);
         _takeoverPeers = PeersWithin(PeerClient.TakeoverLimit);

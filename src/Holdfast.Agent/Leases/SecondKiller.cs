@@ -16,6 +16,9 @@ internal sealed class SecondKiller(LeaseKeeper keeper, ILeash leash, INodeClock 
     private long _swept;
     private (Watched Watched, ClockReading? Requested)? _silent;
 
+    /// <summary>Gets whether the leash has reported, without being asked, that it suspended the roles at a deadline.</summary>
+    public Func<ClockReading, bool> WasSuspendedAt { get; init; } = _ => false;
+
     private TimeSpan Grace => keeper.KillTime / 4;
 
     private TimeSpan AnswerLimit => keeper.KillTime / 3;
@@ -51,7 +54,8 @@ internal sealed class SecondKiller(LeaseKeeper keeper, ILeash leash, INodeClock 
 
             // Suspended roles need no killer until the leash is sent a deadline that could resume them (leases rule 26).
             var requested = keeper.RequestedDeadline;
-            if (_silent == (watched, requested)) continue;
+            var maySuspend = !watched.IsOver && !clock.Now.HasReached(watched.Until.Plus(FailsafeRules.SuspensionLimit));
+            if (maySuspend && _silent == (watched, requested)) continue;
             var mayResume = requested is { } deadline && !clock.Now.HasReached(deadline);
             if (await StateAsync(cancellationToken) is { } state)
             {
@@ -62,12 +66,21 @@ internal sealed class SecondKiller(LeaseKeeper keeper, ILeash leash, INodeClock 
                 continue;
             }
 
+            if (maySuspend && IsCovered(watched.Until)) continue;
             _swept = watched.Incarnation;
             OnClean(_swept);
             journal.Add("leash.hangs", $"The leash did not end incarnation {_swept} at its deadline. The agent is killing the roles instead.");
             sweep();
             _ = ExpireAsync(_swept, cancellationToken);
         }
+    }
+
+    /// <summary>Whether the roles were suspended at a deadline and can since have resumed only under one that still lies ahead.</summary>
+    private bool IsCovered(ClockReading deadline)
+    {
+        var requested = keeper.RequestedDeadline ?? deadline;
+        var isLater = requested.SpentSince(deadline) > TimeSpan.Zero;
+        return WasSuspendedAt(deadline) && !(isLater && clock.Now.HasReached(requested));
     }
 
     /// <summary>Keeps a leash that wakes up from resuming an incarnation whose roles were killed without it.</summary>

@@ -40,17 +40,29 @@ public static class FailsafeRules
     public static TimeSpan AskInterval(TimingProfile profile) => profile.LeaseDuration / 8;
 
     /// <summary>
-    /// Whether the role's next owner mounts this disk as soon as the lease ends, with no fencing in between. Such a
-    /// disk cannot stay mounted during a suspension, because the kernel still writes to it (leases rule 27).
+    /// Whether the role's next owner uses this disk without knowing that the old owner is off. Such a disk cannot stay
+    /// mounted during a suspension, because the kernel still writes to it (leases rule 27).
     /// </summary>
-    public static bool IsUnfencedDisk(ResourceSpec resource) => IsDisk(resource) && resource.Properties.GetValueOrDefault("fence")?.Text == "lease";
+    public static bool IsUnfencedDisk(ResourceSpec resource) =>
+        IsDisk(resource) && FenceOf(resource) is not (null or "operator" or "power");
 
-    /// <summary>Returns the leash units of the disks that may stay mounted during a suspension.</summary>
-    public static IEnumerable<string> FencedDisks(ClusterView view) =>
-        from role in view.Roles.Values
-        from resource in role.Value.Resources
-        where IsDisk(resource) && !IsUnfencedDisk(resource)
-        select $"{role.Value.Name}/{resource.Name}";
+    /// <summary>
+    /// Returns the leash units, mounts and reservations, that may stay during a suspension. Without a <c>fence</c>
+    /// setting a reservation replaces the wait for fencing, and the next owner may release it again at any time.
+    /// </summary>
+    public static IEnumerable<string> FencedDisks(ClusterView view)
+    {
+        foreach (var (name, role) in view.Roles)
+        {
+            foreach (var disk in role.Value.Resources.Where(resource => IsDisk(resource) && !IsUnfencedDisk(resource)))
+            {
+                yield return $"{name}/{disk.Name}";
+                if (FenceOf(disk) is not null) yield return $"{name}/{disk.Name}.reservation";
+            }
+        }
+    }
 
     private static bool IsDisk(ResourceSpec resource) => resource.Type == "disk";
+
+    private static string? FenceOf(ResourceSpec disk) => disk.Properties.GetValueOrDefault("fence")?.Text;
 }

@@ -57,7 +57,7 @@ internal sealed partial class LeashCore
         {
             if (!StandsInTheWay(entry)) continue;
             var isChanging = entry.Kind != UnitKind.Process && entry.Phase == UnitPhase.Pending;
-            var isUnfenced = entry.Kind == UnitKind.Mount && !_fencedMounts.Contains(entry.Unit);
+            var isUnfenced = entry.Kind is UnitKind.Mount or UnitKind.Reservation && !_fencedMounts.Contains(entry.Unit);
             if (isChanging || isUnfenced || !entry.CanSuspend) return entry;
         }
 

@@ -88,6 +88,7 @@ internal sealed class LeashHost
             WakeMounts(shell);
         };
         WarmUp();
+        suspender.WarmUp();
         return recorder.Start() && guard.Start() && suspender.Start() && addresses.Start() && outside.Start() ? guard : throw new IOException("Cannot start the threads that enforce the lease deadline. Check the memory and task limits.");
     }
 

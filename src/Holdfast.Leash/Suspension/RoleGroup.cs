@@ -25,6 +25,12 @@ internal sealed class RoleGroup : IDisposable
     /// <summary>Creates the group. Logs the cause and returns null when the machine does not allow it.</summary>
     public static RoleGroup? TryCreate()
     {
+        if (Environment.GetEnvironmentVariable("HOLDFAST_NO_SUSPEND") is { Length: > 0 })
+        {
+            Log.Write("no-freezer", "roles are killed at the deadline because HOLDFAST_NO_SUSPEND is set");
+            return null;
+        }
+
         try
         {
             var parent = OwnGroup();

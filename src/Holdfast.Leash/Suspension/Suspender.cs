@@ -18,9 +18,17 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
 
     private readonly UnitEntry[] _units = new UnitEntry[LeashCore.Capacity];
     private bool _isFrozen;
+    private LeashInstant _confirmed;
 
     /// <summary>Gets or sets what runs on the queue after the roles resumed.</summary>
     public Action Resumed { get; set; } = () => { };
+
+    /// <summary>Loads the code that a suspension needs, which would take too long at the deadline.</summary>
+    public void WarmUp()
+    {
+        UnmanagedMounts.FindProblem(new List<int> { Environment.ProcessId });
+        SuspensionMarker.Write(Shell.Settings.RunDirectory, default);
+    }
 
     protected override long Pass(LeashInstant now)
     {
@@ -59,18 +67,37 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
     /// <summary>Repeated during the suspension, because systemd may replace the cgroup of a service.</summary>
     private bool Suspend(ReadOnlySpan<UnitEntry> units, LeashInstant deadline, LeashInstant now)
     {
-        var (wasFrozen, isFrozen) = (_isFrozen, SetFrozen(units, true));
-        bool silent;
+        var problem = SetFrozen(units, true) ? null : "a process could not be frozen";
+        if (problem is null && _confirmed == deadline) return true;
+        if (problem is null && AnyAddress(units, static address => !address.IsWithdrawn)) return false;
+
+        problem ??= UnmanagedMounts.FindProblem(InitProcesses(units));
         lock (Shell.Gate)
         {
-            if (!isFrozen) Shell.Core.ExpireNow("the lease ran out and a process could not be frozen", now);
-            else if (!AnyAddress(units, static address => !address.IsWithdrawn)) Shell.Core.ConfirmSilent(deadline);
-            silent = Shell.Core.Silent;
+            if (Shell.Core.Deadline != deadline) return false; // Extended meanwhile.
+            if (problem is null) Shell.Core.ConfirmSilent(deadline);
+            else Shell.Core.ExpireNow($"the lease ran out and {problem}", now);
+            if (Shell.Core.Silent) _confirmed = deadline;
         }
 
-        if (!wasFrozen || !isFrozen) Shell.WakeGuards();
+        if (_confirmed == deadline) SuspensionMarker.Write(Shell.Settings.RunDirectory, deadline);
+        Shell.WakeGuards();
         Shell.Reactor.Ring();
-        return silent;
+        return true;
+    }
+
+    private List<int> InitProcesses(ReadOnlySpan<UnitEntry> units)
+    {
+        List<int> processes = [];
+        lock (Shell.Gate)
+        {
+            foreach (var unit in units)
+            {
+                if (unit is ProcessUnit { InitFd: >= 0 } process && !process.IsOver()) processes.Add(process.InitPid);
+            }
+        }
+
+        return processes;
     }
 
     private bool SetFrozen(ReadOnlySpan<UnitEntry> units, bool frozen)

@@ -79,6 +79,7 @@ public sealed record StoreRebirth(NodeName By, int Generation)
     // An old record may say of an incarnation that it ended cleanly when a later one, of which the record knows nothing, did not.
     private LeaseRecord Ended(LeaseRecord lease)
     {
+        lease = lease with { RolesRevision = Math.Min(lease.RolesRevision, 1) }; // Revisions start again, so every role counts as changed.
         if (Lossless && lease.State == LeaseState.Ended) return lease;
         return lease with { State = LeaseState.Ended, Nonce = "", EndedClean = lease.Node == By, ConfirmedDown = false, PowerCut = null };
     }

@@ -31,10 +31,11 @@ public sealed class FailsafeRulesTests
     [Fact]
     public void Only_fenced_disks_stay_mounted()
     {
-        var role = new RoleSpec { Name = new("db"), Resources = [Disk("lease"), Disk("operator"), Disk("power"), Disk("reservation")] };
+        var unset = new ResourceSpec { Name = new("unset"), Type = "disk" };
+        var role = new RoleSpec { Name = new("db"), Resources = [Disk("lease"), Disk("operator"), Disk("power"), Disk("reservation"), unset] };
         var view = ClusterView.Empty with { Roles = ClusterView.Empty.Roles.Add(role.Name, new(role, 1)) };
 
-        Assert.Equal(["db/operator", "db/power", "db/reservation"], FailsafeRules.FencedDisks(view));
+        Assert.Equal(["db/operator", "db/operator.reservation", "db/power", "db/power.reservation", "db/unset"], FailsafeRules.FencedDisks(view));
     }
 
     [Theory]

@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 namespace Holdfast.EndToEnd.Tests.Failures;
 
 /// <summary>Two members and a witness with a shared disk and a second network.</summary>
-public sealed class TwoNetworks() : ClusterFixture(["a", "b", "w"], lastIsWitness: true, profile: "lan")
+public sealed class TwoNetworks() : ClusterFixture(["a", "b", "w"], lastIsWitness: true, profile: "standard")
 {
     /// <inheritdoc/>
     protected override string SecondSubnet => "10.78.0.";
@@ -20,7 +20,7 @@ public sealed class TwoNetworks() : ClusterFixture(["a", "b", "w"], lastIsWitnes
 
 /// <summary>
 /// A role survives outages of the store and the network. HOLDFAST_LONG=1 makes the outages last 10 to 60 s and
-/// repeats them with the default profile.
+/// repeats them with the <c>lan</c> profile.
 /// </summary>
 [Collection(Alone.Name)]
 public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : IClassFixture<TwoNetworks>, IAsyncLifetime
@@ -138,7 +138,7 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
 
     private async Task WithEachProfileAsync(Func<Task> outage)
     {
-        foreach (var profile in IsLong ? (string[])["standard", "lan"] : ["lan"])
+        foreach (var profile in IsLong ? (string[])["standard", "lan"] : ["standard"])
         {
             if (IsLong) await lab.Cluster.CommandAsync(Owner, "cluster", "profile", profile);
 
@@ -155,7 +155,7 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
     /// <summary>Waits for a lease state and requires it for the rest of the outage. Returns when it was first seen.</summary>
     private async Task<TimeSpan> StaysInAsync(string state, int seconds)
     {
-        var end = BootClock.Now + TimeSpan.FromSeconds(IsLong ? seconds : Math.Min(seconds, 3));
+        var end = BootClock.Now + TimeSpan.FromSeconds(IsLong ? seconds : Math.Min(seconds, 6));
         await lab.UntilAsync(async () => await LeaseAsync() == state, $"the lease is in state {state}");
         var since = BootClock.Now;
         await Waiting.UntilAsync(

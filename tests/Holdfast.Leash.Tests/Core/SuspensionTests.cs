@@ -22,6 +22,7 @@ public sealed class SuspensionTests
     [InlineData("db/address", UnitKind.Address, true, false, false)]
     [InlineData("db/fenced", UnitKind.Mount, true, true, true)]
     [InlineData("db/unfenced", UnitKind.Mount, true, true, false)]
+    [InlineData("db/fenced.reservation", UnitKind.Reservation, true, true, false)]
     public void Only_what_can_be_silenced_is_suspended(string name, UnitKind kind, bool canSuspend, bool started, bool expected)
     {
         var unit = new TestUnit(name, kind, canSuspend);

@@ -1,4 +1,6 @@
+using Holdfast.Leash.Mounts;
 using Holdfast.Leash.Protocol;
+using Holdfast.Leash.Suspension;
 
 namespace Holdfast.Leash.Tests.Running;
 
@@ -16,6 +18,8 @@ public sealed class SuspendedProcessTests
 
         await RunningLeash.EventuallyAsync(() => IsFrozen(daemon));
         Assert.False(IsFrozen(etcd));
+        var deadline = (await leash.Client.GetStateAsync(default)).Deadline;
+        await RunningLeash.EventuallyAsync(() => SuspensionMarker.Confirms(leash.RunDirectory, deadline));
         await leash.Client.ArmAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMinutes(1)), default);
         await RunningLeash.EventuallyAsync(() => !IsFrozen(daemon));
         Assert.True(RunningLeash.IsAlive(daemon));
@@ -48,12 +52,37 @@ public sealed class SuspendedProcessTests
         await RunningLeash.EventuallyAsync(() => !RunningLeash.IsAlive(daemon));
     }
 
-    private static async Task SuspendAsync(RunningLeash leash)
+    [RootFact]
+    public async Task A_unit_that_mounted_a_disk_by_itself_is_killed_instead()
+    {
+        await using var leash = await (await RunningLeash.StartAsync()).ArmedAsync();
+        var (image, target) = (leash.MakeFile("image"), leash.MakeFile("private"));
+        var pid = await leash.StartShellAsync("orders/web",
+            $"mkfs.ext4 -q {image} 8M && mkdir {target} && mount -o loop {image} {target} && exec sleep 1000");
+        await RunningLeash.EventuallyAsync(() => MountTable.Read($"{pid}").Exists(mount => mount.Target == target));
+
+        await SuspendAsync(leash, expected: $"could still write to {target}");
+
+        await RunningLeash.EventuallyAsync(() => !RunningLeash.IsAlive(pid));
+    }
+
+    [Theory]
+    [InlineData("nfs4", true, true)]
+    [InlineData("nfs4", false, false)]
+    [InlineData("btrfs", true, false)]
+    public void Of_the_hosts_mounts_only_writable_network_ones_prevent_suspension(string type, bool writable, bool prevents)
+    {
+        List<MountTable.Entry> mounts = [new("/data", "source", "0:50", false) { FileSystem = type, IsWritable = writable }];
+
+        Assert.Equal(prevents, UnmanagedMounts.Find(mounts, mounts) is not null);
+    }
+
+    private static async Task SuspendAsync(RunningLeash leash, string expected = "processes are frozen")
     {
         await leash.Client.SetKillTimeAsync(TimeSpan.FromSeconds(30), default);
         await leash.Client.SetSuspensionAsync(new(TimeSpan.FromMinutes(5), []), default);
         await leash.Client.CapAsync(leash.Incarnation, RunningLeash.In(TimeSpan.Zero), default);
-        await leash.SaysAsync("processes are frozen");
+        await leash.SaysAsync(expected);
     }
 
     private static bool IsFrozen(int pid)

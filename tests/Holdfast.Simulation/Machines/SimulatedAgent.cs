@@ -58,7 +58,7 @@ internal sealed class SimulatedAgent
         _secondKiller = new SecondKiller(Keeper, leash, clock, simulation.Time, journal, () =>
         {
             if (_mistake != Mistake.NoSecondKiller) surroundings.SweepWithoutLeash();
-        });
+        }) { WasSuspendedAt = deadline => leash.SuspensionMarker == deadline.ToLeash() };
     }
 
     /// <summary>Gets the process.</summary>

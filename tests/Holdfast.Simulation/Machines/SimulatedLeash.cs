@@ -55,6 +55,9 @@ internal sealed class SimulatedLeash
     /// <summary>Gets or sets whether a freeze never takes effect, as when the kernel's cgroup lock is held.</summary>
     public bool CannotFreeze { get; set; }
 
+    /// <summary>Gets the last deadline at which the roles were suspended; readable while the leash hangs.</summary>
+    public LeashInstant SuspensionMarker { get; private set; }
+
     public long Incarnation => _core.Incarnation;
 
     public bool Expired => _core.Expired;
@@ -229,6 +232,7 @@ internal sealed class SimulatedLeash
         if (!_core.Suspended || _core.Deadline != deadline) return;
         if (!CannotFreeze) _kernel.SuspendRoles();
         if (!CannotFreeze || _mistake == Mistake.SuspensionUnverified) _core.ConfirmSilent(deadline);
+        if (_core.Silent) SuspensionMarker = deadline;
     }
 
     private async Task SweepAsync()

@@ -13,6 +13,8 @@ internal sealed class SimulatedLeashConnection(SimulationRun simulation, Simulat
     /// <summary>Gets or sets whether the agent is gone: what it had asked is not carried out any more.</summary>
     public bool IsClosed { get; set; }
 
+    public LeashInstant SuspensionMarker => leash.SuspensionMarker;
+
     public Task<LeashState> GetStateAsync(CancellationToken cancellationToken) => AskAsync(leash.State, cancellationToken);
 
     public Task<long> MintAsync(long floor, CancellationToken cancellationToken) => AskAsync(() => leash.Mint(floor), cancellationToken);
