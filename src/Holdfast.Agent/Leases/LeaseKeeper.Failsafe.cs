@@ -25,6 +25,9 @@ internal sealed partial class LeaseKeeper
     /// <summary>Gets the acknowledged lease that promises may extend; null while its terms are uncertain.</summary>
     public LeaseRecord? Terms { get; private set; }
 
+    /// <summary>Gets whether the leash lets roles run now, which includes failsafe mode.</summary>
+    public bool RolesMayRun => Standing.RunsAt(clock.Now);
+
     /// <summary>Gets the deadline last sent to the leash, whether or not the leash has answered.</summary>
     public ClockReading? RequestedDeadline
     {
@@ -38,7 +41,7 @@ internal sealed partial class LeaseKeeper
     public bool WasSuspendedSince(ClockReading since)
     {
         if (!_maySuspend) return false;
-        if (!Standing.RunsAt(clock.Now)) return true;
+        if (!RolesMayRun) return true;
         lock (_gate) return _resumedAt is { } resumed && !since.HasReached(resumed.Plus(KillTime));
     }
 
