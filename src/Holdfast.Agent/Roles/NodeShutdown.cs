@@ -35,7 +35,7 @@ internal sealed partial class NodeShutdown(
     {
         if (hasPeers && CanCommit)
             await TryAsync("hand over every role", DrainLimit, DrainAsync);
-        if (keeper.Holds)
+        if (keeper.RolesMayRun)
             await TryAsync("stop every role cleanly", StopLimit, limit => runner.StopAllAsync().WaitAsync(limit));
         await TryAsync("end the lease", EndLeaseLimit, keeper.EndCleanAsync);
     }
