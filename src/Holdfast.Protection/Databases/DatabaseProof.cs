@@ -45,4 +45,8 @@ public sealed record DatabaseProof
 
     /// <summary>Gets the warnings that a restore of this backup gives.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Fails a verification of the latest state for each snapshot that could not be read.</summary>
+    public DatabaseProof WithUnreadable(IEnumerable<string> snapshots) =>
+        this with { Checks = [.. Checks, .. snapshots.Select(problem => new DatabaseCheck("all snapshots are readable", false, problem))] };
 }

@@ -29,11 +29,11 @@ internal static class DatabaseDumpCommand
                 var wanted = point.Target(run);
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 var repository = await vault.LockedAsync(run, cancellationToken);
-                var chain = await point.ChainAsync(run, repository, run.Get(name), cancellationToken);
+                var (chain, unreadable) = await point.ChainAsync(run, repository, run.Get(name), cancellationToken);
                 var file = Path.GetFullPath(run.Get(output));
                 var restored = await new DatabaseRehearsal(engine.Of(run, chain[0].Facts), repository, run.Surroundings.Time).DumpAsync(chain, wanted, point.Base(run),
                     new(run.Get(database), file) { Tables = run.Get(tables), AsText = !run.Get(custom), DryRun = run.Get(dryRun) }, run.Get(scratch), cancellationToken);
-                var info = new DatabaseDumpInfo(run.Get(database), file, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, run.Get(dryRun) ? restored.Bytes : new FileInfo(file).Length, run.Get(dryRun), restored.Warnings);
+                var info = new DatabaseDumpInfo(run.Get(database), file, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, run.Get(dryRun) ? restored.Bytes : new FileInfo(file).Length, run.Get(dryRun), [.. unreadable, .. restored.Warnings]);
                 DatabaseTexts.Warn(run.Report, restored.Warnings);
                 run.Report.Result(info, DatabasesJson.Default.DatabaseDumpInfo, done => run.Report.Line(done.DryRun
                     ? $"Would dump '{done.Database}' to {done.File} from base {done.Base[..8]} and {Phrases.Count(done.Logs, "file", "files")} of WAL, using {SizeText.Format(done.Bytes)} of scratch space. Nothing was written."

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
+using Holdfast.Cli.Workers;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Backends;
@@ -34,7 +35,7 @@ internal static class DatabaseRestoreCommand
                 var fetching = run.Get(onDemand) ? FetchOptions(run, access) : null;
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 var repository = await vault.LockedAsync(run, cancellationToken);
-                var chain = await point.ChainAsync(run, repository, run.Get(name), cancellationToken);
+                var (chain, unreadable) = await point.ChainAsync(run, repository, run.Get(name), cancellationToken);
                 var restored = await engine.Of(run, chain[0].Facts).RestoreAsync(new()
                 {
                     Vault = repository, Chain = chain, Folder = run.Get(target), Target = wanted, Base = point.Base(run), Pause = run.Get(pause), DryRun = run.Get(dryRun), ReplaceSource = run.Get(replace),
@@ -42,13 +43,13 @@ internal static class DatabaseRestoreCommand
                     FetchCommand = fetching is null ? null : $"{Quote(Environment.ProcessPath ?? "holdfast")} database fetch {Quote(chain[0].Facts.Name)} %f \"%p\" --id {chain[0].Facts.Id} {fetching}",
                 }, cancellationToken);
                 var info = new DatabaseRestoreInfo(run.Get(name), restored.Folder, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, restored.Bytes, run.Get(dryRun),
-                    run.Get(replace), restored.Timeline, restored.Notes, restored.Warnings, restored.StartCommand, restored.ConnectCommand);
+                    run.Get(replace), restored.Timeline, restored.Notes, [.. unreadable, .. restored.Warnings], restored.StartCommand, restored.ConnectCommand);
                 DatabaseTexts.Warn(run.Report, restored.Warnings);
-                run.Report.Result(info, DatabasesJson.Default.DatabaseRestoreInfo, done => Draw(run.Report, done));
+                run.Report.Result(info, DatabasesJson.Default.DatabaseRestoreInfo, done => Draw(run.Report, done, run.Surroundings.Environment(CommandWorker.AttemptVariable) is not null));
             });
     }
 
-    private static void Draw(Report report, DatabaseRestoreInfo done)
+    private static void Draw(Report report, DatabaseRestoreInfo done, bool isJob)
     {
         var wal = done.Timeline is { } timeline ? $", timeline {timeline}, {Phrases.Count(done.Logs, "WAL file", "WAL files")}" : "";
         report.Line($"{(done.DryRun ? "Would restore" : "Restored")} '{done.Database}' to {done.Folder}: base {done.Base[..8]}{wal}, {SizeText.Format(done.Bytes)}.");
@@ -61,6 +62,12 @@ internal static class DatabaseRestoreCommand
 
         report.Line($"Start the server:\n  {done.StartCommand}");
         if (done.ConnectCommand is { } connect) report.Line($"Connect to it:\n  {connect}");
+        if (!isJob) return;
+
+        // The last two lines become the result of the job run.
+        report.Line($"Restored '{done.Database}' as {(done.ReplacesSource ? "the source's replacement" : "an isolated copy")}, "
+            + $"with {Phrases.Count(done.Warnings.Count, "warning", "warnings")}. The job's log has the start command.");
+        report.Line(done.Warnings is [var first, ..] ? report.Name(first) : $"The data directory is {done.Folder}.");
     }
 
     private static (string From, string To) Pair(string text) => text.LastIndexOf('=') is > 0 and var at && at < text.Length - 1 ? (text[..at], text[(at + 1)..])

@@ -1,6 +1,7 @@
 using Holdfast.Cli.Output;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Vault.Backends;
 
 namespace Holdfast.Cli.Databases;
 
@@ -24,6 +25,10 @@ internal static class DatabaseTexts
     {
         foreach (var warning in warnings) report.Warn(report.Name(warning));
     }
+
+    /// <summary>Nothing tells which database an unreadable snapshot belongs to, or how recent it is.</summary>
+    public static string Unreadable(VaultFile snapshot, HoldfastException error) =>
+        $"{snapshot} cannot be read and may hold this database's latest commits: {error.Message}";
 
     /// <summary>Counts the checks by result, such as "2 passed, 1 skipped".</summary>
     public static string Summary(IEnumerable<DatabaseCheck> checks) =>

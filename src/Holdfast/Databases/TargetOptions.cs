@@ -1,9 +1,10 @@
+using System.Collections.Concurrent;
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Vaults;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Databases;
 
@@ -44,8 +45,14 @@ internal sealed class TargetOptions
     }
 
     /// <summary>The chain of the database that is meant. Of a snapshot that cannot be read the person is told: it may have the newest log.</summary>
-    public async Task<IReadOnlyList<DatabaseSnapshot>> ChainAsync(Invocation run, VaultRepository vault, string name, CancellationToken cancellationToken) =>
-        DatabaseCatalog.Until(DatabaseCatalog.ChainOf(DatabaseCatalog.Of(await LockedVault.SnapshotsAsync(run, vault, cancellationToken)), name, run.Get(_id)), Until(run));
+    public async Task<(IReadOnlyList<DatabaseSnapshot> Chain, IReadOnlyList<string> Unreadable)> ChainAsync(
+        Invocation run, VaultRepository vault, string name, CancellationToken cancellationToken)
+    {
+        ConcurrentQueue<string> unreadable = [];
+        var all = await SnapshotFiles.ListAsync(vault, (file, error) => unreadable.Enqueue(DatabaseTexts.Unreadable(file, error)), cancellationToken);
+        DatabaseTexts.Warn(run.Report, unreadable);
+        return (DatabaseCatalog.Until(DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), name, run.Get(_id)), Until(run)), [.. unreadable]);
+    }
 
     /// <summary>Gets the last snapshot to use.</summary>
     public string? Until(Invocation run) => run.Get(_until);

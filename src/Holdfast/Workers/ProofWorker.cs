@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Globalization;
 using Holdfast.Agent.Jobs.Protocol;
@@ -26,12 +27,17 @@ internal sealed class ProofWorker(TimeProvider time) : IWorker
         return await opened.WhileLockedAsync(async () =>
         {
             await opened.Repository.LoadIndexAsync(opened.Working);
-            var all = await SnapshotFiles.ListAsync(opened.Repository, (file, error) => talk.Log($"skipped {file}: {error.Message}"), opened.Working);
+            ConcurrentQueue<string> unreadable = [];
+            var all = await SnapshotFiles.ListAsync(opened.Repository, (file, error) =>
+            {
+                talk.Log($"skipped {file}: {error.Message}");
+                unreadable.Enqueue(DatabaseTexts.Unreadable(file, error));
+            }, opened.Working);
             var filter = new SnapshotFilter { Hosts = assignment.Text("host") is { } host ? [host] : [], TagLists = assignment.List("tags").ToList() is { Count: > 0 } tags ? [tags] : [] };
             var newest = all.LastOrDefault(filter.Matches) ?? throw new HoldfastException(ErrorKind.NotFound, "proof.nothing", "The vault has no snapshot to verify.", "Run a backup first, or check the job's host and tags.");
             talk.Log($"verifying snapshot {newest.ShortId} of {newest.Hostname}, {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
             return DatabaseFacts.Of(newest) is { } database
-                ? await ProveAsync(opened, DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), database.Name, database.Id), newest, scratch, assignment, talk)
+                ? await ProveAsync(opened, DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), database.Name, database.Id), unreadable, newest, scratch, assignment, talk)
                 : await ProveAsync(opened, newest, scratch, sample, talk);
         });
     }
@@ -55,7 +61,7 @@ internal sealed class ProofWorker(TimeProvider time) : IWorker
                 Figures: figures, Proved: snapshot.LastingId);
     }
 
-    private async Task<WorkerMessage.Result> ProveAsync(WorkerVault opened, IReadOnlyList<DatabaseSnapshot> chain, Snapshot newest, string scratch, WorkerAssignment assignment, WorkerTalk talk)
+    private async Task<WorkerMessage.Result> ProveAsync(WorkerVault opened, IReadOnlyList<DatabaseSnapshot> chain, IEnumerable<string> unreadable, Snapshot newest, string scratch, WorkerAssignment assignment, WorkerTalk talk)
     {
         var (begun, facts) = (time.GetTimestamp(), chain[^1].Facts);
         var engine = DatabaseEngines.Of(facts, assignment.Text("programs"), time);
@@ -63,7 +69,7 @@ internal sealed class ProofWorker(TimeProvider time) : IWorker
         DatabaseProof proof;
         try
         {
-            proof = await new DatabaseRehearsal(engine, opened.Repository, time).ProveLatestAsync(chain, scratch, opened.Working);
+            proof = (await new DatabaseRehearsal(engine, opened.Repository, time).ProveLatestAsync(chain, scratch, opened.Working)).WithUnreadable(unreadable);
         }
         finally
         {

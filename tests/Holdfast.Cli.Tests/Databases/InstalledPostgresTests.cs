@@ -79,7 +79,7 @@ public sealed class InstalledPostgresTests : IDisposable
             """));
         _site.Shell("timeout 120 sh -c 'while test -e live/postmaster.pid; do :; done'");
         _site.StartSource("-c autovacuum=off");
-        var first = JsonElement.Parse((await _site.BackUpAsync()).Out).GetProperty("snapshot").GetString()!;
+        var first = JsonElement.Parse((await _site.BackUpAsync()).Out.Trim().Split('\n')[^1]).GetProperty("snapshot").GetString()!;
         await _site.BackUpAsync();
 
         var verified = await _site.RunAsync("verify", "--base", first, "--immediate", "--scratch", Root, "--programs", $"{Root}/bin");
@@ -107,6 +107,25 @@ public sealed class InstalledPostgresTests : IDisposable
 
         Assert.Equal((4, 0, 4), (nothingArrived.Exit, idle.Exit, stuck.Exit));
         Assert.All([backup, nothingArrived, stuck], ran => Assert.Contains("WAL archiving is failing", ran.Error, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task An_unreadable_snapshot_fails_verification_and_a_replacement_that_cannot_archive_is_noticed()
+    {
+        await _site.CreateAsync();
+        await _site.BackUpAsync();
+        await _site.ShipAsync();
+        _site.LoseProduction();
+        _site.Shell("chmod 500 spool");
+        await _site.RestoreAsync("--replace-source");
+
+        var log = await _site.TryAsync("log", [], new TenMinutesLater());
+        File.WriteAllBytes($"{Root}/vault/snapshots/{new string('a', 64)}", new byte[100]);
+        var preview = await _site.RunAsync("restore", "--target", $"{Root}/no", "--dry-run", "--json");
+
+        Assert.Contains("[database.archive-failing]", log.Error, StringComparison.Ordinal);
+        Assert.Contains("latest commits", preview.Out, StringComparison.Ordinal);
+        await _site.RefusedAsync("failed   all snapshots are readable", "verify", "--scratch", Root);
     }
 
     [Theory]

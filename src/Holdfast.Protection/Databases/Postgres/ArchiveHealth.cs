@@ -34,12 +34,11 @@ public static class ArchiveHealth
             if (!arrived) return $"no WAL has reached the spool since base backup {backup.Snapshot.ShortId}";
         }
 
-        if (chain.LastOrDefault(entry => entry.IsBase) is not { } newest || newest.Facts.Detail(DataFolderFact) is not { } folder)
+        // The server runs where the last base backup found it, or where a later restore put its replacement.
+        if (chain.Select(entry => entry.Facts.Detail(DataFolderFact)).LastOrDefault(path => path is not null) is not { } folder)
             return null;
         if (CopyMarker.SourceOf(folder) is not null) return $"'{folder}' was restored without --replace-source";
 
-        // The directory of a server that was replaced says nothing about its successor.
-        if (chain.Any(entry => TimelineReservation.Of(entry)?.Time > newest.Snapshot.Time)) return null;
         var status = new DirectoryInfo(Path.Combine(folder, "pg_wal", "archive_status"));
         var waiting = status.Exists
             ? status.EnumerateFiles("*.ready").FirstOrDefault(file => file.Exists && file.LastWriteTimeUtc < overdue)

@@ -1,3 +1,4 @@
+using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 
@@ -24,7 +25,7 @@ internal sealed class ConfigBackup(FileOwner owner, IBlobSink sink, Node like, D
     }
 
     private async Task<byte[]?> ReadAsync(string path, CancellationToken cancellationToken) =>
-        RealPath.TryOf(path) is { } file && File.Exists(file) && DataLinks.MayFollow(file, owner)
+        BytePaths.Resolve(path) is { } file && File.Exists(file) && DataLinks.MayFollow(file, owner)
             ? _entries[path] = await File.ReadAllBytesAsync(file, cancellationToken)
             : null;
 

@@ -58,7 +58,7 @@ internal sealed class DataLinks(FileOwner owner, List<string> warnings)
 
     private string? Resolve(string link, string recorded, string[] directories)
     {
-        var target = RealPath.TryOf(link);
+        var target = BytePaths.Resolve(link);
         var problem =
             target is null ? "its target does not exist"
             : directories.Any(above => $"{above}/".StartsWith($"{target}/", StringComparison.Ordinal)) ? "it forms a loop"

@@ -82,7 +82,7 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
 
             return names.Max(WalFiles.HistoryOf) ?? 0;
         }
-        catch (UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             _warnings.Add($"The spool '{spool}' cannot be read. It may have WAL that is not in the vault.");
             return 0;
@@ -125,7 +125,7 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
     {
         try
         {
-            return await TimelineReservation.ReserveAsync(request.Vault, chain, plan, next, options.Time, cancellationToken);
+            return await TimelineReservation.ReserveAsync(request.Vault, chain, plan, next, _folder, options.Time, cancellationToken);
         }
         catch (HoldfastException error)
         {

@@ -34,7 +34,7 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
 
     /// <summary>Reserves the next free timeline, no lower than <paramref name="least"/>.</summary>
     internal static async Task<uint> ReserveAsync(
-        VaultRepository vault, PostgresChain chain, PostgresRestorePlan plan, uint least,
+        VaultRepository vault, PostgresChain chain, PostgresRestorePlan plan, uint least, string dataFolder,
         TimeProvider time, CancellationToken cancellationToken)
     {
         await using var held = await VaultLock.ShareAsync(vault, time, cancellationToken);
@@ -58,6 +58,7 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
                 [
                     .. new PostgresLog { SegmentBytes = bytes, Segments = [] }.Format(),
                     new(TimelineFact, timeline.ToString(CultureInfo.InvariantCulture)),
+                    new(ArchiveHealth.DataFolderFact, dataFolder),
                     .. known,
                 ],
             };
