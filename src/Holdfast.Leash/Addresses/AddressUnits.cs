@@ -118,7 +118,7 @@ internal sealed class AddressUnits(LeashShell shell, RevokeList revokes)
 
         lock (shell.Gate) unit.Phase = UnitPhase.Held;
         shell.WakeGuards();
-        answer(Refusal.Failure($"{unit.Unit}: {unit.Address.Text} is still there: {problem}."));
+        answer(Refusal.Failure($"{unit.Unit}: {unit.Address.Text} could not be removed: {problem}."));
     }
 
     private void Forget(AddressUnit unit)

@@ -105,7 +105,7 @@ public sealed class ServiceTests(ThreeNodesWithSystemd lab) : IClassFixture<Thre
         }
 
         var unknown = await Cluster.RefusedAsync(lab["a"], 2, "declaration.invalid", "apply", "-f", await lab["a"].WriteAsync(Web("ngnix", "")));
-        Assert.Contains("knows no ngnix.service", unknown, StringComparison.Ordinal);
+        Assert.Contains("cannot find ngnix.service", unknown, StringComparison.Ordinal);
         Assert.Empty(await Cluster.RolesAsync(lab["a"]));
     }
 
