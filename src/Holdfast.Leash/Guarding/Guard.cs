@@ -124,7 +124,7 @@ internal sealed class Guard(LeashShell shell, ResetRecorder recorder) : GuardThr
     }
 
     /// <summary>Exactly at the deadline by whichever clock comes first, in short steps before it: the clocks may be slewed while we sleep.</summary>
-    private static long NextTick(LeashInstant now, long left) => now.BootNanoseconds + Math.Min(left, left < 50 * Millisecond ? 5 * Millisecond : 25 * Millisecond);
+    private static long NextTick(LeashInstant now, long left) => now.BootNanoseconds + Math.Min(left, left < 50 * Millisecond ? 5 * Millisecond : left < 1000 * Millisecond ? 25 * Millisecond : 250 * Millisecond);
 
     private long SweepAgain()
     {
