@@ -100,7 +100,12 @@ public sealed class ForgetSafetyTests : IAsyncLifetime
     }
 
     private string[] Files(string directory) =>
-        [.. new DirectoryInfo(_scratch[$"vault/{directory}"]).GetFiles("*", SearchOption.AllDirectories).Select(file => file.Name).Order()];
+        [
+            .. new DirectoryInfo(_scratch[$"vault/{directory}"])
+                .GetFiles("*", SearchOption.AllDirectories)
+                .Select(file => file.Name)
+                .Order(),
+        ];
 
     private async Task<Ran> RunAsync(int exit, string command)
     {

@@ -29,7 +29,9 @@ public sealed partial class GuideTests
     private static string[] BlocksOf(string markdown) =>
         [
             .. from block in ShellBlock().Matches(markdown)
-            select block.Groups["body"].Value.Replace("\n" + block.Groups["indent"], "\n", StringComparison.Ordinal)[1..],
+            select block.Groups["body"].Value.Replace("\n" + block.Groups["indent"], "\n", StringComparison.Ordinal)[
+                1..
+            ],
         ];
 
     [GeneratedRegex("^(?<indent> *)```sh(?<body>\n.*?)^ *```$", RegexOptions.Multiline | RegexOptions.Singleline)]

@@ -68,7 +68,10 @@ public sealed class StallTests
         host.StartProduct();
         await Waiting.UntilAsync(() => host.Find(command => command is ["sleep", ..]).Count > 0, Limit, "no start");
         var pids = (await host.RunAsync(["cat", "/run/pids"], Limit)).Output.Trim();
-        var outside = await host.RunAsync(["env", $"LAB_OUTER_PIDS={pids}", "sh", "-c", LabHost.SupervisorScript], Limit);
+        var outside = await host.RunAsync(
+            ["env", $"LAB_OUTER_PIDS={pids}", "sh", "-c", LabHost.SupervisorScript],
+            Limit
+        );
 
         Assert.StartsWith("pid:[", pids, StringComparison.Ordinal);
         Assert.NotEqual(OwnPidNamespace, pids);

@@ -19,7 +19,8 @@ public sealed class FailsafeTests
     [MemberData(nameof(Mistakes))]
     public void Each_rule_is_needed(Mistake mistake)
     {
-        for (var seed = 1; seed <= Seeds; seed++) FailsafeFaults.Play(mistake, seed, made: false);
+        for (var seed = 1; seed <= Seeds; seed++)
+            FailsafeFaults.Play(mistake, seed, made: false);
 
         var broken = Assert.Throws<SimulationException>(() => FailsafeFaults.Play(mistake, 1, made: true));
 
@@ -72,15 +73,15 @@ public sealed class FailsafeTests
             await simulation.Delay(TimeSpan.FromSeconds(10));
             Assert.False(process.Runs);
 
-            foreach (var node in cluster.Nodes.Values) node.Network.CutOff = Direction.None;
+            foreach (var node in cluster.Nodes.Values)
+                node.Network.CutOff = Direction.None;
 
             await simulation.Until(() => process.Runs, TimeSpan.FromSeconds(1), "the role resumes");
         });
 
     [Theory]
     [MemberData(nameof(Profiles))]
-    public void Failover_after_a_power_failure_is_not_delayed(string profile) =>
-        Play(profile, (simulation, cluster) =>
+    public void Failover_after_a_power_failure_is_not_delayed(string profile) => Play(profile, (simulation, cluster) =>
         {
             var timing = cluster["a"].Profile;
 
@@ -102,7 +103,11 @@ public sealed class FailsafeTests
 
             await simulation.Delay(FailsafeRules.SuspensionLimit - TimeSpan.FromSeconds(1));
             Assert.Single(owner.Kernel.Present);
-            await simulation.Until(() => owner.Kernel.Present.Count == 0, TimeSpan.FromSeconds(2), "the role is killed");
+            await simulation.Until(
+                () => owner.Kernel.Present.Count == 0,
+                TimeSpan.FromSeconds(2),
+                "the role is killed"
+            );
         });
 
     [Fact]
@@ -119,10 +124,10 @@ public sealed class FailsafeTests
         });
 
     [Fact]
-    public void One_node_can_restart_a_cluster_that_lost_all_power() =>
-        Play("lan", async (_, cluster) =>
+    public void One_node_can_restart_a_cluster_that_lost_all_power() => Play("lan", async (_, cluster) =>
         {
-            foreach (var node in cluster.Nodes.Values) node.PowerOff();
+            foreach (var node in cluster.Nodes.Values)
+                node.PowerOff();
 
             await cluster["b"].BootAsync();
 
@@ -130,10 +135,10 @@ public sealed class FailsafeTests
         });
 
     [Fact]
-    public void Two_nodes_restart_it_without_waiting_for_the_suspension_limit() =>
-        Play("lan", async (_, cluster) =>
+    public void Two_nodes_restart_it_without_waiting_for_the_suspension_limit() => Play("lan", async (_, cluster) =>
         {
-            foreach (var node in cluster.Nodes.Values) node.PowerOff();
+            foreach (var node in cluster.Nodes.Values)
+                node.PowerOff();
 
             await cluster["b"].BootAsync();
             await cluster["c"].BootAsync();
@@ -145,13 +150,14 @@ public sealed class FailsafeTests
     public void What_no_rule_covers_a_clone_that_alone_reaches_the_store_and_no_node_is_seen()
     {
         var broken = Assert.Throws<SimulationException>(() => Play("lan", async (simulation, cluster) =>
-        {
-            foreach (var node in cluster.Nodes.Values) node.Store.Cut();
-            var clone = cluster.Clone("a");
-            clone.Network.CutOff = Direction.Both;
-            await clone.BootAsync();
-            await simulation.Delay(FailsafeRules.SuspensionLimit * 2);
-        }));
+            {
+                foreach (var node in cluster.Nodes.Values)
+                    node.Store.Cut();
+                var clone = cluster.Clone("a");
+                clone.Network.CutOff = Direction.Both;
+                await clone.BootAsync();
+                await simulation.Delay(FailsafeRules.SuspensionLimit * 2);
+            }));
 
         Assert.Contains("at the same time", broken.Message, StringComparison.Ordinal);
     }
@@ -161,7 +167,8 @@ public sealed class FailsafeTests
         for (var seed = 1; seed <= Seeds; seed++)
         {
             SimulationRun.Play(seed, async simulation =>
-                await scenario(simulation, await FailsafeFaults.StartAsync(simulation, TimingProfile.Find(profile))));
+                await scenario(simulation, await FailsafeFaults.StartAsync(simulation, TimingProfile.Find(profile)))
+            );
         }
     }
 }

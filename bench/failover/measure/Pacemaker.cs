@@ -61,11 +61,16 @@ internal static class Pacemaker
         await RunAsync(lab.Hosts[0], Configure);
 
         async Task<bool> HasQuorumAsync() =>
-            (await lab.Hosts[0].RunAsync(["crm_mon", "-1"], Limit)).Output.Contains("with quorum", StringComparison.Ordinal);
+            (await lab.Hosts[0].RunAsync(["crm_mon", "-1"], Limit)).Output.Contains(
+                "with quorum",
+                StringComparison.Ordinal
+            );
     }
 
     public static IReadOnlyList<int> Daemons(LabHost host) =>
-        host.Find(command => command is [var program, ..] && (program == "corosync" || program.Contains(Name, StringComparison.Ordinal)));
+        host.Find(command =>
+            command is [var program, ..] && (program == "corosync" || program.Contains(Name, StringComparison.Ordinal))
+        );
 
     private static async Task RunAsync(LabHost host, params string[] script)
     {

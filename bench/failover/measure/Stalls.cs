@@ -33,7 +33,15 @@ internal static class Stalls
             )
         );
         foreach (var (host, (core, written)) in lab.Hosts.Zip(costs))
-            Print(new { subject, node = host.Name, corePercent = Math.Round(core, 1), gbPerDay = Math.Round(written, 2) });
+            Print(
+                new
+                {
+                    subject,
+                    node = host.Name,
+                    corePercent = Math.Round(core, 1),
+                    gbPerDay = Math.Round(written, 2),
+                }
+            );
     }
 
     public static async Task PrintToleranceAsync(string checkout, string subject)
@@ -55,7 +63,16 @@ internal static class Stalls
                 await end(before.Host);
                 await Task.Delay(Aftermath, TimeProvider.System);
                 var restarted = await FindServiceAsync(lab) != before;
-                Print(new { subject, stall, seconds, restarted, resets = lab.Hosts.Sum(host => host.Resets) });
+                Print(
+                    new
+                    {
+                        subject,
+                        stall,
+                        seconds,
+                        restarted,
+                        resets = lab.Hosts.Sum(host => host.Resets),
+                    }
+                );
                 if (restarted)
                     return;
             }
@@ -92,12 +109,23 @@ internal static class Stalls
     private static async Task<(LabHost Host, int Process)> FindServiceAsync(LabNetwork lab)
     {
         List<(LabHost, int)> found = [];
-        await Waiting.UntilAsync(IsSingle, 2 * Minute, "exactly one instance of the service", TimeSpan.FromSeconds(0.5));
+        await Waiting.UntilAsync(
+            IsSingle,
+            2 * Minute,
+            "exactly one instance of the service",
+            TimeSpan.FromSeconds(0.5)
+        );
         return found[0];
 
         Task<bool> IsSingle()
         {
-            found = [.. from host in lab.Hosts where host.IsOn from id in host.Find(command => command is [_, Service]) select (host, id)];
+            found =
+            [
+                .. from host in lab.Hosts
+                where host.IsOn
+                from id in host.Find(command => command is [_, Service])
+                select (host, id),
+            ];
             return Task.FromResult(found.Count == 1);
         }
     }

@@ -15,14 +15,25 @@ internal sealed record FailsafeDatagram(Guid Id, string From, string To, Failsaf
 {
     /// <summary>Derives the signing key, so that the cluster key itself serves one purpose only.</summary>
     public static byte[] DeriveKey(byte[] clusterKey) =>
-        HKDF.Expand(HashAlgorithmName.SHA256, clusterKey, HMACSHA256.HashSizeInBytes, "holdfast failsafe 1"u8.ToArray());
+        HKDF.Expand(
+            HashAlgorithmName.SHA256,
+            clusterKey,
+            HMACSHA256.HashSizeInBytes,
+            "holdfast failsafe 1"u8.ToArray()
+        );
 
     /// <summary>Returns null for anything that is not a datagram signed with this key.</summary>
     public static FailsafeDatagram? Decode(ReadOnlySpan<byte> bytes, byte[] key)
     {
-        if (bytes.Length <= HMACSHA256.HashSizeInBytes) return null;
+        if (bytes.Length <= HMACSHA256.HashSizeInBytes)
+            return null;
         var body = bytes[HMACSHA256.HashSizeInBytes..];
-        if (!CryptographicOperations.FixedTimeEquals(bytes[..HMACSHA256.HashSizeInBytes], HMACSHA256.HashData(key, body)))
+        if (
+            !CryptographicOperations.FixedTimeEquals(
+                bytes[..HMACSHA256.HashSizeInBytes],
+                HMACSHA256.HashData(key, body)
+            )
+        )
             return null;
         try
         {

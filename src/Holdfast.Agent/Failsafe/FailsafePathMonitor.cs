@@ -14,7 +14,13 @@ namespace Holdfast.Agent.Failsafe;
 /// otherwise go unnoticed until the outage.
 /// </summary>
 internal sealed class FailsafePathMonitor(
-    NodeName node, UdpFailsafeNetwork udp, ClusterFeed feed, NodeKeys keys, TimeProvider time, EventJournal journal)
+    NodeName node,
+    UdpFailsafeNetwork udp,
+    ClusterFeed feed,
+    NodeKeys keys,
+    TimeProvider time,
+    EventJournal journal
+)
 {
     private const int ChecksBeforeWarning = 3;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
@@ -38,8 +44,10 @@ internal sealed class FailsafePathMonitor(
                 udp.Key = FailsafeDatagram.DeriveKey(keys.LoadClusterKey()); // An eviction rotates it.
                 var isDue = feed.Trouble is null && time.GetElapsedTime(checkedAt) >= Interval - PingTimeout;
                 var problems = await Task.WhenAll(
-                    Enumerable.Range(0, UdpFailsafeNetwork.Networks)
-                        .Select(network => CheckAsync(state.View, network, isDue, cancellationToken)));
+                    Enumerable
+                        .Range(0, UdpFailsafeNetwork.Networks)
+                        .Select(network => CheckAsync(state.View, network, isDue, cancellationToken))
+                );
                 if (isDue)
                 {
                     Record(problems.SelectMany(found => found).OfType<string>());
@@ -52,22 +60,33 @@ internal sealed class FailsafePathMonitor(
         }
     }
 
-    private async Task<string?[]> CheckAsync(ClusterView view, int network, bool ping, CancellationToken cancellationToken)
+    private async Task<string?[]> CheckAsync(
+        ClusterView view,
+        int network,
+        bool ping,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            if (!udp.EnsureListening(network) || !ping) return [];
+            if (!udp.EnsureListening(network) || !ping)
+                return [];
         }
         catch (SocketException error)
         {
             var endpoint = UdpFailsafeNetwork.EndpointOf(view.Nodes.GetValueOrDefault(node).Value, network);
-            return [$"Node {node} cannot listen on UDP {endpoint} for failsafe mode: {error.Message}. Check the address."];
+            return
+            [
+                $"Node {node} cannot listen on UDP {endpoint} for failsafe mode: {error.Message}. Check the address.",
+            ];
         }
 
         return await Task.WhenAll(
-            FailsafeRules.PeersOf(view, node)
+            FailsafeRules
+                .PeersOf(view, node)
                 .Where(peer => view.Leases.GetValueOrDefault(peer.Name).Value?.State == LeaseState.Live)
-                .Select(peer => PingAsync(peer, network, cancellationToken)));
+                .Select(peer => PingAsync(peer, network, cancellationToken))
+        );
     }
 
     private async Task<string?> PingAsync(NodeRecord peer, int network, CancellationToken cancellationToken)
@@ -87,9 +106,15 @@ internal sealed class FailsafePathMonitor(
     private void Record(IEnumerable<string> problems)
     {
         var before = Warnings.ToList();
-        _failures = problems.Distinct().ToDictionary(problem => problem, problem => _failures.GetValueOrDefault(problem) + 1);
-        foreach (var warning in Warnings.Except(before)) journal.Add("failsafe.path-failed", warning);
+        _failures = problems
+            .Distinct()
+            .ToDictionary(problem => problem, problem => _failures.GetValueOrDefault(problem) + 1);
+        foreach (var warning in Warnings.Except(before))
+            journal.Add("failsafe.path-failed", warning);
         if (before.Count > 0 && !Warnings.Any())
-            journal.Add("failsafe.path-restored", $"Node {node} reaches all running nodes on all failsafe paths again.");
+            journal.Add(
+                "failsafe.path-restored",
+                $"Node {node} reaches all running nodes on all failsafe paths again."
+            );
     }
 }

@@ -7,5 +7,10 @@ namespace Holdfast.Agent.Failsafe;
 internal interface IFailsafeNetwork
 {
     /// <summary>Asks a node at all of its addresses. Returns the first answer, or <see cref="PromiseAnswer.None"/>.</summary>
-    Task<PromiseAnswer> AskAsync(NodeName peer, FailsafeRequest request, TimeSpan timeout, CancellationToken cancellationToken);
+    Task<PromiseAnswer> AskAsync(
+        NodeName peer,
+        FailsafeRequest request,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    );
 }

@@ -8,7 +8,14 @@ namespace Holdfast.Agent.Failsafe;
 
 /// <summary>Reports failsafe mode and suspension as events and in the status. It decides nothing.</summary>
 internal sealed class LeaseModeReporter(
-    NodeName node, LeaseKeeper keeper, PromiseExchange exchange, ILeash leash, INodeClock clock, TimeProvider time, EventJournal journal)
+    NodeName node,
+    LeaseKeeper keeper,
+    PromiseExchange exchange,
+    ILeash leash,
+    INodeClock clock,
+    TimeProvider time,
+    EventJournal journal
+)
 {
     private const string None = "none";
     private const string Held = "held";
@@ -16,7 +23,11 @@ internal sealed class LeaseModeReporter(
     private const string Suspended = "suspended";
 
     /// <summary>Gets <c>held</c>, <c>failsafe</c>, <c>suspended</c> or <c>none</c>.</summary>
-    public string Mode => keeper.Holds ? Held : keeper.Standing.RunsAt(clock.Now) ? Failsafe : IsSilent ? Suspended : None;
+    public string Mode =>
+        keeper.Holds ? Held
+        : keeper.Standing.RunsAt(clock.Now) ? Failsafe
+        : IsSilent ? Suspended
+        : None;
 
     /// <summary>Gets the status warning in failsafe mode and during a suspension; otherwise null.</summary>
     public string? Warning => WarningFor(Mode);
@@ -33,15 +44,24 @@ internal sealed class LeaseModeReporter(
             var state = keeper.Standing.RunsAt(clock.Now) ? null : await leash.GetStateAsync(cancellationToken);
             IsSilent = state is { Silent: true };
             var (mode, current) = (Mode, state?.Incarnation ?? keeper.Standing.Incarnation);
-            if (current != incarnation) (reported, incarnation) = (None, current);
-            if (mode == reported || mode == None) continue;
+            if (current != incarnation)
+                (reported, incarnation) = (None, current);
+            if (mode == reported || mode == None)
+                continue;
 
             var seconds = clock.Now.ObservedSince(since).TotalSeconds;
             if (reported == Suspended)
-                journal.Add("lease.resumed", $"Node {node} resumed its roles after {seconds:0.0} s. No other node took them over.");
+                journal.Add(
+                    "lease.resumed",
+                    $"Node {node} resumed its roles after {seconds:0.0} s. No other node took them over."
+                );
             if (reported == Failsafe && mode == Held)
-                journal.Add("lease.failsafe-ended", $"Node {node} left failsafe mode after {seconds:0.0} s. The cluster store is back.");
-            if (WarningFor(mode) is { } warning) journal.Add($"lease.{mode}", warning);
+                journal.Add(
+                    "lease.failsafe-ended",
+                    $"Node {node} left failsafe mode after {seconds:0.0} s. The cluster store is back."
+                );
+            if (WarningFor(mode) is { } warning)
+                journal.Add($"lease.{mode}", warning);
             (reported, since) = (mode, clock.Now);
         }
     }

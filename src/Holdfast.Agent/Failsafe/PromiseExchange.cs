@@ -13,7 +13,13 @@ namespace Holdfast.Agent.Failsafe;
 /// Failsafe mode: asks the other nodes for promises while renewals are overdue, and answers their requests
 /// (leases rules 21 to 25).
 /// </summary>
-internal sealed class PromiseExchange(NodeName node, ClusterFeed feed, LeaseKeeper keeper, INodeClock clock, TimeProvider time)
+internal sealed class PromiseExchange(
+    NodeName node,
+    ClusterFeed feed,
+    LeaseKeeper keeper,
+    INodeClock clock,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(1);
 
@@ -47,10 +53,14 @@ internal sealed class PromiseExchange(NodeName node, ClusterFeed feed, LeaseKeep
         {
             FailsafeRequestKind.Ping => PromiseAnswer.Granted,
             FailsafeRequestKind.Promise => Promise(sender, request.Roster),
-            FailsafeRequestKind.Replace =>
-                keeper.Promises.TryAllowReplacement(sender, request.Revision, request.Silence, clock.Now)
-                    ? PromiseAnswer.Granted
-                    : PromiseAnswer.PromiseRunning,
+            FailsafeRequestKind.Replace => keeper.Promises.TryAllowReplacement(
+                sender,
+                request.Revision,
+                request.Silence,
+                clock.Now
+            )
+                ? PromiseAnswer.Granted
+                : PromiseAnswer.PromiseRunning,
             _ => PromiseAnswer.None,
         };
 
@@ -78,7 +88,8 @@ internal sealed class PromiseExchange(NodeName node, ClusterFeed feed, LeaseKeep
 
     private async Task AskAllAsync(CancellationToken cancellationToken)
     {
-        if (keeper is not { Terms: { Promisers: not null } terms, Network: { } network }) return;
+        if (keeper is not { Terms: { Promisers: not null } terms, Network: { } network })
+            return;
         if (RosterOf(terms) is not { } roster)
         {
             Problem = "a node was already down";
@@ -89,10 +100,15 @@ internal sealed class PromiseExchange(NodeName node, ClusterFeed feed, LeaseKeep
         var request = new FailsafeRequest(FailsafeRequestKind.Promise) { Roster = roster.Digest };
         var own = Describe(node, Answer(node, request)); // This node may have sent a takeover too.
         var others = await Task.WhenAll(
-            terms.PromiserNames()
-                .Select(async peer => Describe(peer, await network.AskAsync(peer, request, terms.Duration, cancellationToken))));
+            terms
+                .PromiserNames()
+                .Select(async peer =>
+                    Describe(peer, await network.AskAsync(peer, request, terms.Duration, cancellationToken))
+                )
+        );
         var problem = Problem = own ?? others.FirstOrDefault(refusal => refusal is not null);
-        if (problem is not null) return;
+        if (problem is not null)
+            return;
         try
         {
             await keeper.ExtendAsync(terms, askedAt, cancellationToken);
@@ -106,12 +122,15 @@ internal sealed class PromiseExchange(NodeName node, ClusterFeed feed, LeaseKeep
     /// <summary>The leases of this node and its promisers; null unless all are live (leases rule 24).</summary>
     private Roster? RosterOf(LeaseRecord terms)
     {
-        if (feed.Current is not { } state) return null;
+        if (feed.Current is not { } state)
+            return null;
         List<Versioned<LeaseRecord>> leases = [];
         foreach (var name in terms.PromiserNames().Append(node).Order())
         {
-            if (!state.View.Leases.TryGetValue(name, out var lease) || lease.Value.State != LeaseState.Live) return null;
-            if (name == node && lease.Value.Incarnation != terms.Incarnation) return null;
+            if (!state.View.Leases.TryGetValue(name, out var lease) || lease.Value.State != LeaseState.Live)
+                return null;
+            if (name == node && lease.Value.Incarnation != terms.Incarnation)
+                return null;
             leases.Add(lease);
         }
 

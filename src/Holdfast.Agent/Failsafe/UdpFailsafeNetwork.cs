@@ -12,7 +12,8 @@ namespace Holdfast.Agent.Failsafe;
 /// returns (ADR 53). Each network has its own socket, so a dead one cannot fill the other's send buffer.
 /// </summary>
 internal sealed class UdpFailsafeNetwork(NodeName self, Func<NodeName, NodeRecord?> findNode, TimeProvider time)
-    : IFailsafeNetwork, IDisposable
+    : IFailsafeNetwork,
+        IDisposable
 {
     /// <summary>The networks are numbered: 0 joins the nodes' addresses, 1 their second addresses.</summary>
     public const int Networks = 2;
@@ -30,7 +31,8 @@ internal sealed class UdpFailsafeNetwork(NodeName self, Func<NodeName, NodeRecor
 
     /// <summary>Returns where a node listens on a network; null when it has no address there.</summary>
     public static IPEndPoint? EndpointOf(NodeRecord? node, int network) =>
-        node is not null && IPAddress.TryParse(network == 0 ? node.Address : node.Settings?.SecondAddress, out var address)
+        node is not null
+        && IPAddress.TryParse(network == 0 ? node.Address : node.Settings?.SecondAddress, out var address)
             ? new(address, node.ApiPort)
             : null;
 
@@ -39,9 +41,11 @@ internal sealed class UdpFailsafeNetwork(NodeName self, Func<NodeName, NodeRecor
     public bool EnsureListening(int network)
     {
         var endpoint = EndpointOf(findNode(self), network);
-        if (Equals(endpoint, _sockets[network]?.LocalEndPoint)) return endpoint is not null;
+        if (Equals(endpoint, _sockets[network]?.LocalEndPoint))
+            return endpoint is not null;
         Interlocked.Exchange(ref _sockets[network], null)?.Dispose();
-        if (endpoint is null) return false;
+        if (endpoint is null)
+            return false;
 
         var socket = new Socket(endpoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
         try
@@ -60,26 +64,43 @@ internal sealed class UdpFailsafeNetwork(NodeName self, Func<NodeName, NodeRecor
     }
 
     /// <inheritdoc/>
-    public Task<PromiseAnswer> AskAsync(NodeName peer, FailsafeRequest request, TimeSpan timeout, CancellationToken cancellationToken) =>
-        AskAsync(peer, request, Enumerable.Range(0, Networks), timeout, cancellationToken);
+    public Task<PromiseAnswer> AskAsync(
+        NodeName peer,
+        FailsafeRequest request,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => AskAsync(peer, request, Enumerable.Range(0, Networks), timeout, cancellationToken);
 
     /// <summary>Whether a node answers on one network.</summary>
-    public async Task<bool> PingAsync(NodeName peer, int network, TimeSpan timeout, CancellationToken cancellationToken) =>
-        await AskAsync(peer, new(FailsafeRequestKind.Ping), [network], timeout, cancellationToken) == PromiseAnswer.Granted;
+    public async Task<bool> PingAsync(
+        NodeName peer,
+        int network,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        await AskAsync(peer, new(FailsafeRequestKind.Ping), [network], timeout, cancellationToken)
+        == PromiseAnswer.Granted;
 
     public void Dispose()
     {
-        foreach (var socket in _sockets) socket?.Dispose();
+        foreach (var socket in _sockets)
+            socket?.Dispose();
     }
 
     private async Task<PromiseAnswer> AskAsync(
-        NodeName peer, FailsafeRequest request, IEnumerable<int> networks, TimeSpan timeout, CancellationToken cancellationToken)
+        NodeName peer,
+        FailsafeRequest request,
+        IEnumerable<int> networks,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var datagram = new FailsafeDatagram(Guid.NewGuid(), self.Value, peer.Value, request, PromiseAnswer.None);
         var answer = _pending[(datagram.Id, datagram.To)] = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
-            foreach (var network in networks) Send(_sockets[network], datagram, EndpointOf(findNode(peer), network));
+            foreach (var network in networks)
+                Send(_sockets[network], datagram, EndpointOf(findNode(peer), network));
             return await answer.Task.WaitAsync(timeout, time, cancellationToken);
         }
         catch (TimeoutException)
@@ -94,7 +115,8 @@ internal sealed class UdpFailsafeNetwork(NodeName self, Func<NodeName, NodeRecor
 
     private void Send(Socket? socket, FailsafeDatagram datagram, EndPoint? target)
     {
-        if (socket is null || target?.AddressFamily != socket.AddressFamily || Key is not { } key) return;
+        if (socket is null || target?.AddressFamily != socket.AddressFamily || Key is not { } key)
+            return;
         try
         {
             socket.SendTo(datagram.Encode(key), target);
@@ -113,7 +135,10 @@ internal sealed class UdpFailsafeNetwork(NodeName self, Func<NodeName, NodeRecor
             try
             {
                 var received = await socket.ReceiveFromAsync(buffer.AsMemory(), local, CancellationToken.None);
-                if (Key is { } key && FailsafeDatagram.Decode(buffer.AsSpan(0, received.ReceivedBytes), key) is { } datagram)
+                if (
+                    Key is { } key
+                    && FailsafeDatagram.Decode(buffer.AsSpan(0, received.ReceivedBytes), key) is { } datagram
+                )
                     Handle(socket, datagram, received.RemoteEndPoint);
             }
             catch (SocketException)
@@ -129,9 +154,14 @@ internal sealed class UdpFailsafeNetwork(NodeName self, Func<NodeName, NodeRecor
 
     private void Handle(Socket socket, FailsafeDatagram datagram, EndPoint sender)
     {
-        if (datagram.To != self.Value || !EntityName.IsValid(datagram.From)) return;
+        if (datagram.To != self.Value || !EntityName.IsValid(datagram.From))
+            return;
         if (datagram.Request is { } request)
-            Send(socket, new(datagram.Id, self.Value, datagram.From, null, Handler(new(datagram.From), request)), sender);
+            Send(
+                socket,
+                new(datagram.Id, self.Value, datagram.From, null, Handler(new(datagram.From), request)),
+                sender
+            );
         else if (_pending.TryGetValue((datagram.Id, datagram.From), out var answer))
             answer.TrySetResult(datagram.Answer);
     }

@@ -38,8 +38,7 @@ internal static class SealedFenceOptions
         if (!IsSealed(power))
             return power;
 
-        var secret =
-            await registry.FindAsync(KeyOf(node), RegistryJson.Default.SealedSecret, cancellationToken)
+        var secret = await registry.FindAsync(KeyOf(node), RegistryJson.Default.SealedSecret, cancellationToken)
             ?? throw new HoldfastException(
                 ErrorKind.NotFound,
                 "node.no-power-password",

@@ -7,5 +7,7 @@ namespace Holdfast.Agent.Jobs;
 internal sealed record EmptySourceSetting([property: SinceFormat(2)] bool AllowEmpty)
 {
     public static EmptySourceSetting Of(RoleSpec role) =>
-        new(role.Resources.Any(job => job.Type == JobResourceType.TypeName && job.Properties.ContainsKey("allow-empty")));
+        new(
+            role.Resources.Any(job => job.Type == JobResourceType.TypeName && job.Properties.ContainsKey("allow-empty"))
+        );
 }

@@ -33,16 +33,20 @@ internal sealed partial class LeaseKeeper
     {
         get
         {
-            lock (_gate) return _requestedDeadline;
+            lock (_gate)
+                return _requestedDeadline;
         }
     }
 
     /// <summary>Whether the roles may have been suspended at any time since an instant.</summary>
     public bool WasSuspendedSince(ClockReading since)
     {
-        if (!_maySuspend) return false;
-        if (!RolesMayRun) return true;
-        lock (_gate) return _resumedAt is { } resumed && !since.HasReached(resumed.Plus(KillTime));
+        if (!_maySuspend)
+            return false;
+        if (!RolesMayRun)
+            return true;
+        lock (_gate)
+            return _resumedAt is { } resumed && !since.HasReached(resumed.Plus(KillTime));
     }
 
     /// <summary>Stops giving and using promises until the next acknowledged renewal.</summary>
@@ -55,22 +59,33 @@ internal sealed partial class LeaseKeeper
     public Task ExtendAsync(LeaseRecord terms, ClockReading askedAt, CancellationToken cancellationToken) =>
         ExclusiveAsync(async () =>
         {
-            if (!ReferenceEquals(terms, Terms)) return;
+            if (!ReferenceEquals(terms, Terms))
+                return;
             var armed = await ArmAsync(terms.Incarnation, askedAt.Plus(terms.Duration), cancellationToken);
-            Standing = Standing with { ArmedUntil = armed, RenewedUntil = Standing.RenewedUntil ?? Standing.ArmedUntil };
+            Standing = Standing with
+            {
+                ArmedUntil = armed,
+                RenewedUntil = Standing.RenewedUntil ?? Standing.ArmedUntil,
+            };
         });
 
     private bool HasTerms(LeaseRecord next) =>
         Terms is { } terms
         && (terms.Duration, terms.Margin, terms.Promisers) == (next.Duration, next.Margin, next.Promisers);
 
-    private async Task<ClockReading> ArmAsync(long incarnation, ClockReading deadline, CancellationToken cancellationToken)
+    private async Task<ClockReading> ArmAsync(
+        long incarnation,
+        ClockReading deadline,
+        CancellationToken cancellationToken
+    )
     {
-        lock (_gate) _requestedDeadline = deadline;
+        lock (_gate)
+            _requestedDeadline = deadline;
         var armed = await leash.ArmAsync(incarnation, deadline.ToLeash(), cancellationToken);
         if (Standing.ArmedUntil is not null && !Standing.RunsAt(clock.Now))
         {
-            lock (_gate) _resumedAt = clock.Now;
+            lock (_gate)
+                _resumedAt = clock.Now;
         }
 
         return armed.ToReading();
@@ -98,28 +113,39 @@ internal sealed partial class LeaseKeeper
     private async Task UpdateSuspensionAsync(ClusterView view, CancellationToken cancellationToken)
     {
         var isCurrent = view.Leases.TryGetValue(node, out var own) && own.Revision > _foundAt;
-        if (!isCurrent || !FailsafeRules.AppliesTo(view, node) || ReferenceEquals(view.Roles, _policyRoles)) return;
+        if (!isCurrent || !FailsafeRules.AppliesTo(view, node) || ReferenceEquals(view.Roles, _policyRoles))
+            return;
 
         var isAnnounced = Terms is { RolesRevision: > 0 };
-        var policy = new SuspensionPolicy(FailsafeRules.SuspensionLimit, isAnnounced ? [.. FailsafeRules.FencedDisks(view)] : []);
+        var policy = new SuspensionPolicy(
+            FailsafeRules.SuspensionLimit,
+            isAnnounced ? [.. FailsafeRules.FencedDisks(view)] : []
+        );
         _maySuspend = true;
         await leash.SetSuspensionAsync(policy, cancellationToken);
         _rolesRevision = view.Roles.Values.Select(role => role.Revision).Append(1).Max();
-        if (isAnnounced) _policyRoles = view.Roles;
+        if (isAnnounced)
+            _policyRoles = view.Roles;
     }
 
     /// <summary>Asks whether a lease of another boot may be replaced. One consent is enough (leases rule 25).</summary>
-    private async Task<PromiseAnswer> AskToReplaceAsync(Versioned<LeaseRecord> lease, CancellationToken cancellationToken)
+    private async Task<PromiseAnswer> AskToReplaceAsync(
+        Versioned<LeaseRecord> lease,
+        CancellationToken cancellationToken
+    )
     {
-        if (Network is not { } network || lease.Value.Promisers is null) return PromiseAnswer.Granted;
+        if (Network is not { } network || lease.Value.Promisers is null)
+            return PromiseAnswer.Granted;
         var request = new FailsafeRequest(FailsafeRequestKind.Replace)
         {
             Revision = lease.Revision,
             Silence = LeaseArithmetic.SilenceNeeded(lease.Value),
         };
         var answers = await Task.WhenAll(
-            lease.Value.PromiserNames()
-                .Select(peer => network.AskAsync(peer, request, lease.Value.Duration / 4, cancellationToken)));
+            lease
+                .Value.PromiserNames()
+                .Select(peer => network.AskAsync(peer, request, lease.Value.Duration / 4, cancellationToken))
+        );
         return answers.Contains(PromiseAnswer.Granted)
             ? PromiseAnswer.Granted
             : answers.FirstOrDefault(answer => answer != PromiseAnswer.None);

@@ -54,7 +54,11 @@ internal sealed partial class NodeShutdown(
         if (record.Voter && operations.Format >= 2)
             record = record with { StoppingSince = time.GetUtcNow() };
         return record.Intent == NodeIntent.Active
-            ? record with { Intent = NodeIntent.Draining, ShuttingDown = true }
+            ? record with
+            {
+                Intent = NodeIntent.Draining,
+                ShuttingDown = true,
+            }
             : record;
     }
 

@@ -20,7 +20,12 @@ internal static class RoleWarmUp
     {
         await Task.Yield();
         ResourceSpec address = new() { Name = new("address"), Type = "ip-address" };
-        ResourceSpec service = new() { Name = new("service"), Type = "process", DependsOn = [address.Name] };
+        ResourceSpec service = new()
+        {
+            Name = new("service"),
+            Type = "process",
+            DependsOn = [address.Name],
+        };
         var role = new RoleSpec { Name = new("warm-up"), Resources = [address, service] };
 
         StartAndStop(role, context);
@@ -30,9 +35,26 @@ internal static class RoleWarmUp
             ResourceDigest.Of(type, service);
 
         // A run that is leaving from the beginning and holds nothing never calls the leash.
-        await using var journal = new EventJournal(null, context.Clock, context.Time, NullLogger<EventJournal>.Instance);
+        await using var journal = new EventJournal(
+            null,
+            context.Clock,
+            context.Time,
+            NullLogger<EventJournal>.Instance
+        );
         var arrival = new Arrival(null, null, []);
-        var run = new RoleRun(role, Epoch.None, 0, [], leaving: true, handedOver: false, arrival, context with { Journal = journal });
+        var run = new RoleRun(
+            role,
+            Epoch.None,
+            0,
+            [],
+            leaving: true,
+            handedOver: false,
+            arrival,
+            context with
+            {
+                Journal = journal,
+            }
+        );
         await run.Offline;
         List<(RoleStatus Status, long Revision)> reports = [(run.Status, 0)];
         _ = TransactionBatch.Pack(reports, report => ClusterRegistry.Report(report.Status, report.Revision)).Count();

@@ -20,8 +20,12 @@ public static partial class TimeInput
     /// <param name="time">The result.</param>
     /// <param name="problem">Why the text was refused, as a clause that begins with the quoted text.</param>
     public static bool TryParse(
-        string text, TimeZoneInfo zone, TimeProvider clock,
-        out DateTimeOffset time, [NotNullWhen(false)] out string? problem)
+        string text,
+        TimeZoneInfo zone,
+        TimeProvider clock,
+        out DateTimeOffset time,
+        [NotNullWhen(false)] out string? problem
+    )
     {
         try
         {
@@ -39,8 +43,11 @@ public static partial class TimeInput
     private static DateTimeOffset Parse(string text, TimeZoneInfo zone, TimeProvider clock)
     {
         var parts = DateAndTime().Match(text);
-        if (!parts.Success) return InZone(ParseDate(text).ToDateTime(TimeOnly.MinValue), zone);
-        if (!TimeOnly.TryParse(parts.Groups["time"].Value.Replace(',', '.'), CultureInfo.InvariantCulture, out var time))
+        if (!parts.Success)
+            return InZone(ParseDate(text).ToDateTime(TimeOnly.MinValue), zone);
+        if (
+            !TimeOnly.TryParse(parts.Groups["time"].Value.Replace(',', '.'), CultureInfo.InvariantCulture, out var time)
+        )
             throw new FormatException(Invalid);
 
         var offset = ParseOffset(parts);
@@ -61,8 +68,10 @@ public static partial class TimeInput
         }
 
         var (first, second, third) = (Number(fields[1]), Number(fields[2]), Number(fields[3]));
-        if (fields[1].Length == 4) return new(first, second, third);
-        if (fields[3].Length != 4) throw new FormatException("is ambiguous: the year needs four digits");
+        if (fields[1].Length == 4)
+            return new(first, second, third);
+        if (fields[3].Length != 4)
+            throw new FormatException("is ambiguous: the year needs four digits");
         if (first != second && first <= 12 && second <= 12)
             throw new FormatException("is ambiguous: day and month can be read in either order");
         return new(third, Math.Min(first, second), Math.Max(first, second));
@@ -103,7 +112,8 @@ public static partial class TimeInput
     {
         if (zone.IsAmbiguousTime(local))
             throw new FormatException($"is ambiguous: it occurs twice in {zone.Id}; give a UTC offset");
-        if (zone.IsInvalidTime(local)) throw new FormatException($"does not exist in {zone.Id}: the clocks skip it");
+        if (zone.IsInvalidTime(local))
+            throw new FormatException($"does not exist in {zone.Id}: the clocks skip it");
         return new(local, zone.GetUtcOffset(local));
     }
 
@@ -111,14 +121,15 @@ public static partial class TimeInput
 
     [GeneratedRegex(
         """
-        ^(?:(?<date>[^:]{1,40}?),?(?:T|\s+))?
-        (?<time>[0-9]{1,2}:[0-9]{2}(?::[0-9]{2}(?:[.,][0-9]+)?)?(?:\s?[AP]M)?)
-        (?:\s(?<year>[12][0-9]{3}))?
-        (?:\s?(?:UTC|GMT)?(?<sign>[+-])(?<hours>[0-9]{1,2})(?::?(?<minutes>[0-5][0-9]))?)?
-        (?:\s?(?<zone>[A-Z]{1,5}))?
-        (?:\s(?<year>[12][0-9]{3}))?$
-        """,
-        Options | RegexOptions.IgnorePatternWhitespace)]
+            ^(?:(?<date>[^:]{1,40}?),?(?:T|\s+))?
+            (?<time>[0-9]{1,2}:[0-9]{2}(?::[0-9]{2}(?:[.,][0-9]+)?)?(?:\s?[AP]M)?)
+            (?:\s(?<year>[12][0-9]{3}))?
+            (?:\s?(?:UTC|GMT)?(?<sign>[+-])(?<hours>[0-9]{1,2})(?::?(?<minutes>[0-5][0-9]))?)?
+            (?:\s?(?<zone>[A-Z]{1,5}))?
+            (?:\s(?<year>[12][0-9]{3}))?$
+            """,
+        Options | RegexOptions.IgnorePatternWhitespace
+    )]
     private static partial Regex DateAndTime();
 
     [GeneratedRegex("^([0-9]{1,4})[-./]([0-9]{1,2})[-./]([0-9]{1,4})$", Options)]

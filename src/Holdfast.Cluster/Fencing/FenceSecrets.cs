@@ -16,12 +16,10 @@ public static partial class FenceSecrets
     /// <summary>Replaces the value of each secret option, given its name and value.</summary>
     public static string Replace(string text, Func<string, string, string> replacement) =>
         Option()
-            .Replace(
-                text,
-                match =>
-                    IsSecret(match)
-                        ? $"{match.Groups[1].Value}={replacement(match.Groups[1].Value, match.Groups[2].Value)}"
-                        : match.Value
+            .Replace(text, match =>
+                IsSecret(match)
+                    ? $"{match.Groups[1].Value}={replacement(match.Groups[1].Value, match.Groups[2].Value)}"
+                    : match.Value
             );
 
     /// <summary>Hides the secrets in a setting, valid or not.</summary>

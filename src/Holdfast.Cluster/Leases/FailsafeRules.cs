@@ -22,7 +22,8 @@ public static class FailsafeRules
 
     /// <summary>Returns the other nodes that plan, whether they are up or not.</summary>
     public static IEnumerable<NodeRecord> PeersOf(ClusterView view, NodeName node) =>
-        view.Nodes.Values.Select(peer => peer.Value)
+        view
+            .Nodes.Values.Select(peer => peer.Value)
             .Where(peer => peer.Name != node && peer is { Kind: not NodeKind.Client, Intent: not NodeIntent.Evicted });
 
     /// <summary>Returns the value of <see cref="LeaseRecord.Promisers"/> for the next renewal.</summary>
@@ -57,7 +58,8 @@ public static class FailsafeRules
             foreach (var disk in role.Value.Resources.Where(resource => IsDisk(resource) && !IsUnfencedDisk(resource)))
             {
                 yield return $"{name}/{disk.Name}";
-                if (FenceOf(disk) is not null) yield return $"{name}/{disk.Name}.reservation";
+                if (FenceOf(disk) is not null)
+                    yield return $"{name}/{disk.Name}.reservation";
             }
         }
     }

@@ -25,7 +25,8 @@ public sealed class PromiseLedger(NodeName self, ClockReading startedAt)
     /// <summary>Counts no lease as silent before this instant (leases rules 23 and 28).</summary>
     public void CountFrom(ClockReading instant)
     {
-        lock (_gate) _countFrom = instant;
+        lock (_gate)
+            _countFrom = instant;
     }
 
     /// <summary>Records an acknowledged renewal of this node's own lease.</summary>
@@ -40,7 +41,8 @@ public sealed class PromiseLedger(NodeName self, ClockReading startedAt)
                 // Nodes regain the store at different times. TCP backs off in proportion to the outage.
                 var recovery = (now.SpentSince(overdue) + overdueAfter) * 2;
                 var until = now.Plus(recovery < LongestRecovery ? recovery : LongestRecovery);
-                if (until.HasReached(_recoveredAt)) _recoveredAt = until;
+                if (until.HasReached(_recoveredAt))
+                    _recoveredAt = until;
             }
 
             _overdueAt = sentAt.Plus(overdueAfter);
@@ -60,7 +62,8 @@ public sealed class PromiseLedger(NodeName self, ClockReading startedAt)
     /// <summary>Returns the time until this node's renewal is overdue; null before the first renewal.</summary>
     public TimeSpan? OverdueIn(ClockReading now)
     {
-        lock (_gate) return _overdueAt?.ObservedSince(now);
+        lock (_gate)
+            return _overdueAt?.ObservedSince(now);
     }
 
     /// <summary>Promises not to end the owner's lease for its duration and margin from now.</summary>
@@ -71,14 +74,18 @@ public sealed class PromiseLedger(NodeName self, ClockReading startedAt)
     {
         lock (_gate)
         {
-            if (_overdueAt is not { } overdue) return PromiseAnswer.Restarted;
-            if (!now.HasReached(overdue) && now.HasReached(_recoveredAt)) return PromiseAnswer.StoreAvailable;
+            if (_overdueAt is not { } overdue)
+                return PromiseAnswer.Restarted;
+            if (!now.HasReached(overdue) && now.HasReached(_recoveredAt))
+                return PromiseAnswer.StoreAvailable;
 
             // Even a refused request shows that the owner is alive and about to renew.
             _promisedAt[owner] = now;
             if (roster.Any(lease => lease.Revision <= _takeovers.GetValueOrDefault(lease.Value.Node)))
                 return PromiseAnswer.TakeoverPending;
-            return roster.Any(lease => lease.Revision < _firstRevision) ? PromiseAnswer.Restarted : PromiseAnswer.Granted;
+            return roster.Any(lease => lease.Revision < _firstRevision)
+                ? PromiseAnswer.Restarted
+                : PromiseAnswer.Granted;
         }
     }
 
@@ -95,7 +102,8 @@ public sealed class PromiseLedger(NodeName self, ClockReading startedAt)
     /// <summary>Lets a rebooted node replace its own lease, which counts as a takeover (leases rule 25).</summary>
     public bool TryAllowReplacement(NodeName owner, long revision, TimeSpan silence, ClockReading now)
     {
-        lock (_gate) return TryBeginTakeover(owner, revision, silence, now);
+        lock (_gate)
+            return TryBeginTakeover(owner, revision, silence, now);
     }
 
     /// <summary>Returns the leases that this node must not end yet, each with the time to wait.</summary>
@@ -107,7 +115,8 @@ public sealed class PromiseLedger(NodeName self, ClockReading startedAt)
             foreach (var (node, lease) in view.Leases)
             {
                 var wait = ProtectedFor(lease.Value, now);
-                if (wait > TimeSpan.Zero) waits = waits.Add(node, wait);
+                if (wait > TimeSpan.Zero)
+                    waits = waits.Add(node, wait);
             }
         }
 
@@ -116,14 +125,16 @@ public sealed class PromiseLedger(NodeName self, ClockReading startedAt)
 
     private bool TryBeginTakeover(NodeName owner, long revision, TimeSpan? silence, ClockReading now)
     {
-        if (SincePromise(owner, now) < silence) return false;
+        if (SincePromise(owner, now) < silence)
+            return false;
         _takeovers[owner] = Math.Max(revision, _takeovers.GetValueOrDefault(owner));
         return true;
     }
 
     private TimeSpan ProtectedFor(LeaseRecord lease, ClockReading now)
     {
-        if (lease.Promisers is null || lease.State == LeaseState.Ended) return TimeSpan.Zero;
+        if (lease.Promisers is null || lease.State == LeaseState.Ended)
+            return TimeSpan.Zero;
 
         // The owner does not ask a node that its lease does not list, so that node's wait never ends (leases rule 20).
         var silence = LeaseArithmetic.SilenceNeeded(lease);

@@ -23,7 +23,8 @@ public static class ClusterStop
         List<NodeName> stopping =
         [
             .. from node in view.Nodes.Values
-            where node.Value is { Voter: true, StoppingSince: { } since }
+            where
+                node.Value is { Voter: true, StoppingSince: { } since }
                 && (seen.Wall - since).Duration() < ShutdownWindow
                 && !HasLeft(view, seen, node.Value.Name)
             select node.Value.Name,

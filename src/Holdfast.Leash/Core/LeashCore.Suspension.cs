@@ -27,7 +27,8 @@ internal sealed partial class LeashCore
     /// <param name="deadline">The deadline for which this was done. A report for an earlier one is ignored.</param>
     public void ConfirmSilent(LeashInstant deadline)
     {
-        if (Suspended && deadline == Deadline) Silent = true;
+        if (Suspended && deadline == Deadline)
+            Silent = true;
     }
 
     /// <summary>Starts or continues a suspension, or expires if it cannot. Returns whether the state changed.</summary>
@@ -55,10 +56,13 @@ internal sealed partial class LeashCore
     {
         foreach (var entry in _units)
         {
-            if (!StandsInTheWay(entry)) continue;
+            if (!StandsInTheWay(entry))
+                continue;
             var isChanging = entry.Kind != UnitKind.Process && entry.Phase == UnitPhase.Pending;
-            var isUnfenced = entry.Kind is UnitKind.Mount or UnitKind.Reservation && !_fencedMounts.Contains(entry.Unit);
-            if (isChanging || isUnfenced || !entry.CanSuspend) return entry;
+            var isUnfenced =
+                entry.Kind is UnitKind.Mount or UnitKind.Reservation && !_fencedMounts.Contains(entry.Unit);
+            if (isChanging || isUnfenced || !entry.CanSuspend)
+                return entry;
         }
 
         return null;
@@ -67,8 +71,10 @@ internal sealed partial class LeashCore
     /// <summary>A process that starts during a suspension starts frozen. Any other effect ends the suspension.</summary>
     private Refusal? CheckStart(UnitEntry entry, LeashInstant now)
     {
-        if (Check(entry.Warrant, now) is { } refusal) return refusal;
-        if (!Suspended || entry.IsInfrastructure || entry is { Kind: UnitKind.Process, CanSuspend: true }) return null;
+        if (Check(entry.Warrant, now) is { } refusal)
+            return refusal;
+        if (!Suspended || entry.IsInfrastructure || entry is { Kind: UnitKind.Process, CanSuspend: true })
+            return null;
         Obstacle = entry;
         ExpireNow("the lease ran out while a resource was starting", now);
         return Check(entry.Warrant, now);

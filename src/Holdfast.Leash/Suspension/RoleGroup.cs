@@ -34,13 +34,15 @@ internal sealed class RoleGroup : IDisposable
         try
         {
             var parent = OwnGroup();
-            foreach (var abandoned in Directory.GetDirectories(parent, Prefix + "*")) RemoveIfUnlocked(abandoned);
+            foreach (var abandoned in Directory.GetDirectories(parent, Prefix + "*"))
+                RemoveIfUnlocked(abandoned);
 
             var directory = Path.Combine(parent, $"{Prefix}{BootClock.Now.BootNanoseconds:x}");
             Directory.CreateDirectory(directory);
             var held = TryLock(directory);
             var freeze = held < 0 ? -1 : Libc.Open($"{directory}/cgroup.freeze", Libc.O_WRONLY);
-            if (freeze >= 0) return new(directory, held, freeze);
+            if (freeze >= 0)
+                return new(directory, held, freeze);
 
             var error = Libc.LastError;
             Libc.close(held);
@@ -73,7 +75,8 @@ internal sealed class RoleGroup : IDisposable
     private static string OwnGroup()
     {
         var root = Array.Find(Hierarchies, path => File.Exists($"{path}/cgroup.controllers"));
-        var own = File.ReadLines("/proc/self/cgroup").FirstOrDefault(line => line.StartsWith("0::", StringComparison.Ordinal));
+        var own = File.ReadLines("/proc/self/cgroup")
+            .FirstOrDefault(line => line.StartsWith("0::", StringComparison.Ordinal));
         return root is null || own is null ? throw new IOException("cgroup v2 is not mounted.") : root + own[3..];
     }
 
@@ -81,7 +84,8 @@ internal sealed class RoleGroup : IDisposable
     private static int TryLock(string directory)
     {
         var descriptor = Libc.Open(directory, Libc.O_RDONLY);
-        if (descriptor < 0 || Libc.flock(descriptor, ExclusiveWithoutWaiting) == 0) return descriptor;
+        if (descriptor < 0 || Libc.flock(descriptor, ExclusiveWithoutWaiting) == 0)
+            return descriptor;
         Libc.close(descriptor);
         return -1;
     }
@@ -89,7 +93,8 @@ internal sealed class RoleGroup : IDisposable
     private static void RemoveIfUnlocked(string directory)
     {
         var held = TryLock(directory);
-        if (held < 0) return;
+        if (held < 0)
+            return;
         try
         {
             Directory.Delete(directory);

@@ -32,7 +32,8 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
 
     protected override long Pass(LeashInstant now)
     {
-        bool suspended, expired;
+        bool suspended,
+            expired;
         LeashInstant deadline;
         int count;
         lock (Shell.Gate)
@@ -42,13 +43,16 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
         }
 
         var units = _units.AsSpan(0, count);
-        if (suspended) return now.BootNanoseconds + (Suspend(units, deadline, now) ? 25 * Millisecond : Millisecond);
+        if (suspended)
+            return now.BootNanoseconds + (Suspend(units, deadline, now) ? 25 * Millisecond : Millisecond);
 
         // After expiry the processes are killed while frozen. The next incarnation thaws the empty group.
-        if (expired || !_isFrozen) return Never;
+        if (expired || !_isFrozen)
+            return Never;
 
         // Addresses first, so that no process wakes up without its address.
-        if (AnyAddress(units, static address => address.IsWithdrawn || address.IsRestoring)) return now.BootNanoseconds + Millisecond;
+        if (AnyAddress(units, static address => address.IsWithdrawn || address.IsRestoring))
+            return now.BootNanoseconds + Millisecond;
         SetFrozen(units, false);
         Shell.Reactor.Post(Resumed);
         return Never;
@@ -58,7 +62,8 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
     {
         foreach (var unit in units)
         {
-            if (unit is AddressUnit { Gone: false } address && matches(address)) return true;
+            if (unit is AddressUnit { Gone: false } address && matches(address))
+                return true;
         }
 
         return false;
@@ -68,19 +73,26 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
     private bool Suspend(ReadOnlySpan<UnitEntry> units, LeashInstant deadline, LeashInstant now)
     {
         var problem = SetFrozen(units, true) ? null : "a process could not be frozen";
-        if (problem is null && _confirmed == deadline) return true;
-        if (problem is null && AnyAddress(units, static address => !address.IsWithdrawn)) return false;
+        if (problem is null && _confirmed == deadline)
+            return true;
+        if (problem is null && AnyAddress(units, static address => !address.IsWithdrawn))
+            return false;
 
         problem ??= UnmanagedMounts.FindProblem(InitProcesses(units));
         lock (Shell.Gate)
         {
-            if (Shell.Core.Deadline != deadline) return false; // Extended meanwhile.
-            if (problem is null) Shell.Core.ConfirmSilent(deadline);
-            else Shell.Core.ExpireNow($"the lease ran out and {problem}", now);
-            if (Shell.Core.Silent) _confirmed = deadline;
+            if (Shell.Core.Deadline != deadline)
+                return false; // Extended meanwhile.
+            if (problem is null)
+                Shell.Core.ConfirmSilent(deadline);
+            else
+                Shell.Core.ExpireNow($"the lease ran out and {problem}", now);
+            if (Shell.Core.Silent)
+                _confirmed = deadline;
         }
 
-        if (_confirmed == deadline) SuspensionMarker.Write(Shell.Settings.RunDirectory, deadline);
+        if (_confirmed == deadline)
+            SuspensionMarker.Write(Shell.Settings.RunDirectory, deadline);
         Shell.WakeGuards();
         Shell.Reactor.Ring();
         return true;
@@ -93,7 +105,8 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
         {
             foreach (var unit in units)
             {
-                if (unit is ProcessUnit { InitFd: >= 0 } process && !process.IsOver()) processes.Add(process.InitPid);
+                if (unit is ProcessUnit { InitFd: >= 0 } process && !process.IsOver())
+                    processes.Add(process.InitPid);
             }
         }
 
@@ -106,10 +119,12 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
         var succeeded = Shell.RoleGroup?.SetFrozen(frozen) ?? true;
         foreach (var unit in units)
         {
-            if (unit is not ProcessUnit { Gone: false } process) continue;
+            if (unit is not ProcessUnit { Gone: false } process)
+                continue;
             foreach (var revocation in process.Revocations)
             {
-                if (revocation is ServiceRevocation service) succeeded &= service.SetFrozen(frozen);
+                if (revocation is ServiceRevocation service)
+                    succeeded &= service.SetFrozen(frozen);
             }
         }
 

@@ -10,7 +10,18 @@ namespace Holdfast.Leash.Suspension;
 internal static class UnmanagedMounts
 {
     private static readonly string[] SharedFileSystems =
-        ["nfs", "nfs4", "cifs", "smb3", "ceph", "fuse.ceph-fuse", "fuse.glusterfs", "lustre", "gfs2", "ocfs2"];
+    [
+        "nfs",
+        "nfs4",
+        "cifs",
+        "smb3",
+        "ceph",
+        "fuse.ceph-fuse",
+        "fuse.glusterfs",
+        "lustre",
+        "gfs2",
+        "ocfs2",
+    ];
 
     /// <summary>Returns why the units with these init processes cannot be suspended; null when they can.</summary>
     public static string? FindProblem(IEnumerable<int> initProcesses)
@@ -34,8 +45,11 @@ internal static class UnmanagedMounts
     public static MountTable.Entry? Find(List<MountTable.Entry> host, List<MountTable.Entry> unit) =>
         unit.Find(mount =>
             mount.IsWritable
-            && (SharedFileSystems.Contains(mount.FileSystem)
-                || (IsOnDevice(mount) && !host.Exists(known => known.Number == mount.Number))));
+            && (
+                SharedFileSystems.Contains(mount.FileSystem)
+                || (IsOnDevice(mount) && !host.Exists(known => known.Number == mount.Number))
+            )
+        );
 
     // Major number 0 is for virtual file systems, but btrfs and ZFS use it too.
     private static bool IsOnDevice(MountTable.Entry mount) =>

@@ -44,5 +44,9 @@ internal sealed class AlertRouting(ImmutableArray<string> channels)
     }
 
     private ImmutableArray<string> Resolve(IEnumerable<string> names) =>
-        [.. names.Select(name => name == DefaultAlertRules.Channel ? DefaultChannel ?? name : name).Intersect(channels)];
+        [
+            .. names
+                .Select(name => name == DefaultAlertRules.Channel ? DefaultChannel ?? name : name)
+                .Intersect(channels),
+        ];
 }

@@ -25,8 +25,11 @@ internal sealed class AlertSmtpClient(X509Certificate2Collection? authorities) :
     }
 
     // By default MailKit abandons the message, so one closed mailbox would silence the alert for everybody.
-    protected override void OnRecipientNotAccepted(MimeMessage message, MailboxAddress mailbox, SmtpResponse response) =>
-        _rejected.Add((mailbox.Address, (int)response.StatusCode, response.Response));
+    protected override void OnRecipientNotAccepted(
+        MimeMessage message,
+        MailboxAddress mailbox,
+        SmtpResponse response
+    ) => _rejected.Add((mailbox.Address, (int)response.StatusCode, response.Response));
 
     protected override void OnNoRecipientsAccepted(MimeMessage message) => ThrowIfAnyRecipientRejected();
 

@@ -16,14 +16,17 @@ internal static class DatabasePreviewText
             : [$"{database.Name} is restored {source}.", .. plan.Notes ?? throw NodeTooOld()];
         sentences.AddRange((plan.Warnings ?? []).Select(warning => "Warning: " + warning));
         sentences.Add("Nothing was changed.");
-        if (plan.StartCommand is { } start) sentences.Add($"After the restore, start the server with: {start}");
+        if (plan.StartCommand is { } start)
+            sentences.Add($"After the restore, start the server with: {start}");
         return string.Join(' ', sentences);
     }
 
     // A node of the first release sends no notes.
-    private static HoldfastException NodeTooOld() => new(
-        ErrorKind.Conflict,
-        "database.node-too-old",
-        "This node runs an older version, whose restored servers archive into the source's backups.",
-        "Choose an upgraded node. To replace the source on this one, run 'holdfast database restore' there.");
+    private static HoldfastException NodeTooOld() =>
+        new(
+            ErrorKind.Conflict,
+            "database.node-too-old",
+            "This node runs an older version, whose restored servers archive into the source's backups.",
+            "Choose an upgraded node. To replace the source on this one, run 'holdfast database restore' there."
+        );
 }

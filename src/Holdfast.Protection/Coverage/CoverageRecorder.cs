@@ -108,8 +108,9 @@ internal sealed class CoverageRecorder(SourceFilter filter)
     // Called for every file. Below the sources, all entries of a directory share one array and need no path.
     private SourceTally[] TalliesOf(OpenDirectory directory, string name)
     {
-        var inherited = directory.Tallies ??=
-            directory.Parent is { LeadsToSources: false, Tallies: { } same } ? same : Around(directory.Path);
+        var inherited = directory.Tallies ??= directory.Parent is { LeadsToSources: false, Tallies: { } same }
+            ? same
+            : Around(directory.Path);
         return
             directory.LeadsToSources && _byLocation.TryGetValue(SnapshotPaths.Join(directory.Path, name), out var own)
             ? [.. inherited, own]

@@ -24,10 +24,7 @@ internal sealed class SkippedPaths
             _paths.Add(path);
             while (_paths.Count > Limit)
             {
-                var directory = _paths
-                    .CountBy(PathParts.Parent)
-                    .MaxBy(group => (group.Value, group.Key.Length))
-                    .Key;
+                var directory = _paths.CountBy(PathParts.Parent).MaxBy(group => (group.Value, group.Key.Length)).Key;
                 _paths.RemoveWhere(member => PathParts.IsIn(member, directory));
                 _paths.Add(directory);
             }

@@ -30,7 +30,12 @@ internal sealed class SourceRoots(IBlobSource vault, Snapshot snapshot)
     /// <summary>Returns the node at a path as a snapshot file records it, or null.</summary>
     public async Task<Node?> FindAsync(string location, CancellationToken cancellationToken)
     {
-        var node = new Node { Name = "", Type = NodeType.Directory, Subtree = snapshot.Tree };
+        var node = new Node
+        {
+            Name = "",
+            Type = NodeType.Directory,
+            Subtree = snapshot.Tree,
+        };
         foreach (var name in location.Split('/', StringSplitOptions.RemoveEmptyEntries))
         {
             if (node?.Subtree is not { } id)

@@ -8,7 +8,8 @@ internal static class RestoreFiles
     /// <exception cref="HoldfastException"><c>database.folder-not-empty</c></exception>
     public static void RequireEmpty(string directory)
     {
-        if (!IsEmpty(directory)) throw DatabaseErrors.FolderNotEmpty(directory);
+        if (!IsEmpty(directory))
+            throw DatabaseErrors.FolderNotEmpty(directory);
     }
 
     public static bool IsEmpty(string directory) =>
@@ -24,7 +25,8 @@ internal static class RestoreFiles
             Access = FileAccess.Write,
             UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
         };
-        using (var file = new FileStream(path, options)) file.Write(ByteText.Encode(text));
+        using (var file = new FileStream(path, options))
+            file.Write(ByteText.Encode(text));
         owner.Take(path);
     }
 }

@@ -10,7 +10,13 @@ internal static class S3Errors
     // Temporary although their status is 4xx.
     private static readonly string[] TransientCodes =
     [
-        "BadDigest", "ConditionalRequestConflict", "IncompleteBody", "OperationAborted", "RequestTimeout", "SlowDown", "XAmzContentSHA256Mismatch",
+        "BadDigest",
+        "ConditionalRequestConflict",
+        "IncompleteBody",
+        "OperationAborted",
+        "RequestTimeout",
+        "SlowDown",
+        "XAmzContentSHA256Mismatch",
     ];
 
     /// <summary>Translates a response. The result is never NotFound, which callers would take for a lost file.</summary>
@@ -24,19 +30,51 @@ internal static class S3Errors
         return ((int)response.StatusCode, code) switch
         {
             (413 or 507, _) => BackendErrors.Full(backend, response),
-            (< 300 or 408 or 429 or 499 or (>= 500 and not 501), _) => BackendErrors.Unreachable(backend, cause, response),
+            (< 300 or 408 or 429 or 499 or (>= 500 and not 501), _) => BackendErrors.Unreachable(
+                backend,
+                cause,
+                response
+            ),
             _ when code.Contains("Quota", StringComparison.Ordinal) => BackendErrors.Full(backend, response),
-            (_, "NoSuchBucket") => Rejected(ErrorKind.Invalid, "vault.bucket-missing", "Check the bucket name, or create the vault: holdfast vault init"),
-            (_, "RequestTimeTooSkewed") => Rejected(ErrorKind.Forbidden, "vault.clock-skew", "Synchronize the clocks of this machine and the server."),
-            (_, "ExpiredToken" or "InvalidToken" or "TokenRefreshRequired") => Rejected(ErrorKind.Forbidden, "vault.token-expired", "Renew the temporary credentials, including AWS_SESSION_TOKEN."),
-            (301, _) or (_, "AuthorizationHeaderMalformed" or "IllegalLocationConstraintException" or "InvalidRegion") => WrongRegion(backend, cause, response),
-            (_, "AccessDenied") when isWrite => Rejected(ErrorKind.Forbidden, "vault.read-only", "Check that the key may put and delete objects, and the bucket's retention settings."),
-            (401 or 403, _) => Rejected(ErrorKind.Forbidden, "vault.login-refused", "Check the access key, its secret, the bucket policy and any proxy in between."),
+            (_, "NoSuchBucket") => Rejected(
+                ErrorKind.Invalid,
+                "vault.bucket-missing",
+                "Check the bucket name, or create the vault: holdfast vault init"
+            ),
+            (_, "RequestTimeTooSkewed") => Rejected(
+                ErrorKind.Forbidden,
+                "vault.clock-skew",
+                "Synchronize the clocks of this machine and the server."
+            ),
+            (_, "ExpiredToken" or "InvalidToken" or "TokenRefreshRequired") => Rejected(
+                ErrorKind.Forbidden,
+                "vault.token-expired",
+                "Renew the temporary credentials, including AWS_SESSION_TOKEN."
+            ),
+            (301, _)
+            or (_, "AuthorizationHeaderMalformed" or "IllegalLocationConstraintException" or "InvalidRegion") =>
+                WrongRegion(backend, cause, response),
+            (_, "AccessDenied") when isWrite => Rejected(
+                ErrorKind.Forbidden,
+                "vault.read-only",
+                "Check that the key may put and delete objects, and the bucket's retention settings."
+            ),
+            (401 or 403, _) => Rejected(
+                ErrorKind.Forbidden,
+                "vault.login-refused",
+                "Check the access key, its secret, the bucket policy and any proxy in between."
+            ),
             _ => Rejected(ErrorKind.Invalid, "vault.request-refused", "Check the address and the bucket's settings."),
         };
 
         HoldfastException Rejected(ErrorKind kind, string errorCode, string hint) =>
-            new(kind, errorCode, $"The server of the vault {backend.Location} rejected the request: {cause}.", hint, response);
+            new(
+                kind,
+                errorCode,
+                $"The server of the vault {backend.Location} rejected the request: {cause}.",
+                hint,
+                response
+            );
     }
 
     public static HoldfastException WrongRegion(IVaultBackend backend, string cause, Exception inner) =>

@@ -23,7 +23,9 @@ internal static class PasswordFileDecoder
         };
         while (Rune.DecodeFromUtf8(text, out var rune, out var size) == OperationStatus.Done && Rune.IsWhiteSpace(rune))
             text = text[size..];
-        while (Rune.DecodeLastFromUtf8(text, out var rune, out var size) == OperationStatus.Done && Rune.IsWhiteSpace(rune))
+        while (
+            Rune.DecodeLastFromUtf8(text, out var rune, out var size) == OperationStatus.Done && Rune.IsWhiteSpace(rune)
+        )
             text = text[..^size];
         return text;
     }
@@ -56,5 +58,7 @@ internal static class PasswordFileDecoder
     }
 
     private static char ReadUnit(ReadOnlySpan<byte> units, bool bigEndian) =>
-        (char)(bigEndian ? BinaryPrimitives.ReadUInt16BigEndian(units) : BinaryPrimitives.ReadUInt16LittleEndian(units));
+        (char)(
+            bigEndian ? BinaryPrimitives.ReadUInt16BigEndian(units) : BinaryPrimitives.ReadUInt16LittleEndian(units)
+        );
 }

@@ -78,8 +78,7 @@ public sealed class FenceSecretsTests
         });
 
     [Fact]
-    public void A_role_stored_without_its_fencing_is_corrected() =>
-        SimulationRun.Play(1, async simulation =>
+    public void A_role_stored_without_its_fencing_is_corrected() => SimulationRun.Play(1, async simulation =>
         {
             var node = await TestNode.StartAsync(simulation, format: 1);
             var declared = TestRole.Of("{ type: ocf, agent: 'ocf:test:Pool', fence: power }");
@@ -132,7 +131,14 @@ public sealed class FenceSecretsTests
         public Task MigrateAsync()
         {
             var (agent, journal) = (cluster["a"].Agent!, cluster["a"].Journal);
-            var migration = new FencingMigration(Name, agent.Feed, agent.Operations, Settings, journal, simulation.Time);
+            var migration = new FencingMigration(
+                Name,
+                agent.Feed,
+                agent.Operations,
+                Settings,
+                journal,
+                simulation.Time
+            );
             return migration.MigrateAsync(default);
         }
 

@@ -8,7 +8,12 @@ public sealed class FailsafeDatagramTests
     private static readonly byte[] Key = FailsafeDatagram.DeriveKey(new byte[32]);
 
     private static readonly FailsafeDatagram Request = new(
-        Guid.NewGuid(), "a", "b", new(FailsafeRequestKind.Replace) { Revision = 7, Silence = TimeSpan.FromSeconds(1) }, PromiseAnswer.None);
+        Guid.NewGuid(),
+        "a",
+        "b",
+        new(FailsafeRequestKind.Replace) { Revision = 7, Silence = TimeSpan.FromSeconds(1) },
+        PromiseAnswer.None
+    );
 
     [Fact]
     public void A_datagram_is_read_only_with_its_key()

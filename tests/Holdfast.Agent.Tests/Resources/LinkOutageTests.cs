@@ -61,10 +61,8 @@ public sealed class LinkOutageTests
         var role = TestRole.Of("{ type: ip-address, address: 10.77.0.100/24, duplicate-check: 0s }");
         var peers = new FakePeers { Linked = () => _time.Elapsed.TotalSeconds >= peerLinkAt ? [new(peer)] : [] };
         var context = TestRole.Context(role with { PossibleOwners = [new("a"), new("b")] }, leash, peers: peers);
-        return new(
-            context with { Time = _time },
-            "tag",
-            () => [new("eth0", 2, _time.Elapsed.TotalSeconds >= ownLinkAt, false, [], [IPAddress.Parse(present)])]
+        return new(context with { Time = _time }, "tag", () =>
+            [new("eth0", 2, _time.Elapsed.TotalSeconds >= ownLinkAt, false, [], [IPAddress.Parse(present)])]
         );
     }
 }

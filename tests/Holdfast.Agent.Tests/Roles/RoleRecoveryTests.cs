@@ -27,7 +27,11 @@ public sealed class RoleRecoveryTests
                     await simulation.Delay(TimeSpan.FromMilliseconds(200));
                     var (process, crashed) = (owner.Leash.Running.Single().ProcessId, simulation.Time.GetTimestamp());
                     owner.Leash.Crash("db/main", 1);
-                    await simulation.Until(() => owner.Leash.Running.Any(unit => unit.ProcessId != process), Limit, "a restart");
+                    await simulation.Until(
+                        () => owner.Leash.Running.Any(unit => unit.ProcessId != process),
+                        Limit,
+                        "a restart"
+                    );
                     return Math.Round(simulation.Time.GetElapsedTime(crashed).TotalSeconds);
                 }
             }
@@ -74,7 +78,9 @@ public sealed class RoleRecoveryTests
                 var operations = owner.Agent!.Operations;
                 await operations.MaintainAsync(new("db"), TimeSpan.FromHours(1), null, default);
 
-                var error = await Assert.ThrowsAsync<HoldfastException>(() => operations.SetStoppedAsync(true, default));
+                var error = await Assert.ThrowsAsync<HoldfastException>(() =>
+                    operations.SetStoppedAsync(true, default)
+                );
 
                 Assert.Equal("role.in-maintenance", error.Code);
                 Assert.False(cluster.View().Settings!.Stopped);
@@ -89,20 +95,21 @@ public sealed class RoleRecoveryTests
     {
         const string Resources = "resources: { main: { type: process, command: [/bin/true], user: root } }";
 
-        var read = DeclarationReader.Read($"roles: {{ db: {{ quarantine: {quarantine}, {Resources} }} }}", "file", null);
+        var read = DeclarationReader.Read(
+            $"roles: {{ db: {{ quarantine: {quarantine}, {Resources} }} }}",
+            "file",
+            null
+        );
 
         Assert.Equal(manual, read.Roles.Single().ManualRetry);
         Assert.Equal(quarantine, PolicyText.FormatQuarantine(read.Roles.Single()));
     }
 
     private static void Play(Func<SimulationRun, SimulatedCluster, SimulatedNode, Task> scenario) =>
-        SimulationRun.Play(
-            1,
-            async simulation =>
-            {
-                var cluster = await SimulatedCluster.StartAsync(simulation, ["a", "b", "c"], "db");
-                await cluster.UntilServed("db", Limit);
-                await scenario(simulation, cluster, cluster[cluster.RunsOn("db")!]);
-            }
-        );
+        SimulationRun.Play(1, async simulation =>
+        {
+            var cluster = await SimulatedCluster.StartAsync(simulation, ["a", "b", "c"], "db");
+            await cluster.UntilServed("db", Limit);
+            await scenario(simulation, cluster, cluster[cluster.RunsOn("db")!]);
+        });
 }

@@ -11,14 +11,26 @@ public sealed class ReleasedInterfaceTests
     {
         var current = PublicInterface.Describe();
         var artifacts = Directory.CreateDirectory(Path.Combine(Repository.Root, "artifacts"));
-        File.WriteAllLines(Path.Combine(artifacts.FullName, "interface.txt"), current.Select(entry => string.Join(' ', [$"{entry.Key}:", .. entry.Value])).Order(StringComparer.Ordinal));
+        File.WriteAllLines(
+            Path.Combine(artifacts.FullName, "interface.txt"),
+            current.Select(entry => string.Join(' ', [$"{entry.Key}:", .. entry.Value])).Order(StringComparer.Ordinal)
+        );
 
         var removed = new List<string>();
-        foreach (var line in File.ReadLines(Path.Combine(Repository.Root, "tests/Holdfast.Cli.Tests/Compatibility/released-interface.txt")))
+        foreach (
+            var line in File.ReadLines(
+                Path.Combine(Repository.Root, "tests/Holdfast.Cli.Tests/Compatibility/released-interface.txt")
+            )
+        )
         {
             var parts = line.Split(':', 2);
             if (current.TryGetValue(parts[0], out var members))
-                removed.AddRange(parts[1].Split(' ', StringSplitOptions.RemoveEmptyEntries).Except(members).Select(member => $"{parts[0]}: {member}"));
+                removed.AddRange(
+                    parts[1]
+                        .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                        .Except(members)
+                        .Select(member => $"{parts[0]}: {member}")
+                );
             else
                 removed.Add(parts[0]);
         }

@@ -28,11 +28,32 @@ public sealed class ArchiveAlertTests(WorkerFolder folder) : IClassFixture<Worke
 
     private async Task<RunInfo> RunAsync(DebianSite site)
     {
-        var job = new JobOfTest("db", folder.Properties(
-            ("database", PropertyValue.Of("db")), ("data", PropertyValue.Of(site.Production.Data)),
-            ("programs", PropertyValue.Of(DebianSite.Programs))));
-        var result = await new WorkerInProcess("database", job.Begin("a", 1).Assignment, name => new WorkerAnswer(name, Granted: true)).ResultAsync();
+        var job = new JobOfTest(
+            "db",
+            folder.Properties(
+                ("database", PropertyValue.Of("db")),
+                ("data", PropertyValue.Of(site.Production.Data)),
+                ("programs", PropertyValue.Of(DebianSite.Programs))
+            )
+        );
+        var result = await new WorkerInProcess("database", job.Begin("a", 1).Assignment, name => new WorkerAnswer(
+            name,
+            Granted: true
+        )).ResultAsync();
         Assert.True(result is { Completed: true, Snapshot: not null }, result.Reason);
-        return new("1", default, JobState.Completed, result.Reason, "a", 1, 0, 0, null, null, result.Snapshot, result.Figures!);
+        return new(
+            "1",
+            default,
+            JobState.Completed,
+            result.Reason,
+            "a",
+            1,
+            0,
+            0,
+            null,
+            null,
+            result.Snapshot,
+            result.Figures!
+        );
     }
 }

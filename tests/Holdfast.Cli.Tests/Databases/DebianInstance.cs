@@ -7,8 +7,22 @@ namespace Holdfast.Cli.Tests.Databases;
 internal sealed record DebianInstance(string Data, string Socket)
 {
     public string Sql(string statement, string database = "postgres") =>
-        PostgresServer.Run("env", "PGDATABASE=" + database, $"{DebianSite.Programs}/psql",
-            "-XqAtw", "-h", Socket, "-p", "5432", "-U", "postgres", "-c", statement).Trim();
+        PostgresServer
+            .Run(
+                "env",
+                "PGDATABASE=" + database,
+                $"{DebianSite.Programs}/psql",
+                "-XqAtw",
+                "-h",
+                Socket,
+                "-p",
+                "5432",
+                "-U",
+                "postgres",
+                "-c",
+                statement
+            )
+            .Trim();
 
     public int[] Rows() =>
         [.. Sql("select n from t order by n").Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
@@ -17,7 +31,7 @@ internal sealed record DebianInstance(string Data, string Socket)
 
     public void WaitUntil(string condition)
     {
-        for (var waited = Stopwatch.StartNew(); Sql("select " + condition) != "t";)
+        for (var waited = Stopwatch.StartNew(); Sql("select " + condition) != "t"; )
             Assert.True(waited.Elapsed < TimeSpan.FromMinutes(2), $"Never true: {condition}");
     }
 

@@ -22,19 +22,26 @@ internal sealed class DebianSite : IDisposable
 
     public DebianInstance Production { get; private set; } = null!;
 
-    public static string AsPostgres(params string[] command) => PostgresServer.Run("runuser", ["-u", "postgres", "--", .. command]);
+    public static string AsPostgres(params string[] command) =>
+        PostgresServer.Run("runuser", ["-u", "postgres", "--", .. command]);
 
     /// <param name="prepare">A shell script that runs in <see cref="Root"/> before the first start.</param>
     public async Task CreateAsync(string prepare = "")
     {
         using var password = new VaultPassword("secret");
         await using var backend = VaultBackends.Open(VaultUrl.Parse($"{Root}/vault"));
-        await using var vault = await VaultRepository.InitAsync(backend, password, new() { KeyDerivation = new ScryptParameters(1024, 8, 1) }, default);
+        await using var vault = await VaultRepository.InitAsync(
+            backend,
+            password,
+            new() { KeyDerivation = new ScryptParameters(1024, 8, 1) },
+            default
+        );
 
         var version = Directory.GetParent(PostgresServer.Programs)!.Name;
         Config = $"{Root}/etc/{version}/main";
         PostgresServer.Run("chown", "postgres:", Root);
-        Shell($"""
+        Shell(
+            $"""
             mkdir etc spool
             {Programs}/initdb -N -A trust --locale=C -E UTF8 --wal-segsize=1 -D live
             # pg_createcluster adopts only directories of a version that Debian has installed.
@@ -52,22 +59,36 @@ internal sealed class DebianSite : IDisposable
             archive_command = 'cp -p %p {Root}/spool/.%f && mv {Root}/spool/.%f {Root}/spool/%f'
             END
             {prepare}
-            """);
+            """
+        );
         _servers.Add(Production = new($"{Root}/live", Root));
         StartSource();
         Production.Sql("create table t (n int primary key, padding text)");
     }
 
     public void StartSource(string options = "") =>
-        Shell($"{Programs}/pg_ctl -D {Root}/live -l live.log -o '-c config_file={Config}/postgresql.conf {options}' start");
+        Shell(
+            $"{Programs}/pg_ctl -D {Root}/live -l live.log -o '-c config_file={Config}/postgresql.conf {options}' start"
+        );
 
     public string Shell(string script) => AsPostgres("sh", "-ec", $"cd {Root}\n{script}");
 
-    public Task<Ran> TryAsync(string verb, string[] options, TimeProvider? time = null) => CommandLineRun.OfAsync(
-        ["database", verb, "db", "--vault", $"{Root}/vault", .. options,
-            .. verb == "log" ? ["--spool", $"{Root}/spool"] : options.Contains("--programs") ? [] : (string[])["--programs", Programs]],
-        time: time,
-        environment: name => name == "HOLDFAST_PASSWORD" ? "secret" : null);
+    public Task<Ran> TryAsync(string verb, string[] options, TimeProvider? time = null) =>
+        CommandLineRun.OfAsync(
+            [
+                "database",
+                verb,
+                "db",
+                "--vault",
+                $"{Root}/vault",
+                .. options,
+                .. verb == "log" ? ["--spool", $"{Root}/spool"]
+                : options.Contains("--programs") ? []
+                : (string[])["--programs", Programs],
+            ],
+            time: time,
+            environment: name => name == "HOLDFAST_PASSWORD" ? "secret" : null
+        );
 
     public async Task<Ran> RunAsync(string verb, params string[] options)
     {
@@ -79,7 +100,10 @@ internal sealed class DebianSite : IDisposable
     public async Task RefusedAsync(string reason, string verb, params string[] options)
     {
         var ran = await TryAsync(verb, options);
-        Assert.True(ran.Exit == 4 && (ran.Out + ran.Error).Contains(reason, StringComparison.Ordinal), $"{verb}: {ran}");
+        Assert.True(
+            ran.Exit == 4 && (ran.Out + ran.Error).Contains(reason, StringComparison.Ordinal),
+            $"{verb}: {ran}"
+        );
     }
 
     public Task<Ran> BackUpAsync() => RunAsync("backup", "--data", Production.Data, "--json");
@@ -116,7 +140,8 @@ internal sealed class DebianSite : IDisposable
 
     public void Dispose()
     {
-        foreach (var server in _servers) server.Kill();
+        foreach (var server in _servers)
+            server.Kill();
         Directory.Delete(Root, recursive: true);
     }
 }

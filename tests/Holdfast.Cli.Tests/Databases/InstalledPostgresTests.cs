@@ -14,14 +14,16 @@ public sealed class InstalledPostgresTests : IDisposable
     [Fact]
     public async Task Symlinks_and_included_files_are_restored_without_any_file_of_the_source()
     {
-        await _site.CreateAsync($"""
+        await _site.CreateAsync(
+            $"""
             mkdir disk; mv live disk/data; ln -s disk/data live
             for d in base/5 pg_xact pg_wal; do mv live/$d disk/; ln -s {Root}/disk/$(basename $d) live/$d; done
             mkdir disk/space; ln -s disk/space space
             echo "work_mem = '7MB'" >disk/more.conf
             echo "INCLUDE '{Root}/disk/more.conf' # tuning" >config/conf.d/more.conf
             echo 'postgres # the only one' >config/admins; echo 'local all @admins trust' >config/pg_hba.conf
-            """);
+            """
+        );
         _site.Production.Sql($"create tablespace far location '{Root}/space'");
         _site.Production.Sql("insert into t values (1); create table u tablespace far as select 2 n");
         await _site.BackUpAsync();
@@ -70,24 +72,54 @@ public sealed class InstalledPostgresTests : IDisposable
             """
             create table parts (what text) partition by list (what);
             create table "Rest" partition of parts default; insert into parts values ('in a partition')
-            """, Name);
+            """,
+            Name
+        );
         // A crash leaves a temporary table in the catalog, as a session that is open during the backup does.
-        Assert.Throws<InvalidOperationException>(() => _site.Production.Sql($"""
-            create temp table x as select 1; insert into t values (1);
-            alter role postgres set statement_timeout = 1; alter role postgres set default_transaction_read_only = on;
-            commit; copy t to program '{DebianSite.Programs}/pg_ctl -D . -m immediate stop'
-            """));
+        Assert.Throws<InvalidOperationException>(() =>
+            _site.Production.Sql(
+                $"""
+                create temp table x as select 1; insert into t values (1);
+                alter role postgres set statement_timeout = 1; alter role postgres set default_transaction_read_only = on;
+                commit; copy t to program '{DebianSite.Programs}/pg_ctl -D . -m immediate stop'
+                """
+            )
+        );
         _site.Shell("timeout 120 sh -c 'while test -e live/postmaster.pid; do :; done'");
         _site.StartSource("-c autovacuum=off");
-        var first = JsonElement.Parse((await _site.BackUpAsync()).Out.Trim().Split('\n')[^1]).GetProperty("snapshot").GetString()!;
+        var first = JsonElement
+            .Parse((await _site.BackUpAsync()).Out.Trim().Split('\n')[^1])
+            .GetProperty("snapshot")
+            .GetString()!;
         await _site.BackUpAsync();
 
-        var verified = await _site.RunAsync("verify", "--base", first, "--immediate", "--scratch", Root, "--programs", $"{Root}/bin");
+        var verified = await _site.RunAsync(
+            "verify",
+            "--base",
+            first,
+            "--immediate",
+            "--scratch",
+            Root,
+            "--programs",
+            $"{Root}/bin"
+        );
         await _site.RunAsync("dump", Name, "--table", "par*", "--output", $"{Root}/dump", "--scratch", Root);
 
         Assert.Contains($"(checks: 1 skipped, 2 passed): base {first[..8]}", verified.Out, StringComparison.Ordinal);
         Assert.Contains("in a partition", File.ReadAllText($"{Root}/dump"), StringComparison.Ordinal);
-        await _site.RefusedAsync("typo", "dump", Name, "--table", "parts", "--table", "typo", "--output", $"{Root}/no", "--scratch", Root);
+        await _site.RefusedAsync(
+            "typo",
+            "dump",
+            Name,
+            "--table",
+            "parts",
+            "--table",
+            "typo",
+            "--output",
+            $"{Root}/no",
+            "--scratch",
+            Root
+        );
     }
 
     [Fact]
@@ -106,7 +138,9 @@ public sealed class InstalledPostgresTests : IDisposable
         var stuck = await _site.TryAsync("log", [], new TenMinutesLater());
 
         Assert.Equal((4, 0, 4), (nothingArrived.Exit, idle.Exit, stuck.Exit));
-        Assert.All([backup, nothingArrived, stuck], ran => Assert.Contains("WAL archiving is failing", ran.Error, StringComparison.Ordinal));
+        Assert.All([backup, nothingArrived, stuck], ran =>
+            Assert.Contains("WAL archiving is failing", ran.Error, StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -137,10 +171,16 @@ public sealed class InstalledPostgresTests : IDisposable
         await _site.BackUpAsync();
         _site.Production.Sql("insert into t select generate_series(1, 2000), repeat('x', 900)");
         _site.Production.Archive();
-        var segment = Directory.GetFiles($"{Root}/spool").Where(file => !Path.HasExtension(file)).Order(StringComparer.Ordinal).ToList()[^2];
+        var segment = Directory
+            .GetFiles($"{Root}/spool")
+            .Where(file => !Path.HasExtension(file))
+            .Order(StringComparer.Ordinal)
+            .ToList()[^2];
         var content = File.ReadAllBytes(segment);
-        if (wholePage) content.AsSpan(10 * 8192, 8192).Clear();
-        else content[content.AsSpan().IndexOf("xxxxxxxx"u8)] = 0;
+        if (wholePage)
+            content.AsSpan(10 * 8192, 8192).Clear();
+        else
+            content[content.AsSpan().IndexOf("xxxxxxxx"u8)] = 0;
         File.WriteAllBytes(segment, content);
         await _site.RunAsync("log");
 

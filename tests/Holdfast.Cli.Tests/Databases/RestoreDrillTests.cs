@@ -7,7 +7,15 @@ public sealed class RestoreDrillTests(ITestOutputHelper output) : IDisposable
 {
     private readonly DebianSite _site = new();
 
-    private enum Step { Commit, Ship, Base, Drill, Loss, Rewind }
+    private enum Step
+    {
+        Commit,
+        Ship,
+        Base,
+        Drill,
+        Loss,
+        Rewind,
+    }
 
     public static TheoryData<int> Seeds =>
         [.. Enumerable.Range(1, Environment.GetEnvironmentVariable("HOLDFAST_LONG") == "1" ? 8 : 1)];
@@ -24,8 +32,13 @@ public sealed class RestoreDrillTests(ITestOutputHelper output) : IDisposable
 
         var drill = await DrillAsync([1]);
         await _site.RefusedAsync("[database.is-copy]", "backup", "--data", drill.Data);
-        var archive = await CommandLineRun.OfAsync(
-            ["database", "archive", "--spool", $"{_site.Root}/spool", $"{drill.Data}/pg_wal/00000002.history"]);
+        var archive = await CommandLineRun.OfAsync([
+            "database",
+            "archive",
+            "--spool",
+            $"{_site.Root}/spool",
+            $"{drill.Data}/pg_wal/00000002.history",
+        ]);
         Assert.Contains("[database.is-copy]", archive.Error, StringComparison.Ordinal);
         Assert.Equal(pid, File.ReadAllText($"{_site.Root}/main.pid"));
 
@@ -50,7 +63,8 @@ public sealed class RestoreDrillTests(ITestOutputHelper output) : IDisposable
         var random = new Random(seed);
         Step[] steps = [.. Enum.GetValues<Step>(), .. random.GetItems(Enum.GetValues<Step>(), 6)];
         random.Shuffle(steps);
-        int[] live = [], stored = [];
+        int[] live = [],
+            stored = [];
         var next = 1;
         HashSet<int> timelines = [1];
         await _site.CreateAsync();
@@ -59,7 +73,8 @@ public sealed class RestoreDrillTests(ITestOutputHelper output) : IDisposable
         foreach (var step in steps.Append(Step.Loss))
         {
             output.WriteLine($"{step}: {live.Length} rows, {stored.Length} in the vault");
-            if (random.Next(3) > 0) Commit();
+            if (random.Next(3) > 0)
+                Commit();
             switch (step)
             {
                 case Step.Commit:
@@ -117,7 +132,10 @@ public sealed class RestoreDrillTests(ITestOutputHelper output) : IDisposable
     {
         var copy = await _site.RestoreAsync();
         Assert.Equal(expected, copy.Rows());
-        Assert.Equal($"{copy.Data}\noff\n0", copy.Sql("show data_directory; show archive_mode; show max_logical_replication_workers"));
+        Assert.Equal(
+            $"{copy.Data}\noff\n0",
+            copy.Sql("show data_directory; show archive_mode; show max_logical_replication_workers")
+        );
         copy.Sql("truncate t; insert into t values (-1)");
         copy.Archive();
         return copy;

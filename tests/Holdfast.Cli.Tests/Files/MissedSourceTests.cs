@@ -95,10 +95,18 @@ public sealed class MissedSourceTests : FileCommandTest
 
     [Fact]
     public Task A_missing_path_in_a_list_fails_even_when_empty_is_allowed() =>
-        FailsAsync("backup.incomplete", "backup", Data, "--allow-empty", "--files-from", Scratch.Write("list", Scratch["gone"]));
+        FailsAsync(
+            "backup.incomplete",
+            "backup",
+            Data,
+            "--allow-empty",
+            "--files-from",
+            Scratch.Write("list", Scratch["gone"])
+        );
 
     [Fact]
-    public Task An_image_of_size_zero_is_refused() => FailsAsync(Missed, "backup", "--image", Scratch.Write("disk", ""));
+    public Task An_image_of_size_zero_is_refused() =>
+        FailsAsync(Missed, "backup", "--image", Scratch.Write("disk", ""));
 
     [Fact]
     public async Task Empty_input_fails_and_the_post_command_is_told()
@@ -126,7 +134,17 @@ public sealed class MissedSourceTests : FileCommandTest
     {
         var dump = Scratch["dump"];
 
-        await SucceedsAsync("backup", "--pre-command", $"echo rows > {dump}", "--stdin-from-command", "--", "head", "-n", "1", dump);
+        await SucceedsAsync(
+            "backup",
+            "--pre-command",
+            $"echo rows > {dump}",
+            "--stdin-from-command",
+            "--",
+            "head",
+            "-n",
+            "1",
+            dump
+        );
 
         Assert.Equal("rows\n", Scratch.Restic("dump", "latest", "stdin"));
     }

@@ -53,9 +53,12 @@ public sealed class PathInputTests : FileCommandTest
 
         await SucceedsAsync(
             "backup",
-            "--files-from", Save("list", $"{Data}/Büro", $"{Data}/a"),
-            "--files-from-verbatim", Save("verbatim", verbatim),
-            "--exclude-file", Save("excludes", "# comment", "5€")
+            "--files-from",
+            Save("list", $"{Data}/Büro", $"{Data}/a"),
+            "--files-from-verbatim",
+            Save("verbatim", verbatim),
+            "--exclude-file",
+            Save("excludes", "# comment", "5€")
         );
         await SucceedsAsync("restore", $"latest:{Data}/", "--target", Scratch["out/"]);
 

@@ -33,7 +33,10 @@ public sealed class RestoreSafetyTests : FileCommandTest
     [Fact]
     public async Task Delete_keeps_more_skipped_files_than_a_snapshot_lists()
     {
-        var files = Enumerable.Range(0, 450).Select(n => Scratch.Write($"data/big/{n % 230}/{n}", "too large")).ToList();
+        var files = Enumerable
+            .Range(0, 450)
+            .Select(n => Scratch.Write($"data/big/{n % 230}/{n}", "too large"))
+            .ToList();
         await SucceedsAsync("backup", Data, "--exclude-larger-than", "5");
         files.ForEach(file => File.WriteAllText(file, ""));
         var extra = Scratch.Write("data/extra", "");

@@ -14,15 +14,29 @@ internal static class CommandReference
         var vaultOptions = VaultOptions(root);
         var page = new MarkdownPage("Command reference")
             .Add("`holdfast COMMAND --help` prints the same information.")
-            .Table(["Command", "Description"], root.Subcommands.Where(command => !command.Hidden).OrderBy(command => command.Name)
-                .Select(command => new[] { $"[`{command.Name}`](#holdfast-{command.Name})", MarkdownPage.Escape(command.Description) }))
-            .Add("## Global options").Table(Header, Options(root).Select(Row))
-            .Add("## Vault options").Table(Header, vaultOptions.Select(Row));
+            .Table(
+                ["Command", "Description"],
+                root.Subcommands.Where(command => !command.Hidden)
+                    .OrderBy(command => command.Name)
+                    .Select(command =>
+                        new[]
+                        {
+                            $"[`{command.Name}`](#holdfast-{command.Name})",
+                            MarkdownPage.Escape(command.Description),
+                        }
+                    )
+            )
+            .Add("## Global options")
+            .Table(Header, Options(root).Select(Row))
+            .Add("## Vault options")
+            .Table(Header, vaultOptions.Select(Row));
 
         foreach (var (path, command) in commands)
         {
-            page.Add($"{(root.Subcommands.Contains(command) ? "##" : "###")} {path}").Add(MarkdownPage.Escape(command.Description));
-            if (command.Aliases.Count > 0) page.Add($"Alias: {Names(command.Aliases)}.");
+            page.Add($"{(root.Subcommands.Contains(command) ? "##" : "###")} {path}")
+                .Add(MarkdownPage.Escape(command.Description));
+            if (command.Aliases.Count > 0)
+                page.Add($"Alias: {Names(command.Aliases)}.");
 
             var options = Options(command).ToList();
             if (vaultOptions.All(options.Contains))
@@ -31,9 +45,12 @@ internal static class CommandReference
                 options.RemoveAll(vaultOptions.Contains);
             }
 
-            var arguments = command.Arguments.Where(argument => !argument.Hidden).Select(argument => new Parameter($"`{argument.Name}`", argument.Description));
+            var arguments = command
+                .Arguments.Where(argument => !argument.Hidden)
+                .Select(argument => new Parameter($"`{argument.Name}`", argument.Description));
             page.Table(Header, arguments.Concat(options).Select(Row));
-            if (command is Verb verb) page.Add($"```sh\n{string.Join('\n', verb.Examples)}\n```");
+            if (command is Verb verb)
+                page.Add($"```sh\n{string.Join('\n', verb.Examples)}\n```");
         }
 
         return page.ToString();
@@ -41,16 +58,29 @@ internal static class CommandReference
 
     /// <summary>The options that every command on a vault repeats: those shared by two unrelated ones.</summary>
     private static List<Parameter> VaultOptions(RootCommand root) =>
-        [.. Options(root.Parse("vault unlock").CommandResult.Command).Intersect(Options(root.Parse("snapshots").CommandResult.Command))];
+        [
+            .. Options(root.Parse("vault unlock").CommandResult.Command)
+                .Intersect(Options(root.Parse("snapshots").CommandResult.Command)),
+        ];
 
     private static IEnumerable<(string Path, Command Command)> Visible(Command parent, string path) =>
-        parent.Subcommands.Where(command => !command.Hidden).OrderBy(command => command.Name)
-            .SelectMany(command => Visible(command, $"{path} {command.Name}").Prepend(($"{path} {command.Name}", command)));
+        parent
+            .Subcommands.Where(command => !command.Hidden)
+            .OrderBy(command => command.Name)
+            .SelectMany(command =>
+                Visible(command, $"{path} {command.Name}").Prepend(($"{path} {command.Name}", command))
+            );
 
     private static IEnumerable<Parameter> Options(Command command) =>
-        command.Options.Where(option => !option.Hidden).Select(option => new Parameter(
-            Names([$"{option.Name} {option.HelpName}".TrimEnd(), .. option.Aliases.Where(alias => alias.StartsWith('-'))]),
-            (option.Required ? "Required. " : "") + option.Description));
+        command
+            .Options.Where(option => !option.Hidden)
+            .Select(option => new Parameter(
+                Names([
+                    $"{option.Name} {option.HelpName}".TrimEnd(),
+                    .. option.Aliases.Where(alias => alias.StartsWith('-')),
+                ]),
+                (option.Required ? "Required. " : "") + option.Description
+            ));
 
     private static string Names(IEnumerable<string> names) => string.Join(", ", names.Select(name => $"`{name}`"));
 

@@ -8,71 +8,92 @@ namespace Holdfast.Cli.Tests.Reference;
 /// <summary>Describes the YAML keys. The defaults are those that the reader gives to a minimal role.</summary>
 internal static class ConfigurationReference
 {
-    private const string Minimal = "roles: { r: { resources: { p: { type: process, command: [x], probes: [{ tcp: 'a:1' }] } } } }";
+    private const string Minimal =
+        "roles: { r: { resources: { p: { type: process, command: [x], probes: [{ tcp: 'a:1' }] } } } }";
 
     public static string Generate()
     {
         var role = DeclarationReader.Read(Minimal, "minimal.yaml", nodes: null).Roles[0];
         var resource = role.Resources[0];
-        return new MarkdownPage("Configuration keys").Add("""
-            `holdfast apply -f FILE` reads YAML documents separated by `---`. A document holds `roles` (a map by name),
-            or has a `kind` (`Job`, `Calendar` or `Policy`) and a `name`. Unknown keys are refused.
-            `holdfast config check FILE` validates a file without a cluster.
+        return new MarkdownPage("Configuration keys")
+            .Add(
+                """
+                `holdfast apply -f FILE` reads YAML documents separated by `---`. A document holds `roles` (a map by name),
+                or has a `kind` (`Job`, `Calendar` or `Policy`) and a `name`. Unknown keys are refused.
+                `holdfast config check FILE` validates a file without a cluster.
 
-            A duration is a number and a unit: `250ms`, `30s`, `5m`, `1h`, `2d`.
-            """).Add(Role(role)).Add(Resource(resource)).Add(Probe(resource.Probes[0])).Add(Jobs).Add(Policies).ToString();
+                A duration is a number and a unit: `250ms`, `30s`, `5m`, `1h`, `2d`.
+                """
+            )
+            .Add(Role(role))
+            .Add(Resource(resource))
+            .Add(Probe(resource.Probes[0]))
+            .Add(Jobs)
+            .Add(Policies)
+            .ToString();
     }
 
     private const string Header = "| Key | Description | Default |\n| --- | --- | --- |";
 
-    private static string Role(RoleSpec role) => $"""
-        ## Role
+    private static string Role(RoleSpec role) =>
+        $"""
+            ## Role
 
-        {Header}
-        | `resources` | The role's resources, as a map by name. | none |
-        | `mode` | `single`, or `everywhere` to run on every possible owner. | `{PolicyText.Format(role.Mode)}` |
-        | `desired` | `online` or `offline`. | `{PolicyText.Format(role.Desired)}` |
-        | `possible-owners` | Nodes that may own the role. | all members |
-        | `preferred-owners` | Preferred nodes, best first. | none |
-        | `affinity` | Roles to run with: `[db]` is required, `[prefer db]` is a preference. | none |
-        | `anti-affinity` | Roles to stay apart from, in the same form. | none |
-        | `failback` | `never`, `at-once` (alias `immediate`), `window 02:00-04:00` (UTC), `when-idle` or `ask` (alias `manual`). | `{PolicyText.Format(role.Failback)}` |
-        | `restarts` | Restarts on one node before the role fails over. | `{PolicyText.Format(role.Restarts)}` |
-        | `failovers` | Failovers for resource failures before the role is failed. | `{PolicyText.Format(role.Failovers)}` |
-        | `quarantine` | Delay before a failed role is retried (1m to 30d), `until-started`, or [`default`](../guides/timing-and-fencing.md#restarts-and-retries). | `{PolicyText.FormatQuarantine(role)}` |
-        | `start-tier` | Lower tiers are online before higher ones start (0 to 1000). | {role.StartTier} |
-        | `priority` | Higher starts first within a tier and wins anti-affinity (-1000 to 1000). | {role.Priority} |
-        | `weight` | The role's load when roles are balanced (0 to 1000). | {role.Weight} |
-        """;
+            {Header}
+            | `resources` | The role's resources, as a map by name. | none |
+            | `mode` | `single`, or `everywhere` to run on every possible owner. | `{PolicyText.Format(role.Mode)}` |
+            | `desired` | `online` or `offline`. | `{PolicyText.Format(role.Desired)}` |
+            | `possible-owners` | Nodes that may own the role. | all members |
+            | `preferred-owners` | Preferred nodes, best first. | none |
+            | `affinity` | Roles to run with: `[db]` is required, `[prefer db]` is a preference. | none |
+            | `anti-affinity` | Roles to stay apart from, in the same form. | none |
+            | `failback` | `never`, `at-once` (alias `immediate`), `window 02:00-04:00` (UTC), `when-idle` or `ask` (alias `manual`). | `{PolicyText.Format(
+                role.Failback
+            )}` |
+            | `restarts` | Restarts on one node before the role fails over. | `{PolicyText.Format(role.Restarts)}` |
+            | `failovers` | Failovers for resource failures before the role is failed. | `{PolicyText.Format(
+                role.Failovers
+            )}` |
+            | `quarantine` | Delay before a failed role is retried (1m to 30d), `until-started`, or [`default`](../guides/timing-and-fencing.md#restarts-and-retries). | `{PolicyText.FormatQuarantine(
+                role
+            )}` |
+            | `start-tier` | Lower tiers are online before higher ones start (0 to 1000). | {role.StartTier} |
+            | `priority` | Higher starts first within a tier and wins anti-affinity (-1000 to 1000). | {role.Priority} |
+            | `weight` | The role's load when roles are balanced (0 to 1000). | {role.Weight} |
+            """;
 
-    private static string Resource(ResourceSpec resource) => $"""
-        ## Resource
+    private static string Resource(ResourceSpec resource) =>
+        $"""
+            ## Resource
 
-        {Header}
-        | `type` | A [resource type](resource-types.md), which defines the other keys. | required |
-        | `depends-on` | Resources of the role that start before this one and stop after it. | none |
-        | `probes` | A list of health [probes](#probe). | none |
-        | `idle` | A probe that passes while the resource is unused, for `failback: when-idle`. | none |
-        | `critical` | With `false`, a failure of this resource does not fail or move the role. | `true` |
-        | `start-timeout` | Time to come online (100ms to 1d). | `{Durations.Format(resource.StartTimeout)}` |
-        | `stop-timeout` | Time to stop before it is killed (100ms to 1d). | `{Durations.Format(resource.StopTimeout)}` |
-        | `desired` | `online` or `offline`. | `{PolicyText.Format(resource.Desired)}` |
-        """;
+            {Header}
+            | `type` | A [resource type](resource-types.md), which defines the other keys. | required |
+            | `depends-on` | Resources of the role that start before this one and stop after it. | none |
+            | `probes` | A list of health [probes](#probe). | none |
+            | `idle` | A probe that passes while the resource is unused, for `failback: when-idle`. | none |
+            | `critical` | With `false`, a failure of this resource does not fail or move the role. | `true` |
+            | `start-timeout` | Time to come online (100ms to 1d). | `{Durations.Format(resource.StartTimeout)}` |
+            | `stop-timeout` | Time to stop before it is killed (100ms to 1d). | `{Durations.Format(
+                resource.StopTimeout
+            )}` |
+            | `desired` | `online` or `offline`. | `{PolicyText.Format(resource.Desired)}` |
+            """;
 
-    private static string Probe(ProbeSpec probe) => $"""
-        ## Probe
+    private static string Probe(ProbeSpec probe) =>
+        $"""
+            ## Probe
 
-        A probe has exactly one of the first three keys.
+            A probe has exactly one of the first three keys.
 
-        {Header}
-        | `tcp` | `HOST:PORT` must accept a connection. | |
-        | `http` | A GET of this URL must return a status from 200 to 399. | |
-        | `command` | This command, run as the resource's user, must exit with 0. | |
-        | `for` | `liveness` (failure restarts the resource), `readiness` (gates the start) or `both`. | `both` |
-        | `interval` | Pause between probes (20ms to 1h). | `{Durations.Format(probe.Interval)}` |
-        | `timeout` | Time for one answer (20ms to 10m). | `{Durations.Format(probe.Timeout)}` |
-        | `threshold` | Consecutive failures before the probe counts as failed. | {probe.Threshold} |
-        """;
+            {Header}
+            | `tcp` | `HOST:PORT` must accept a connection. | |
+            | `http` | A GET of this URL must return a status from 200 to 399. | |
+            | `command` | This command, run as the resource's user, must exit with 0. | |
+            | `for` | `liveness` (failure restarts the resource), `readiness` (gates the start) or `both`. | `both` |
+            | `interval` | Pause between probes (20ms to 1h). | `{Durations.Format(probe.Interval)}` |
+            | `timeout` | Time for one answer (20ms to 10m). | `{Durations.Format(probe.Timeout)}` |
+            | `threshold` | Consecutive failures before the probe counts as failed. | {probe.Threshold} |
+            """;
 
     private const string Jobs = $"""
         ## Job
@@ -92,45 +113,46 @@ internal static class ConfigurationReference
         | `except` | Days to exclude. | none |
         """;
 
-    private static string Policies => $"""
-        ## Policy
+    private static string Policies =>
+        $"""
+            ## Policy
 
-        See [backup policies](../guides/backup-policies.md). The name has at most {Policy.LongestName} characters.
+            See [backup policies](../guides/backup-policies.md). The name has at most {Policy.LongestName} characters.
 
-        {Header}
-        | `items` (or `things`) | A list of [protected items](#protected-item). | required |
-        | `vaults` | Registered vaults. Each receives every item. | required |
-        | `schedule` | A job schedule, or a map: `when`, `preferred`, `required` and a job's scheduling keys. | required |
-        | `user` | The account that the jobs run as. | `nobody` |
-        | `retention` | A map: `keep` (as in a prune job), `when` (default weekly), `delay` (undo period). | keep all |
-        | `verification` | See [verification](#verification). | none |
-        | `rpo` | Recovery point objective: the maximum age of the newest snapshot. | none |
-        | `rto` | Recovery time objective. | none |
-        | `alert-channels` | Channels for this policy's alerts. | those of the alert rules |
-        | `description` | Free text. | none |
-        | `suspended` | With `true`, the policy's jobs stay offline. | `false` |
-        | `revision` | Refuse the change if the stored policy has another revision. | none |
+            {Header}
+            | `items` (or `things`) | A list of [protected items](#protected-item). | required |
+            | `vaults` | Registered vaults. Each receives every item. | required |
+            | `schedule` | A job schedule, or a map: `when`, `preferred`, `required` and a job's scheduling keys. | required |
+            | `user` | The account that the jobs run as. | `nobody` |
+            | `retention` | A map: `keep` (as in a prune job), `when` (default weekly), `delay` (undo period). | keep all |
+            | `verification` | See [verification](#verification). | none |
+            | `rpo` | Recovery point objective: the maximum age of the newest snapshot. | none |
+            | `rto` | Recovery time objective. | none |
+            | `alert-channels` | Channels for this policy's alerts. | those of the alert rules |
+            | `description` | Free text. | none |
+            | `suspended` | With `true`, the policy's jobs stay offline. | `false` |
+            | `revision` | Refuse the change if the stored policy has another revision. | none |
 
-        ### Protected item
+            ### Protected item
 
-        {Header}
-        | `tree`, `image` | The absolute path of a directory, or of a device or image file. | |
-        | `volume`, `shared-volume`, `database` | A name from the inventory; `*` and `?` are wildcards. | |
-        | `node` | The node, or a pattern. On its own it protects the whole node. | every node that has the item |
-        | `with` | The role that the item moves with. | none |
-        | `exclude` | Patterns to exclude. | none |
-        | `allow-empty` | `on` accepts a source that has become empty, is fully excluded or is only a symlink. | `off` |
-        | `file-systems` | Match only volumes with these file systems. | any |
-        | `server` | For a database outside the inventory: `engine`, `data`, `spool`, `user`, `socket`. | none |
+            {Header}
+            | `tree`, `image` | The absolute path of a directory, or of a device or image file. | |
+            | `volume`, `shared-volume`, `database` | A name from the inventory; `*` and `?` are wildcards. | |
+            | `node` | The node, or a pattern. On its own it protects the whole node. | every node that has the item |
+            | `with` | The role that the item moves with. | none |
+            | `exclude` | Patterns to exclude. | none |
+            | `allow-empty` | `on` accepts a source that has become empty, is fully excluded or is only a symlink. | `off` |
+            | `file-systems` | Match only volumes with these file systems. | any |
+            | `server` | For a database outside the inventory: `engine`, `data`, `spool`, `user`, `socket`. | none |
 
-        ### Verification
+            ### Verification
 
-        {Header}
-        | `check` | Schedule of vault checks. | never |
-        | `read` | Data that a check reads: `10%`, `50G` or `1/7`. | metadata only |
-        | `verify` (or `proof`) | Schedule of test restores. | never |
-        | `scratch` | Directory for test restores. | required with `verify` |
-        | `sample` | Amount to restore, such as `500M`. | everything |
-        | `max-age` | Maximum age of the last successful test restore. | none |
-        """;
+            {Header}
+            | `check` | Schedule of vault checks. | never |
+            | `read` | Data that a check reads: `10%`, `50G` or `1/7`. | metadata only |
+            | `verify` (or `proof`) | Schedule of test restores. | never |
+            | `scratch` | Directory for test restores. | required with `verify` |
+            | `sample` | Amount to restore, such as `500M`. | everything |
+            | `max-age` | Maximum age of the last successful test restore. | none |
+            """;
 }

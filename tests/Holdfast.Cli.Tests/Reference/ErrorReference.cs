@@ -7,25 +7,43 @@ namespace Holdfast.Cli.Tests.Reference;
 internal static partial class ErrorReference
 {
     private const string Hole = @"\{(?>[^{}]+|(?<open>\{)|(?<-open>\}))*(?(open)(?!))\}";
-    private const string Creation = @"ErrorKind\.(?<kind>\w+),|(?<usage>new UsageException)\(|ResourceFailure\.Of\(|\.AsEffectOf\(";
+    private const string Creation =
+        @"ErrorKind\.(?<kind>\w+),|(?<usage>new UsageException)\(|ResourceFailure\.Of\(|\.AsEffectOf\(";
     private const string Code = "\"(?<code>[a-z][a-z0-9.-]*[a-z0-9])\"|(?<constant>[A-Z]\\w+)";
     private const string Message = $"\\$?\"(?<message>(?>\\\\.|{Hole}|[^\"\\n])*)\"(?<continued>\\s*\\+)?";
 
-    public static string Generate() => new MarkdownPage("Error codes")
-        .Add("""
-            Codes are stable; messages may change. The CLI prints the code in brackets at the end of an error, and
-            `--json` and the REST API return it as `code`. See also the [exit codes](../exit-codes.md).
+    public static string Generate() =>
+        new MarkdownPage("Error codes")
+            .Add(
+                """
+                Codes are stable; messages may change. The CLI prints the code in brackets at the end of an error, and
+                `--json` and the REST API return it as `code`. See also the [exit codes](../exit-codes.md).
 
-            The table shows one message per code, with `…` for the variable parts. It omits codes that are assembled
-            at run time, such as `KIND.not-found` (exit 3), `KIND.changed` (someone else saved first, exit 4) and the
-            `check.*` findings of `vault check`.
-            """)
-        .Table(["Code", "Exit", "Message"], Errors().GroupBy(error => error.Code).OrderBy(group => group.Key, StringComparer.Ordinal).Select(group => new[]
-        {
-            $"`{group.Key}`",
-            string.Join(", ", group.Select(error => error.Exit).Distinct().Order()),
-            MarkdownPage.Escape(group.Select(error => error.Message).FirstOrDefault(message => message.Any(char.IsLetter)) ?? "…"),
-        })).ToString();
+                The table shows one message per code, with `…` for the variable parts. It omits codes that are assembled
+                at run time, such as `KIND.not-found` (exit 3), `KIND.changed` (someone else saved first, exit 4) and the
+                `check.*` findings of `vault check`.
+                """
+            )
+            .Table(
+                ["Code", "Exit", "Message"],
+                Errors()
+                    .GroupBy(error => error.Code)
+                    .OrderBy(group => group.Key, StringComparer.Ordinal)
+                    .Select(group =>
+                        new[]
+                        {
+                            $"`{group.Key}`",
+                            string.Join(", ", group.Select(error => error.Exit).Distinct().Order()),
+                            MarkdownPage.Escape(
+                                group
+                                    .Select(error => error.Message)
+                                    .FirstOrDefault(message => message.Any(char.IsLetter))
+                                    ?? "…"
+                            ),
+                        }
+                    )
+            )
+            .ToString();
 
     public static IEnumerable<(string Code, int Exit, string Message)> Errors()
     {
@@ -33,14 +51,22 @@ internal static partial class ErrorReference
         {
             foreach (var groups in Error().Matches(source).Select(match => match.Groups))
             {
-                var name = groups["code"].Success ? groups["code"].Value : Regex.Match(source, $"const string {groups["constant"]} = \"(.+?)\"").Groups[1].Value;
-                if (name.Length == 0) continue;
+                var name = groups["code"].Success
+                    ? groups["code"].Value
+                    : Regex.Match(source, $"const string {groups["constant"]} = \"(.+?)\"").Groups[1].Value;
+                if (name.Length == 0)
+                    continue;
 
-                var error = groups["usage"].Success ? new UsageException(name, "")
+                var error =
+                    groups["usage"].Success ? new UsageException(name, "")
                     : name == "wait.timed-out" ? new WaitTimeoutException("", "")
-                    : groups["kind"].Success ? new HoldfastException(Enum.Parse<ErrorKind>(groups["kind"].Value), name, "")
+                    : groups["kind"].Success
+                        ? new HoldfastException(Enum.Parse<ErrorKind>(groups["kind"].Value), name, "")
                     : Agent.Resources.ResourceFailure.Of(name, "");
-                var message = Interpolation().Replace(groups["message"].Value, "…").Replace("\\\"", "\"").Replace("\\n", " ");
+                var message = Interpolation()
+                    .Replace(groups["message"].Value, "…")
+                    .Replace("\\\"", "\"")
+                    .Replace("\\n", " ");
                 yield return (error.Code, (int)ExitCodes.Of(error), message + (groups["continued"].Success ? "…" : ""));
             }
         }

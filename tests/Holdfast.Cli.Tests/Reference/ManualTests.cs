@@ -14,24 +14,35 @@ public sealed partial class ManualTests
     {
         var pages = Pages("docs").Concat(Pages("bench")).Concat(Directory.EnumerateFiles(Repository.Root, "*.md"));
 
-        AssertNone(from page in pages
+        AssertNone(
+            from page in pages
             from link in Link().Matches(File.ReadAllText(page))
-            let file = link.Groups["file"].Length == 0 ? page : Path.GetFullPath(link.Groups["file"].Value, Path.GetDirectoryName(page)!)
-            where !Path.Exists(file) || (link.Groups["anchor"].Success && !Anchors(file).Contains(link.Groups["anchor"].Value))
-            select $"{page}: {link}");
+            let file = link.Groups["file"].Length == 0
+                ? page
+                : Path.GetFullPath(link.Groups["file"].Value, Path.GetDirectoryName(page)!)
+            where
+                !Path.Exists(file)
+                || (link.Groups["anchor"].Success && !Anchors(file).Contains(link.Groups["anchor"].Value))
+            select $"{page}: {link}"
+        );
     }
 
     [Fact]
     public void Every_command_in_a_guide_parses()
     {
         var root = HoldfastCommandLine.Build();
-        var commands = Blocks("sh").SelectMany(block => Command().Matches(block.Replace("\\\n", " "))).Select(match => match.Groups["arguments"].Value).ToList();
+        var commands = Blocks("sh")
+            .SelectMany(block => Command().Matches(block.Replace("\\\n", " ")))
+            .Select(match => match.Groups["arguments"].Value)
+            .ToList();
 
         Assert.NotEmpty(commands);
-        AssertNone(from command in commands
+        AssertNone(
+            from command in commands
             let error = UsageErrors.Of(root.Parse(CommandWords.Split(command)))
             where error is not null
-            select $"holdfast {command}: {error.Message}");
+            select $"holdfast {command}: {error.Message}"
+        );
     }
 
     [Fact]
@@ -42,7 +53,8 @@ public sealed partial class ManualTests
         foreach (var example in examples)
         {
             var check = await CommandLineRun.OfAsync(["config", "check", "-"], example);
-            if (check.Exit != 0) problems.Add(example + check.Error);
+            if (check.Exit != 0)
+                problems.Add(example + check.Error);
         }
 
         Assert.NotEmpty(examples);
@@ -55,7 +67,8 @@ public sealed partial class ManualTests
         Assert.True(text.Length == 0, text);
     }
 
-    private static IEnumerable<string> Pages(string directory) => Directory.EnumerateFiles(Path.Combine(Repository.Root, directory), "*.md", SearchOption.AllDirectories);
+    private static IEnumerable<string> Pages(string directory) =>
+        Directory.EnumerateFiles(Path.Combine(Repository.Root, directory), "*.md", SearchOption.AllDirectories);
 
     private static IEnumerable<string> Blocks(string language) =>
         from guide in Guides
@@ -64,15 +77,23 @@ public sealed partial class ManualTests
         select block.Groups["body"].Value.Replace("\n" + block.Groups["indent"].Value, "\n");
 
     private static IEnumerable<string> Anchors(string page) =>
-        File.ReadLines(page).Where(line => line.StartsWith('#')).Select(line => Punctuation().Replace(line, "").Trim().Replace(' ', '-').ToLowerInvariant());
+        File.ReadLines(page)
+            .Where(line => line.StartsWith('#'))
+            .Select(line => Punctuation().Replace(line, "").Trim().Replace(' ', '-').ToLowerInvariant());
 
     [GeneratedRegex(@"\]\((?<file>[^):#\s]*)(#(?<anchor>[^)]+))?\)")]
     private static partial Regex Link();
 
-    [GeneratedRegex(@"^(?<indent> *)```(?<language>\w*)(?<body>\n.*?)```", RegexOptions.Multiline | RegexOptions.Singleline)]
+    [GeneratedRegex(
+        @"^(?<indent> *)```(?<language>\w*)(?<body>\n.*?)```",
+        RegexOptions.Multiline | RegexOptions.Singleline
+    )]
     private static partial Regex Block();
 
-    [GeneratedRegex("""(^|\| )(sudo (-u \w+ |-E )*)?holdfast (?<arguments>('[^']*'|"[^"]*"|[^|<>&;#\n])+)""", RegexOptions.Multiline)]
+    [GeneratedRegex(
+        """(^|\| )(sudo (-u \w+ |-E )*)?holdfast (?<arguments>('[^']*'|"[^"]*"|[^|<>&;#\n])+)""",
+        RegexOptions.Multiline
+    )]
     private static partial Regex Command();
 
     [GeneratedRegex("^(roles|kind):", RegexOptions.Multiline)]

@@ -21,9 +21,11 @@ internal sealed class MarkdownPage(string title)
     }
 
     /// <summary>Escapes plain text, such as a help string.</summary>
-    public static string Escape(string? text) => (text ?? "").Replace("*", @"\*").Replace("<", @"\<").Replace("$", @"\$").ReplaceLineEndings(" ");
+    public static string Escape(string? text) =>
+        (text ?? "").Replace("*", @"\*").Replace("<", @"\<").Replace("$", @"\$").ReplaceLineEndings(" ");
 
     public override string ToString() => _text.ToString();
 
-    private static string Row(IEnumerable<string> cells) => $"| {string.Join(" | ", cells.Select(cell => cell.Replace("|", @"\|")))} |";
+    private static string Row(IEnumerable<string> cells) =>
+        $"| {string.Join(" | ", cells.Select(cell => cell.Replace("|", @"\|")))} |";
 }

@@ -7,7 +7,8 @@ internal static partial class ProductSource
 {
     public static IReadOnlyList<string> Files { get; } =
     [
-        .. Directory.EnumerateDirectories(Path.Combine(Repository.Root, "src"), "Holdfast*")
+        .. Directory
+            .EnumerateDirectories(Path.Combine(Repository.Root, "src"), "Holdfast*")
             .SelectMany(project => Directory.EnumerateFiles(project, "*.cs", SearchOption.AllDirectories))
             .Where(file => !Path.GetRelativePath(Repository.Root, file).Contains("/obj/"))
             .Order(StringComparer.Ordinal)
@@ -19,7 +20,11 @@ internal static partial class ProductSource
     public static IEnumerable<string> YamlKeys() => Find(YamlKey(), Files.Where(text => text.Contains("YamlFields")));
 
     private static IEnumerable<string> Find(Regex pattern, IEnumerable<string> files) =>
-        files.SelectMany(text => pattern.Matches(text)).SelectMany(match => match.Groups["name"].Captures).Select(name => name.Value).Distinct();
+        files
+            .SelectMany(text => pattern.Matches(text))
+            .SelectMany(match => match.Groups["name"].Captures)
+            .Select(name => name.Value)
+            .Distinct();
 
     [GeneratedRegex(@"^ *//[^\n]*|^#if HOLDFAST_.*?^#endif", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex CommentOrTestBuild();
@@ -27,6 +32,8 @@ internal static partial class ProductSource
     [GeneratedRegex("\"(?<name>(HOLDFAST|RESTIC|AWS)_[A-Z_]+)[\"=]")]
     private static partial Regex Variable();
 
-    [GeneratedRegex("""(\.Take\w*\(|\w\((fields|placement|inner), )"(?<name>[a-z-]+)"(, (alias: )?"(?<name>[a-z-]+)")?""")]
+    [GeneratedRegex(
+        """(\.Take\w*\(|\w\((fields|placement|inner), )"(?<name>[a-z-]+)"(, (alias: )?"(?<name>[a-z-]+)")?"""
+    )]
     private static partial Regex YamlKey();
 }

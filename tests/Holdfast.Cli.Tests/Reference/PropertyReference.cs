@@ -11,13 +11,19 @@ internal static class PropertyReference
 
     public static string GenerateResourceTypes()
     {
-        var page = new MarkdownPage("Resource types").Add("""
+        var page = new MarkdownPage("Resource types").Add(
+            """
             Every resource also accepts the [common keys](configuration.md#resource). The last column shows whether
             changing the key restarts the resource. The `job` type is described under [job kinds](job-kinds.md).
-            """);
+            """
+        );
         foreach (var type in ResourceTypes.All.Where(type => type.Name != JobRoles.ResourceType))
         {
-            page.Add($"## {type.Name}").Table([.. Header, "Restarts"], type.Properties.Select(string[] (rule) => [.. Row(rule), rule.InPlace ? "no" : "yes"]));
+            page.Add($"## {type.Name}")
+                .Table(
+                    [.. Header, "Restarts"],
+                    type.Properties.Select(string[] (rule) => [.. Row(rule), rule.InPlace ? "no" : "yes"])
+                );
         }
 
         return page.ToString();
@@ -25,19 +31,36 @@ internal static class PropertyReference
 
     public static string GenerateJobKinds()
     {
-        var rules = ResourceTypes.Require(JobRoles.ResourceType).Properties.ToLookup(rule => JobProperties.IsSomeKinds(rule.Name));
-        var page = new MarkdownPage("Job kinds").Add("""
-            A job is a [`kind: Job` document](configuration.md#job), and `run` selects its kind. A key that does not
-            apply to that kind is refused. Changes take effect with the next run.
-            """).Add("## All kinds").Table(Header, rules[false].Select(Row));
+        var rules = ResourceTypes
+            .Require(JobRoles.ResourceType)
+            .Properties.ToLookup(rule => JobProperties.IsSomeKinds(rule.Name));
+        var page = new MarkdownPage("Job kinds")
+            .Add(
+                """
+                A job is a [`kind: Job` document](configuration.md#job), and `run` selects its kind. A key that does not
+                apply to that kind is refused. Changes take effect with the next run.
+                """
+            )
+            .Add("## All kinds")
+            .Table(Header, rules[false].Select(Row));
         foreach (var kind in Enum.GetValues<JobKind>())
         {
-            page.Add($"## {kind.ToString().ToLowerInvariant()}").Table(Header, rules[true].Where(rule => JobProperties.IsOf(kind, rule.Name)).Select(Row));
+            page.Add($"## {kind.ToString().ToLowerInvariant()}")
+                .Table(Header, rules[true].Where(rule => JobProperties.IsOf(kind, rule.Name)).Select(Row));
         }
 
         return page.ToString();
     }
 
     private static string[] Row(PropertyRule rule) =>
-        [$"`{rule.Name}`", rule.Shape switch { PropertyShape.Text => "scalar", PropertyShape.Map => "map", _ => "list" }, (rule.Required ? "Required. " : "") + MarkdownPage.Escape(rule.Help)];
+        [
+            $"`{rule.Name}`",
+            rule.Shape switch
+            {
+                PropertyShape.Text => "scalar",
+                PropertyShape.Map => "map",
+                _ => "list",
+            },
+            (rule.Required ? "Required. " : "") + MarkdownPage.Escape(rule.Help),
+        ];
 }

@@ -21,14 +21,19 @@ public sealed class ReferenceTests
         var output = Directory.CreateDirectory(Path.Combine(Repository.Root, "artifacts", "reference"));
         File.WriteAllText(Path.Combine(output.FullName, page), generated);
 
-        Assert.True(generated == Read(page), $"{page} is out of date. Run: cp artifacts/reference/*.md docs/reference/");
+        Assert.True(
+            generated == Read(page),
+            $"{page} is out of date. Run: cp artifacts/reference/*.md docs/reference/"
+        );
     }
 
     [Fact]
-    public void Every_YAML_key_is_documented() => AssertDocumented(ProductSource.YamlKeys(), ConfigurationReference.Generate());
+    public void Every_YAML_key_is_documented() =>
+        AssertDocumented(ProductSource.YamlKeys(), ConfigurationReference.Generate());
 
     [Fact]
-    public void Every_environment_variable_is_documented() => AssertDocumented(ProductSource.EnvironmentVariables(), Read("environment.md"));
+    public void Every_environment_variable_is_documented() =>
+        AssertDocumented(ProductSource.EnvironmentVariables(), Read("environment.md"));
 
     private static void AssertDocumented(IEnumerable<string> names, string page)
     {
@@ -38,5 +43,6 @@ public sealed class ReferenceTests
         Assert.False(documented.Contains(false), $"Not documented: {string.Join(", ", documented[false])}");
     }
 
-    private static string Read(string page) => File.ReadAllText(Path.Combine(Repository.Root, "docs", "reference", page));
+    private static string Read(string page) =>
+        File.ReadAllText(Path.Combine(Repository.Root, "docs", "reference", page));
 }

@@ -44,7 +44,10 @@ public sealed class ClusterStopTests
         var lost = Stopped(Running).Lost("c");
 
         Assert.Equal(PlacementPhase.Released, lost.Decided("db").Phase);
-        Assert.Equal("unconfirmed-end", lost.Role("db", db => db with { NeedsConfirmedEnd = true }).WaitingOf("db").Rule);
+        Assert.Equal(
+            "unconfirmed-end",
+            lost.Role("db", db => db with { NeedsConfirmedEnd = true }).WaitingOf("db").Rule
+        );
     }
 
     [Fact]
@@ -56,11 +59,16 @@ public sealed class ClusterStopTests
         one.StaysAsItIs("db");
         Assert.Equal(ChangeKind.Stop, two.Decided("db").Kind);
         Assert.Equal(ChangeKind.Stop, one.Lost("b").Planned().Decided("db").Kind);
-        var left = one.Lost("b").Lease("a", lease => lease with { State = Cluster.Leases.LeaseState.Ended }).Observed("a");
+        var left = one.Lost("b")
+            .Lease("a", lease => lease with { State = Cluster.Leases.LeaseState.Ended })
+            .Observed("a");
         left.After(TimeSpan.FromSeconds(10), "c").Planned().StaysAsItIs("db");
         two.After(TimeSpan.FromMinutes(2), "a", "b", "c").StaysAsItIs("db");
     }
 
     private static Scene Stopped(Scene scene, bool stopped = true) =>
-        scene with { View = scene.View with { Settings = scene.View.Settings! with { Stopped = stopped } } };
+        scene with
+        {
+            View = scene.View with { Settings = scene.View.Settings! with { Stopped = stopped } },
+        };
 }

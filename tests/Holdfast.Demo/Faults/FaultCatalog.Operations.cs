@@ -11,14 +11,19 @@ internal static partial class FaultCatalog
         [
             Shutdown("orderly-shutdown", "all nodes are shut down one after the other, then started", StopInTurnAsync),
             Shutdown("simultaneous-shutdown", "all nodes are shut down at once, then started", StopAtOnceAsync),
-            Shutdown("cluster-stop", "cluster stop, a shutdown and start of all nodes, cluster start", StopClusterAsync) with
+            Shutdown(
+                "cluster-stop",
+                "cluster stop, a shutdown and start of all nodes, cluster start",
+                StopClusterAsync
+            ) with
             {
                 Await = async (site, _) => await site.Cluster.CommandAsync(await site.AnyAsync(), "cluster", "start"),
             },
             new Fault
             {
                 Name = "ifdown-move",
-                Summary = "ifdown and, 0.6 s later, ifup of the active node's service interface; then the roles are moved",
+                Summary =
+                    "ifdown and, 0.6 s later, ifup of the active node's service interface; then the roles are moved",
                 Shape = ClusterShape.TwoNetworks,
                 IsWaitedFor = true,
                 Strike = async (_, owner) =>
@@ -27,7 +32,8 @@ internal static partial class FaultCatalog
                     return BootClock.Now;
                 },
                 Hold = For(0.6),
-                Lift = (_, owner) => ShellAsync(owner, $"ip addr add {owner.SecondAddress}/24 dev eth1; ip link set eth1 up"),
+                Lift = (_, owner) =>
+                    ShellAsync(owner, $"ip addr add {owner.SecondAddress}/24 dev eth1; ip link set eth1 up"),
                 Await = async (site, owner) =>
                 {
                     await site.SettleAsync(on: site.Cluster.Hosts.First(host => host != owner));
@@ -44,7 +50,10 @@ internal static partial class FaultCatalog
                 Prepare = For(30), // Until the standby agents have started.
                 Strike = (_, _) => Task.FromResult(BootClock.Now),
                 Hold = (site, _) => Task.WhenAll(site.Cluster.Hosts.Select(RequireLowCostAsync)),
-                Expectation = Expectation.NoOutage with { Text = "a node uses at most 5 % of a core and writes at most 10 GB a day" },
+                Expectation = Expectation.NoOutage with
+                {
+                    Text = "a node uses at most 5 % of a core and writes at most 10 GB a day",
+                },
             },
         ];
 
@@ -93,7 +102,8 @@ internal static partial class FaultCatalog
     private static async Task RequireLowCostAsync(LabHost host)
     {
         var cost = await IdleCost.MeasureAsync(host, TimeSpan.FromSeconds(30));
-        var text = $"{host.Name} uses {cost.CorePercent:0.0} % of a core and writes {cost.GigabytesPerDay:0.0} GB a day";
+        var text =
+            $"{host.Name} uses {cost.CorePercent:0.0} % of a core and writes {cost.GigabytesPerDay:0.0} GB a day";
         if (cost.CorePercent > 5 || cost.GigabytesPerDay > 10)
             throw new InvalidOperationException(text);
         await Console.Error.WriteLineAsync(text);

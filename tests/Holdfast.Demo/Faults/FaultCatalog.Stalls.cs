@@ -17,7 +17,12 @@ internal static partial class FaultCatalog
                 Name = "busy-database-cable-pull",
             },
             StoreStall("store-stall", "all etcd members", host => host.StallStore(), host => host.ResumeStore()),
-            StoreStall("store-disk-stall", "all state disks", host => host.StallStateDisk(), host => host.ResumeStateDisk()),
+            StoreStall(
+                "store-disk-stall",
+                "all state disks",
+                host => host.StallStateDisk(),
+                host => host.ResumeStateDisk()
+            ),
             new Fault
             {
                 Name = "owner-pause",
@@ -39,7 +44,8 @@ internal static partial class FaultCatalog
             },
             Silence("cluster-network-silence", 10) with
             {
-                Summary = "the cluster network is silent for 10 s; the nodes have second addresses on the service network",
+                Summary =
+                    "the cluster network is silent for 10 s; the nodes have second addresses on the service network",
                 Shape = ClusterShape.TwoNetworks,
                 Expectation = Expectation.NoOutage,
             },
@@ -81,7 +87,9 @@ internal static partial class FaultCatalog
             Prepare = (site, _) =>
             {
                 site.Lab.Client.Network.Run(() =>
-                    sessions = [.. Enumerable.Range(0, Count).Select(_ => PostgresSession.Open(site.Orders, "postgres", Limit))]
+                    sessions = [
+                        .. Enumerable.Range(0, Count).Select(_ => PostgresSession.Open(site.Orders, "postgres", Limit)),
+                    ]
                 );
                 return site.WaitSteadyAsync();
             },
@@ -137,7 +145,8 @@ internal static partial class FaultCatalog
         return BootClock.Now;
     }
 
-    private static Func<DemoSite, LabHost, Task> For(double seconds) => (_, _) => PassAsync(TimeSpan.FromSeconds(seconds));
+    private static Func<DemoSite, LabHost, Task> For(double seconds) =>
+        (_, _) => PassAsync(TimeSpan.FromSeconds(seconds));
 
     // A stall can still cost a lease after it has ended.
     private static Task OneLeaseAsync(DemoSite site, LabHost owner) => PassAsync(site.LeaseAndMargin);

@@ -40,7 +40,9 @@ public sealed class HostMistakeTests(ThreeNodesWithStandbys lab) : IAsyncLifetim
         const string Power = "power=fence_dummy status_file=/run/plug token=-";
 
         var shown = await lab["a"]
-            .ShellAsync($"echo sesame | holdfast node set b '{Power}' && holdfast node show b --json && holdfast audit");
+            .ShellAsync(
+                $"echo sesame | holdfast node set b '{Power}' && holdfast node show b --json && holdfast audit"
+            );
 
         Assert.Contains("token=sealed-", shown, StringComparison.Ordinal);
         Assert.DoesNotContain("sesame", shown, StringComparison.Ordinal);

@@ -39,7 +39,9 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
     {
         await lab.ReadyAsync();
         await SetSecondAddressesAsync(_ => "none");
-        await lab.Cluster.ApplyAsync(Owner, $$"""
+        await lab.Cluster.ApplyAsync(
+            Owner,
+            $$"""
             roles:
               {{Role}}:
                 preferred-owners: [a, b]
@@ -59,14 +61,16 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
                     depends-on: [session, data]
                     probes:
                       - { tcp: "{{Address}}:{{BeatPort}}", interval: 200ms }
-            """);
+            """
+        );
         await lab.OnlineAsync(Role, Owner);
     }
 
     public async Task DisposeAsync()
     {
         await lab.Lab.EndSilenceAsync();
-        foreach (var host in lab.Cluster.Hosts) host.ResumeStore();
+        foreach (var host in lab.Cluster.Hosts)
+            host.ResumeStore();
         output.WriteLine((await lab.Cluster.TryCommandAsync(Owner, "events", "--limit", "40")).Output);
     }
 
@@ -74,12 +78,14 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
     public Task A_stalled_store_does_not_interrupt_the_role() =>
         WithEachProfileAsync(async () =>
         {
-            foreach (var host in lab.Cluster.Hosts) host.StallStore();
+            foreach (var host in lab.Cluster.Hosts)
+                host.StallStore();
 
             await StaysInAsync("failsafe", seconds: 60);
 
             Assert.StartsWith("a ", await lab.AskAsync(Address, BeatPort), StringComparison.Ordinal);
-            foreach (var host in lab.Cluster.Hosts) host.ResumeStore();
+            foreach (var host in lab.Cluster.Hosts)
+                host.ResumeStore();
         });
 
     [ClusterFact]
@@ -120,7 +126,8 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
         var suspendedAt = await StaysInAsync("suspended", seconds: 0);
         await lab.UntilAsync(
             async () => (await lab.Cluster.RoleAsync(lab["b"], Role)).Text("state") == "waiting",
-            "the role waits for fencing");
+            "the role waits for fencing"
+        );
 
         await Owner.PlugCableAsync();
 
@@ -140,7 +147,8 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
     {
         foreach (var profile in IsLong ? (string[])["standard", "lan"] : ["standard"])
         {
-            if (IsLong) await lab.Cluster.CommandAsync(Owner, "cluster", "profile", profile);
+            if (IsLong)
+                await lab.Cluster.CommandAsync(Owner, "cluster", "profile", profile);
 
             await outage();
 
@@ -160,7 +168,10 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
         var since = BootClock.Now;
         await Waiting.UntilAsync(
             async () => await LeaseAsync() != state || BootClock.Now >= end,
-            ClusterFixture.Limit * 2, "the outage to end", TimeSpan.FromMilliseconds(100));
+            ClusterFixture.Limit * 2,
+            "the outage to end",
+            TimeSpan.FromMilliseconds(100)
+        );
         Assert.True(BootClock.Now >= end, $"The lease left the state {state}.");
         return since;
     }

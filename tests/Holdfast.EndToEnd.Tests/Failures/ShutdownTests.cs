@@ -90,6 +90,10 @@ public sealed class ShutdownTests(ThreeStandardNodes lab) : IClassFixture<ThreeS
 
         const string Cause = "stored/disk could still write";
         Assert.Contains(Cause, await Cluster.CommandAsync(owner, "events", "--json"), StringComparison.Ordinal);
-        Assert.Contains(Cause, (await Cluster.TryCommandAsync(owner, "doctor", "--json")).Output, StringComparison.Ordinal);
+        Assert.Contains(
+            Cause,
+            (await Cluster.TryCommandAsync(owner, "doctor", "--json")).Output,
+            StringComparison.Ordinal
+        );
     }
 }

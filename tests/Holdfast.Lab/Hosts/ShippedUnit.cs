@@ -12,7 +12,9 @@ public static class ShippedUnit
     private static string[] ReadLeashOptions()
     {
         using var unit = new StreamReader(typeof(ShippedUnit).Assembly.GetManifestResourceStream("holdfast.service")!);
-        var start = unit.ReadToEnd().Split('\n').Single(line => line.StartsWith("ExecStart=", StringComparison.Ordinal));
+        var start = unit.ReadToEnd()
+            .Split('\n')
+            .Single(line => line.StartsWith("ExecStart=", StringComparison.Ordinal));
         return [.. start.Split(' ').Skip(1).TakeWhile(argument => argument != "--")];
     }
 }

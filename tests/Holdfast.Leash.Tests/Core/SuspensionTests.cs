@@ -6,7 +6,10 @@ namespace Holdfast.Leash.Tests.Core;
 /// <summary>The deadline is at 100 ms, K is 40 ms and the suspension limit is 1 s.</summary>
 public sealed class SuspensionTests
 {
-    private readonly LeashCore _core = new(0, new Dictionary<string, RoleEpoch>()) { KillTime = TimeSpan.FromMilliseconds(40) };
+    private readonly LeashCore _core = new(0, new Dictionary<string, RoleEpoch>())
+    {
+        KillTime = TimeSpan.FromMilliseconds(40),
+    };
 
     public SuspensionTests()
     {
@@ -23,11 +26,18 @@ public sealed class SuspensionTests
     [InlineData("db/fenced", UnitKind.Mount, true, true, true)]
     [InlineData("db/unfenced", UnitKind.Mount, true, true, false)]
     [InlineData("db/fenced.reservation", UnitKind.Reservation, true, true, false)]
-    public void Only_what_can_be_silenced_is_suspended(string name, UnitKind kind, bool canSuspend, bool started, bool expected)
+    public void Only_what_can_be_silenced_is_suspended(
+        string name,
+        UnitKind kind,
+        bool canSuspend,
+        bool started,
+        bool expected
+    )
     {
         var unit = new TestUnit(name, kind, canSuspend);
         _core.Begin(unit, At(2));
-        if (started) _core.Confirm(unit, At(3));
+        if (started)
+            _core.Confirm(unit, At(3));
 
         _core.Tick(At(100));
 
@@ -86,7 +96,8 @@ public sealed class SuspensionTests
         _core.ConfirmSilent(At(100));
     }
 
-    private sealed class TestUnit(string name, UnitKind kind, bool canSuspend) : UnitEntry(name, kind, new("db", 1, new(1, 1)), "")
+    private sealed class TestUnit(string name, UnitKind kind, bool canSuspend)
+        : UnitEntry(name, kind, new("db", 1, new(1, 1)), "")
     {
         public override bool CanSuspend => canSuspend;
     }

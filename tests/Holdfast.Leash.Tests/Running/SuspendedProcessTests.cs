@@ -57,8 +57,10 @@ public sealed class SuspendedProcessTests
     {
         await using var leash = await (await RunningLeash.StartAsync()).ArmedAsync();
         var (image, target) = (leash.MakeFile("image"), leash.MakeFile("private"));
-        var pid = await leash.StartShellAsync("orders/web",
-            $"mkfs.ext4 -q {image} 8M && mkdir {target} && mount -o loop {image} {target} && exec sleep 1000");
+        var pid = await leash.StartShellAsync(
+            "orders/web",
+            $"mkfs.ext4 -q {image} 8M && mkdir {target} && mount -o loop {image} {target} && exec sleep 1000"
+        );
         await RunningLeash.EventuallyAsync(() => MountTable.Read($"{pid}").Exists(mount => mount.Target == target));
 
         await SuspendAsync(leash, expected: $"could still write to {target}");
@@ -70,9 +72,16 @@ public sealed class SuspendedProcessTests
     [InlineData("nfs4", true, true)]
     [InlineData("nfs4", false, false)]
     [InlineData("btrfs", true, false)]
-    public void Of_the_hosts_mounts_only_writable_network_ones_prevent_suspension(string type, bool writable, bool prevents)
+    public void Of_the_hosts_mounts_only_writable_network_ones_prevent_suspension(
+        string type,
+        bool writable,
+        bool prevents
+    )
     {
-        List<MountTable.Entry> mounts = [new("/data", "source", "0:50", false) { FileSystem = type, IsWritable = writable }];
+        List<MountTable.Entry> mounts =
+        [
+            new("/data", "source", "0:50", false) { FileSystem = type, IsWritable = writable },
+        ];
 
         Assert.Equal(prevents, UnmanagedMounts.Find(mounts, mounts) is not null);
     }
@@ -87,7 +96,8 @@ public sealed class SuspendedProcessTests
 
     private static bool IsFrozen(int pid)
     {
-        var group = File.ReadLines($"/proc/{pid}/cgroup").Single(line => line.StartsWith("0::", StringComparison.Ordinal))[3..];
+        var group = File.ReadLines($"/proc/{pid}/cgroup")
+            .Single(line => line.StartsWith("0::", StringComparison.Ordinal))[3..];
         string[] files = [$"/sys/fs/cgroup{group}/cgroup.events", $"/sys/fs/cgroup/unified{group}/cgroup.events"];
         return files.Where(File.Exists).Any(file => File.ReadLines(file).Contains("frozen 1"));
     }

@@ -11,7 +11,8 @@ public sealed class ImplicitTlsTests
     [InlineData(25, MailSecurity.StartTls)]
     public void The_port_selects_the_default_encryption(int port, MailSecurity expected)
     {
-        var json = $$$"""{"name":"m","mail":{"host":"localhost","port":{{{port}}},"from":"a@b.test","to":["c@b.test"]}}""";
+        var json =
+            $$$"""{"name":"m","mail":{"host":"localhost","port":{{{port}}},"from":"a@b.test","to":["c@b.test"]}}""";
 
         var channel = JsonSerializer.Deserialize(json, AlertJson.Default.AlertChannel)!;
 

@@ -97,7 +97,9 @@ public sealed class AlertDeliveryTests(DevService dev) : IAsyncLifetime
     private async Task ReceivedAsync(string expected)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        await _received.Reader.ReadAllAsync(timeout.Token).FirstAsync(text => text.Contains(expected, StringComparison.Ordinal));
+        await _received
+            .Reader.ReadAllAsync(timeout.Token)
+            .FirstAsync(text => text.Contains(expected, StringComparison.Ordinal));
     }
 
     private async Task<string> OverviewAsync() => (await dev.Admin.GetAsync("overview")).ToString();

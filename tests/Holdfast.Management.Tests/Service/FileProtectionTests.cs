@@ -25,7 +25,11 @@ public sealed class FileProtectionTests(DevService dev)
         var preview = await dev.Admin.PostAsync("restores", Request(["*", "typo?"], dryRun: true));
         Assert.Equal(1, preview.GetProperty("figures").GetProperty("overwritten").GetInt64());
         Assert.Contains($"{data}/typo?", Text(preview, "reason"), StringComparison.Ordinal);
-        Assert.Contains("would overwrite", Text(await RestoreAsync(Request(selected)), "reason"), StringComparison.Ordinal);
+        Assert.Contains(
+            "would overwrite",
+            Text(await RestoreAsync(Request(selected)), "reason"),
+            StringComparison.Ordinal
+        );
         Assert.Equal("edited", await File.ReadAllTextAsync($"{restored}/*"));
 
         await RestoreAsync(Request(selected, overwrite: true));
@@ -108,7 +112,10 @@ public sealed class FileProtectionTests(DevService dev)
         using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
         while (true)
         {
-            using var answer = await dev.Admin.Http.GetAsync($"api/v1/operations/{Uri.EscapeDataString(id)}", limit.Token);
+            using var answer = await dev.Admin.Http.GetAsync(
+                $"api/v1/operations/{Uri.EscapeDataString(id)}",
+                limit.Token
+            );
             var operation = JsonElement.Parse(await answer.Content.ReadAsStringAsync(limit.Token));
             if (answer.IsSuccessStatusCode && Text(operation, "ended") is not null)
                 return operation;

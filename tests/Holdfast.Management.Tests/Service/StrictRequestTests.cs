@@ -115,7 +115,13 @@ public sealed class StrictRequestTests(DevService dev)
         }
     }
 
-    private static async Task AssertRejectedAsync(HttpClient http, string method, string url, string body, string detail)
+    private static async Task AssertRejectedAsync(
+        HttpClient http,
+        string method,
+        string url,
+        string body,
+        string detail
+    )
     {
         using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(url, UriKind.Relative));
         request.Content = new StringContent(body, Encoding.UTF8, "application/json");

@@ -25,10 +25,21 @@ public sealed class ReleasedChainTests(DatabaseLab lab) : IClassFixture<Database
         var timeline = RecoveryTarget.Latest with { Timeline = 2 };
         var until = DatabaseCatalog.Until(await lab.ChainAsync("reused"), before);
 
-        var refused = await Assert.ThrowsAsync<HoldfastException>(() => lab.RestoreAsync("reused", RecoveryTarget.Latest));
+        var refused = await Assert.ThrowsAsync<HoldfastException>(() =>
+            lab.RestoreAsync("reused", RecoveryTarget.Latest)
+        );
         var later = await lab.RestoreAsync("reused", timeline);
-        var earlier = await lab.Engine("reused").RestoreAsync(
-            new() { Vault = lab.Vault, Chain = until, Folder = lab.NewFolder(), Target = timeline }, default);
+        var earlier = await lab.Engine("reused")
+            .RestoreAsync(
+                new()
+                {
+                    Vault = lab.Vault,
+                    Chain = until,
+                    Folder = lab.NewFolder(),
+                    Target = timeline,
+                },
+                default
+            );
 
         Assert.Equal(TimelineSelector.Diverged, refused.Code);
         Assert.Contains($"--until-snapshot {before}", refused.Message, StringComparison.Ordinal);
@@ -60,12 +71,19 @@ public sealed class ReleasedChainTests(DatabaseLab lab) : IClassFixture<Database
     public async Task A_base_with_a_symlink_in_place_of_data_is_refused()
     {
         var snapshot = (await lab.BackupAsync("linked")).Saved.Snapshot;
-        var link = new Node { Name = "1", Type = NodeType.SymbolicLink, LinkTarget = lab.Server.Data + "/base/1" };
+        var link = new Node
+        {
+            Name = "1",
+            Type = NodeType.SymbolicLink,
+            LinkTarget = lab.Server.Data + "/base/1",
+        };
         var root = await TreeEditor.PutAsync(lab.Vault, lab.Vault, snapshot.Tree, [("data/base", link)], default);
         await lab.Vault.FlushAsync(default);
         await SnapshotFiles.ReplaceAsync(lab.Vault, snapshot, snapshot with { Tree = root }, default);
 
-        var refused = await Assert.ThrowsAsync<HoldfastException>(() => lab.RestoreAsync("linked", RecoveryTarget.Latest));
+        var refused = await Assert.ThrowsAsync<HoldfastException>(() =>
+            lab.RestoreAsync("linked", RecoveryTarget.Latest)
+        );
 
         Assert.Contains("/data/base/1 was a symlink", refused.Message, StringComparison.Ordinal);
     }

@@ -52,18 +52,28 @@ internal sealed class FailsafeFaults(SimulationRun simulation, SimulatedCluster 
 
     /// <summary>Plays the scenario of a mistake, with or without the mistake.</summary>
     /// <exception cref="SimulationException">An invariant broke.</exception>
-    public static void Play(Mistake mistake, long seed, bool made) =>
-        SimulationRun.Play(seed, async simulation =>
+    public static void Play(Mistake mistake, long seed, bool made) => SimulationRun.Play(seed, async simulation =>
         {
             var cluster = await StartAsync(simulation, Profile, made ? mistake : Mistake.None);
             await Scenarios[mistake](new(simulation, cluster, made));
         });
 
     /// <summary>Starts three nodes with failsafe mode and role r1 on node a.</summary>
-    public static async Task<SimulatedCluster> StartAsync(SimulationRun simulation, TimingProfile profile, Mistake mistake = Mistake.None)
+    public static async Task<SimulatedCluster> StartAsync(
+        SimulationRun simulation,
+        TimingProfile profile,
+        Mistake mistake = Mistake.None
+    )
     {
-        var machines = new Dictionary<string, TimingProfile> { ["a"] = profile, ["b"] = profile, ["c"] = profile };
-        var cluster = await new SimulatedCluster(simulation, mistake, machines) { HasFailsafe = true }.StartAsync([Role]);
+        var machines = new Dictionary<string, TimingProfile>
+        {
+            ["a"] = profile,
+            ["b"] = profile,
+            ["c"] = profile,
+        };
+        var cluster = await new SimulatedCluster(simulation, mistake, machines) { HasFailsafe = true }.StartAsync([
+            Role,
+        ]);
         await simulation.Until(() => cluster.RunsOn("r1") == "a", LongEnough, "a has the role");
         await simulation.Delay(profile.LeaseDuration * 2);
         return cluster;
@@ -97,15 +107,18 @@ internal sealed class FailsafeFaults(SimulationRun simulation, SimulatedCluster 
 
     private async Task EnterFailsafeAsync()
     {
-        foreach (var node in cluster.Nodes.Values) node.Store.Cut();
+        foreach (var node in cluster.Nodes.Values)
+            node.Store.Cut();
         await simulation.Delay(LongEnough);
-        if (cluster.RunsOn("r1") != "a") simulation.Fail("Promises did not keep the role running.");
+        if (cluster.RunsOn("r1") != "a")
+            simulation.Fail("Promises did not keep the role running.");
     }
 
     /// <summary>Fails if the role runs on a although the store lets another node start it.</summary>
     private void RequireSilentOwner()
     {
-        if (A.Kernel.Running.Count > 0) simulation.Fail("Role r1 is given away and active on a at the same time.");
+        if (A.Kernel.Running.Count > 0)
+            simulation.Fail("Role r1 is given away and active on a at the same time.");
     }
 
     private async Task OwnerIsolatedAsync()
@@ -147,7 +160,8 @@ internal sealed class FailsafeFaults(SimulationRun simulation, SimulatedCluster 
         StoreTransaction? takeover = null;
         B.Store.Directed = C.Store.Directed = transaction =>
         {
-            if (transaction.Writes.All(write => write.Key != RegistryKeys.Lease(A.Name))) return null;
+            if (transaction.Writes.All(write => write.Key != RegistryKeys.Lease(A.Name)))
+                return null;
             takeover ??= transaction;
             return CommitFault.LostRequest;
         };
@@ -178,7 +192,8 @@ internal sealed class FailsafeFaults(SimulationRun simulation, SimulatedCluster 
         await simulation.Delay(LongEnough);
         B.KillAgent();
         await B.StartAgentAsync();
-        if (made) CountFromLongAgo(B);
+        if (made)
+            CountFromLongAgo(B);
         await UntilTakenOverAsync();
     }
 
@@ -213,9 +228,18 @@ internal sealed class FailsafeFaults(SimulationRun simulation, SimulatedCluster 
         await simulation.Delay(LongEnough);
 
         var fence = ImmutableSortedDictionary<string, PropertyValue>.Empty.Add("fence", PropertyValue.Of("lease"));
-        var disk = new ResourceSpec { Name = new("data"), Type = "disk", Properties = fence };
+        var disk = new ResourceSpec
+        {
+            Name = new("data"),
+            Type = "disk",
+            Properties = fence,
+        };
         await cluster.DeclareAsync(Role with { Resources = Role.Resources.Add(disk), Desired = DesiredState.Offline });
-        await simulation.Until(() => cluster.PlacementOf("r1").IsFree, FailsafeRules.SuspensionLimit, "the role is free");
+        await simulation.Until(
+            () => cluster.PlacementOf("r1").IsFree,
+            FailsafeRules.SuspensionLimit,
+            "the role is free"
+        );
         RequireSilentOwner();
     }
 
@@ -228,7 +252,8 @@ internal sealed class FailsafeFaults(SimulationRun simulation, SimulatedCluster 
         await simulation.Delay(LongEnough);
         Reconnect(B, C);
         await simulation.Until(() => B.Agent!.Keeper.Holds, LongEnough, "b has renewed");
-        if (made) CountFromLongAgo(B);
+        if (made)
+            CountFromLongAgo(B);
         await simulation.Delay(FailsafeRules.Grace);
         Reconnect(A);
         await simulation.Until(() => process.Runs, LongEnough, "the same process resumes");

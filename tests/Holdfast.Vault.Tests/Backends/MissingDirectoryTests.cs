@@ -46,13 +46,20 @@ public sealed class MissingDirectoryTests
     [InlineData(VaultFileKind.Snapshot, "snapshots", "vault.directory-missing")]
     [InlineData(VaultFileKind.Index, "index", "vault.directory-missing")]
     [InlineData(VaultFileKind.Lock, "locks", null)]
-    public async Task A_lost_directory_is_reported_locally_and_by_the_server(VaultFileKind kind, string name, string? code)
+    public async Task A_lost_directory_is_reported_locally_and_by_the_server(
+        VaultFileKind kind,
+        string name,
+        string? code
+    )
     {
         using var scratch = new Scratch();
         await using var local = new DirectoryBackend(scratch["vault"]);
         await using var vault = await TestVault.InitAsync(local);
         await TestVault.BackUpAsync(vault, Some.Noon);
-        await using var server = await VaultServer.StartAsync(new() { Listen = [new(IPAddress.Loopback, 0)], DataDirectory = scratch.Path }, default);
+        await using var server = await VaultServer.StartAsync(
+            new() { Listen = [new(IPAddress.Loopback, 0)], DataDirectory = scratch.Path },
+            default
+        );
         await using var remote = new RestBackend(new(new Uri(server.Addresses[0], "vault/"), null, null), new());
 
         Directory.Delete(scratch[$"vault/{name}"], recursive: true);

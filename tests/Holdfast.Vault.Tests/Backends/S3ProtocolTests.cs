@@ -109,7 +109,9 @@ public sealed class S3ProtocolTests
     public async Task A_server_that_rejects_every_region_is_followed_only_once()
     {
         var requests = 0;
-        await using var server = await ScriptedServer.StartAsync(http => RefuseAsync(http, 400, "Any", $"<Region>r{++requests}</Region>"));
+        await using var server = await ScriptedServer.StartAsync(http =>
+            RefuseAsync(http, 400, "Any", $"<Region>r{++requests}</Region>")
+        );
         await using var backend = Open(server);
 
         Assert.Equal(("vault.wrong-region", 2), (await CodeAsync(backend.LoadAsync(Pack, default)), requests));
@@ -137,7 +139,11 @@ public sealed class S3ProtocolTests
     {
         await using var server = await ScriptedServer.StartAsync(_ => Task.CompletedTask);
         var transport = HttpTransport.Handler(SwiftServer.Options("x"));
-        using var connection = new S3Connection(S3Endpoint.Initial(server.Address, null), new BasicAWSCredentials("id", "x"), transport);
+        using var connection = new S3Connection(
+            S3Endpoint.Initial(server.Address, null),
+            new BasicAWSCredentials("id", "x"),
+            transport
+        );
 
         var config = connection.Client.Config;
 
@@ -145,9 +151,11 @@ public sealed class S3ProtocolTests
         Assert.Equal(DefaultConfigurationMode.Standard, config.DefaultConfigurationMode);
     }
 
-    private static S3Backend Open(ScriptedServer server) => new(new(server.Address, "bucket", ""), SwiftServer.Options("x"));
+    private static S3Backend Open(ScriptedServer server) =>
+        new(new(server.Address, "bucket", ""), SwiftServer.Options("x"));
 
-    private static async Task<string> CodeAsync(Task call) => (await Assert.ThrowsAsync<HoldfastException>(() => call)).Code;
+    private static async Task<string> CodeAsync(Task call) =>
+        (await Assert.ThrowsAsync<HoldfastException>(() => call)).Code;
 
     private static Task RefuseAsync(HttpContext http, int status, string code, string more = "")
     {

@@ -42,10 +42,20 @@ public sealed class PasswordFileTests
         using var password = VaultPassword.FromFile(scratch["password"]);
         Assert.Equal(legacy, Convert.ToHexStringLower(password.Legacy!.Bytes));
         var backend = new MemoryBackend();
-        await using var created = await VaultRepository.InitAsync(backend, password.Legacy, new() { KeyDerivation = Quick }, default);
+        await using var created = await VaultRepository.InitAsync(
+            backend,
+            password.Legacy,
+            new() { KeyDerivation = Quick },
+            default
+        );
         var cache = new KeyCache(new MemoryKeyring());
 
-        await using var opened = await VaultRepository.OpenAsync(backend, password, new() { KeyCache = cache }, default);
+        await using var opened = await VaultRepository.OpenAsync(
+            backend,
+            password,
+            new() { KeyCache = cache },
+            default
+        );
 
         using var cached = cache.Find(opened.Keys.Current, password.Legacy);
         Assert.Equal(created.Config, opened.Config);

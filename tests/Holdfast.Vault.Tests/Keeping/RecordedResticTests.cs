@@ -42,7 +42,16 @@ public sealed class RecordedResticTests
             List<Policy> policies =
             [
                 .. Enumerable.Range(0, 10).Select(_ => KeepRefereeTests.RandomRules(random)),
-                (new() { Tags = [["a"]] }, ["--keep-tag", "a"]),
+                (
+                    new()
+                    {
+                        Tags =
+                        [
+                            ["a"],
+                        ],
+                    },
+                    ["--keep-tag", "a"]
+                ),
                 (new() { Weekly = KeepRules.Unlimited }, ["--keep-weekly", "unlimited"]),
             ];
             yield return (history, policies);
@@ -75,10 +84,18 @@ public sealed class RecordedResticTests
             restic.Program = program;
             if (lines.Count == 0)
                 lines.Add((await restic.RunAsync("version")).Trim());
-            var saved = await Task.WhenAll(history.Select(each => SnapshotFiles.SaveAsync(restic.Vault, each, default)));
+            var saved = await Task.WhenAll(
+                history.Select(each => SnapshotFiles.SaveAsync(restic.Vault, each, default))
+            );
             foreach (var policy in policies)
             {
-                var (status, output, errors) = await restic.TryAsync(["forget", "--dry-run", "--json", "--no-lock", .. policy.Options]);
+                var (status, output, errors) = await restic.TryAsync([
+                    "forget",
+                    "--dry-run",
+                    "--json",
+                    "--no-lock",
+                    .. policy.Options,
+                ]);
                 Assert.True(status == 0 || errors.Contains("refusing to delete", StringComparison.Ordinal), errors);
                 lines.Add(Line(status == 0 ? Marks(saved, KeepRefereeTests.ReadKept(output)) : Refused, policy));
             }

@@ -56,11 +56,20 @@ public sealed class RetentionSafeguardTests
         Snapshot[] all =
         [
             Some.Snapshot(1, Some.Noon.AddYears(1)),
-            Some.Snapshot(2) with { Facts = new() { IsIncomplete = true } },
+            Some.Snapshot(2) with
+            {
+                Facts = new() { IsIncomplete = true },
+            },
             Some.Snapshot(3, Some.Noon.AddDays(-1), tags: "monthly"),
             Some.Snapshot(4, Some.Noon.AddDays(-2), tags: ReservedTags.Hold),
         ];
-        var rules = new KeepRules { Tags = [["montly"]] };
+        var rules = new KeepRules
+        {
+            Tags =
+            [
+                ["montly"],
+            ],
+        };
 
         var error = Assert.Throws<HoldfastException>(() =>
             ForgetPlanner.ByRules(all, SnapshotFilter.All, SnapshotGrouping.Default, rules, Some.Noon, default)

@@ -17,7 +17,11 @@ public sealed class UnreadableLockTests
     {
         await using var vault = await TestVault.InitAsync(new MemoryBackend());
         var (file, noise) = BackendContract.Make(VaultFileKind.Lock, 160);
-        await (isEncrypted ? vault.SaveUnpackedAsync(file.Kind, noise, default) : vault.Backend.SaveAsync(file, noise, default));
+        await (
+            isEncrypted
+                ? vault.SaveUnpackedAsync(file.Kind, noise, default)
+                : vault.Backend.SaveAsync(file, noise, default)
+        );
 
         Assert.Equal(0, await VaultLock.UnlockAsync(vault, all: false, _clock, default));
         var error = await Assert.ThrowsAsync<HoldfastException>(() => VaultLock.ExcludeAsync(vault, _clock, default));
@@ -46,7 +50,10 @@ public sealed class UnreadableLockTests
 
         fault = Fault.FlippedBit;
 
-        Assert.Equal("lock.lost", (await Assert.ThrowsAsync<HoldfastException>(() => held.EnsureHeldAsync(default))).Code);
+        Assert.Equal(
+            "lock.lost",
+            (await Assert.ThrowsAsync<HoldfastException>(() => held.EnsureHeldAsync(default))).Code
+        );
     }
 
     [Fact]

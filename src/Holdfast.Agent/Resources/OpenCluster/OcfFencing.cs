@@ -8,8 +8,24 @@ internal static class OcfFencing
     /// <summary>Agents, of any provider, whose writes to shared storage outlive their processes.</summary>
     private static readonly HashSet<string> StorageAgents = new(StringComparer.OrdinalIgnoreCase)
     {
-        "AoEtarget", "crypt", "drbd", "EvmsSCC", "Filesystem", "ICP", "iSCSILogicalUnit", "LVM", "LVM-activate",
-        "ManageRAID", "mdraid", "nvmet-namespace", "Raid1", "rbd", "ServeRAID", "vdo-vol", "VirtualDomain", "Xen",
+        "AoEtarget",
+        "crypt",
+        "drbd",
+        "EvmsSCC",
+        "Filesystem",
+        "ICP",
+        "iSCSILogicalUnit",
+        "LVM",
+        "LVM-activate",
+        "ManageRAID",
+        "mdraid",
+        "nvmet-namespace",
+        "Raid1",
+        "rbd",
+        "ServeRAID",
+        "vdo-vol",
+        "VirtualDomain",
+        "Xen",
         "ZFS",
     };
 

@@ -15,13 +15,15 @@ internal static class SuspendedDiskRule
     public static bool TryApply(PlanDraft draft, RoleState role, OwnerFate fate)
     {
         var owner = draft.Judgement[fate.Lease.Node];
-        if (fate.EndIsKnown || owner.Lease is not { Value: { RolesRevision: > 0 } lease }) return false;
+        if (fate.EndIsKnown || owner.Lease is not { Value: { RolesRevision: > 0 } lease })
+            return false;
         if (role.SpecRevision <= lease.RolesRevision || !role.Spec.Resources.Any(FailsafeRules.IsUnfencedDisk))
             return false;
 
         var sinceEnd = owner.Standing == LeaseStanding.Ended ? owner.Counted.GetValueOrDefault() : TimeSpan.Zero;
         var left = FailsafeRules.SuspensionLimit + ClockAllowance - sinceEnd;
-        if (left <= TimeSpan.Zero) return false;
+        if (left <= TimeSpan.Zero)
+            return false;
 
         var reason =
             $"{role.Name} was changed after {owner.Node} was lost, so {owner.Node} may keep its disk mounted "

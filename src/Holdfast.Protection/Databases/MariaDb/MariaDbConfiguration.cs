@@ -13,17 +13,28 @@ internal static class MariaDbConfiguration
     private static readonly string[] Recorded = ["lower_case_table_names", "aria_block_size"];
 
     private static readonly string[] SourcePaths =
-        ["datadir", "innodb_undo_directory", "innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_buffer_pool_filename"];
+    [
+        "datadir",
+        "innodb_undo_directory",
+        "innodb_data_home_dir",
+        "innodb_log_group_home_dir",
+        "innodb_buffer_pool_filename",
+    ];
 
     /// <summary>Asks the running server for the settings to keep in the snapshot's facts.</summary>
     public static async Task<IEnumerable<KeyValuePair<string, string>>> QueryAsync(
-        MariaDbOptions options, CancellationToken cancellationToken)
+        MariaDbOptions options,
+        CancellationToken cancellationToken
+    )
     {
         var query = "select " + string.Join(", ", Recorded.Select(name => "@@" + name));
         var row = await DatabaseProgram.RunAsync(
-            FileOwner.Self, "mariadb",
+            FileOwner.Self,
+            "mariadb",
             ["--no-defaults", "--socket=" + options.Socket, "--user=" + options.User, "-BNe", query],
-            "database.unreachable", cancellationToken);
+            "database.unreachable",
+            cancellationToken
+        );
         return Recorded.Zip(row.Trim().Split('\t'), (name, value) => KeyValuePair.Create(FactPrefix + name, value));
     }
 
@@ -38,7 +49,8 @@ internal static class MariaDbConfiguration
         RestoreFiles.Write(backupFile, string.Join('\n', lines) + "\n", owner);
         foreach (var name in Recorded)
         {
-            if (uint.TryParse(facts.Detail(FactPrefix + name), out var value)) lines.Add($"{name}={value}");
+            if (uint.TryParse(facts.Detail(FactPrefix + name), out var value))
+                lines.Add($"{name}={value}");
         }
 
         RestoreFiles.Write(Path.Combine(folder, FileName), string.Join('\n', lines) + "\n", owner);

@@ -20,23 +20,32 @@ internal sealed partial record ArchiverStatus(bool IsOn, string Command, long Ar
               coalesce(last_failed_time > coalesce(last_archived_time, '-infinity'), false))
             from pg_stat_archiver
             """,
-            cancellationToken);
+            cancellationToken
+        );
         return new(row[0].GetBoolean(), row[1].GetString()!, row[2].GetInt64(), row[3].GetInt64(), row[4].GetBoolean());
     }
 
     /// <summary>Waits for the archiver's next result after this status, which was read before a WAL switch.</summary>
     /// <returns>Why archiving fails; null if it works or is turned off.</returns>
-    public async Task<string?> FindProblemAsync(PsqlSession session, TimeProvider time, CancellationToken cancellationToken)
+    public async Task<string?> FindProblemAsync(
+        PsqlSession session,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
     {
-        if (!IsOn) return null;
-        if (Command.Trim().Length == 0) return ArchiveHealth.Failing("archive_command is empty");
+        if (!IsOn)
+            return null;
+        if (Command.Trim().Length == 0)
+            return ArchiveHealth.Failing("archive_command is empty");
 
         // A command that hangs or is not found is never counted as a failure, so the wait needs a limit.
-        for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < Patience;)
+        for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < Patience; )
         {
             var now = await QueryAsync(session, cancellationToken);
-            if (now.LastFailed && now.Failed != Failed) return ArchiveHealth.Failing("archive_command reports errors");
-            if (now.Archived != Archived) return null;
+            if (now.LastFailed && now.Failed != Failed)
+                return ArchiveHealth.Failing("archive_command reports errors");
+            if (now.Archived != Archived)
+                return null;
             await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancellationToken);
         }
 

@@ -16,11 +16,21 @@ internal sealed class ConfigBackup(FileOwner owner, IBlobSink sink, Node like, D
     // A directory has no content.
     private readonly Dictionary<string, byte[]?> _entries = [];
 
-    public async Task<Node> SaveAsync(IReadOnlyList<string> files, List<string> warnings, CancellationToken cancellationToken)
+    public async Task<Node> SaveAsync(
+        IReadOnlyList<string> files,
+        List<string> warnings,
+        CancellationToken cancellationToken
+    )
     {
-        var includes = new ConfigIncludes(path => ReadAsync(path, cancellationToken), path => Task.FromResult(List(path)));
-        foreach (var (index, file) in files.Index()) await includes.MergeAsync(file, hasNameLists: index > 0);
-        warnings.AddRange(includes.Missing.Select(path => $"The configuration in '{path}' cannot be read and is not backed up."));
+        var includes = new ConfigIncludes(
+            path => ReadAsync(path, cancellationToken),
+            path => Task.FromResult(List(path))
+        );
+        foreach (var (index, file) in files.Index())
+            await includes.MergeAsync(file, hasNameLists: index > 0);
+        warnings.AddRange(
+            includes.Missing.Select(path => $"The configuration in '{path}' cannot be read and is not backed up.")
+        );
         return await SaveAsync(Folder, "", cancellationToken);
     }
 
@@ -31,7 +41,8 @@ internal sealed class ConfigBackup(FileOwner owner, IBlobSink sink, Node like, D
 
     private string[]? List(string directory)
     {
-        if (!Directory.Exists(directory)) return null;
+        if (!Directory.Exists(directory))
+            return null;
         _entries[directory.TrimEnd('/')] = null;
         return [.. Directory.EnumerateFiles(directory).Select(path => Path.GetFileName(path))];
     }
@@ -41,13 +52,14 @@ internal sealed class ConfigBackup(FileOwner owner, IBlobSink sink, Node like, D
         if (_entries.GetValueOrDefault(path) is { } content)
             return await TreeEditor.FileAsync(sink, like, name, content, now, cancellationToken);
 
-        var children = _entries.Keys
-            .Where(entry => entry.StartsWith(path + "/", StringComparison.Ordinal))
+        var children = _entries
+            .Keys.Where(entry => entry.StartsWith(path + "/", StringComparison.Ordinal))
             .Select(entry => entry[(path.Length + 1)..].Split('/')[0])
             .Distinct()
             .Order(Comparer<string>.Create(ByteText.Compare));
         List<Node> nodes = [];
-        foreach (var child in children) nodes.Add(await SaveAsync(child, $"{path}/{child}", cancellationToken));
+        foreach (var child in children)
+            nodes.Add(await SaveAsync(child, $"{path}/{child}", cancellationToken));
         return TreeEditor.Folder(like, name, (await new Tree([.. nodes]).SaveAsync(sink, cancellationToken)).Id, now);
     }
 }

@@ -23,7 +23,8 @@ internal sealed partial class ConfigIncludes(Func<string, Task<byte[]?>> read, F
     {
         if (depth > MaxDepth || await read(path) is not { } content)
         {
-            if (required) Missing.Add(path);
+            if (required)
+                Missing.Add(path);
             return null;
         }
 
@@ -49,7 +50,8 @@ internal sealed partial class ConfigIncludes(Func<string, Task<byte[]?>> read, F
     private async Task<IEnumerable<string>> FilesAsync(string directory)
     {
         var names = await list(directory);
-        if (names is null) Missing.Add(directory);
+        if (names is null)
+            Missing.Add(directory);
         return (names ?? [])
             .Where(name => name[0] != '.' && name.EndsWith(".conf", StringComparison.Ordinal))
             .Order(StringComparer.Ordinal)
@@ -62,7 +64,8 @@ internal sealed partial class ConfigIncludes(Func<string, Task<byte[]?>> read, F
         {
             var file = await MergeAsync(Path.GetFullPath(token.Value[1..], directory), true, true, depth + 1);
             var names = string.Join(',', Token().Matches(file ?? "").Where(name => name.Value[0] != '#'));
-            if (names.Length == 0) names = $"\"{token.Value}\""; // Quoted, it is a name that matches nobody.
+            if (names.Length == 0)
+                names = $"\"{token.Value}\""; // Quoted, it is a name that matches nobody.
             line = line.Remove(token.Index, token.Length).Insert(token.Index, names);
         }
 

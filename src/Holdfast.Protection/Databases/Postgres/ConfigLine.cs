@@ -14,7 +14,9 @@ internal sealed partial record ConfigLine(string Name, string Value)
             : null;
 
     // Double quotes are those of pg_hba.conf and pg_ident.conf.
-    [GeneratedRegex("""^\s*(?<name>(?>[\w.]+))\s*=?\s*(?:'(?<value>(?:[^'\\]|\\.|'')*)'|"(?<value>[^"]*)"|(?<value>[^\s#]+))""")]
+    [GeneratedRegex(
+        """^\s*(?<name>(?>[\w.]+))\s*=?\s*(?:'(?<value>(?:[^'\\]|\\.|'')*)'|"(?<value>[^"]*)"|(?<value>[^\s#]+))"""
+    )]
     private static partial Regex Setting();
 
     [GeneratedRegex(@"[\\'](.)")]

@@ -12,10 +12,12 @@ internal static class CopyMarker
     public static string? SourceOf(string dataFolder) =>
         File.Exists(PathIn(dataFolder)) ? File.ReadAllText(PathIn(dataFolder)) : null;
 
-    public static HoldfastException Refusal(string dataFolder) => new(
-        ErrorKind.Conflict,
-        "database.is-copy",
-        $"'{dataFolder}' is a restored copy of '{SourceOf(dataFolder)}' and must not add to its backups.",
-        $"If it has replaced the source, or has its own name and spool, delete {PathIn(dataFolder)} "
-            + "and turn archive_mode on.");
+    public static HoldfastException Refusal(string dataFolder) =>
+        new(
+            ErrorKind.Conflict,
+            "database.is-copy",
+            $"'{dataFolder}' is a restored copy of '{SourceOf(dataFolder)}' and must not add to its backups.",
+            $"If it has replaced the source, or has its own name and spool, delete {PathIn(dataFolder)} "
+                + "and turn archive_mode on."
+        );
 }

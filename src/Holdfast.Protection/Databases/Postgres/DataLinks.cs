@@ -10,8 +10,16 @@ internal sealed class DataLinks(FileOwner owner, List<string> warnings)
     /// <summary>Whether a server cannot do without a snapshot path, such as <c>/data/base/5</c>.</summary>
     public static bool IsEssential(string path) =>
         path.Split('/') is not ["", "data", var top, ..]
-        || top is "base" or "global" or "PG_VERSION" or "pg_xact" or "pg_multixact" or "pg_commit_ts"
-            or "pg_twophase" or "pg_logical" or "pg_tblspc";
+        || top
+            is "base"
+                or "global"
+                or "PG_VERSION"
+                or "pg_xact"
+                or "pg_multixact"
+                or "pg_commit_ts"
+                or "pg_twophase"
+                or "pg_logical"
+                or "pg_tblspc";
 
     /// <summary>Whether a snapshot path is the link that PostgreSQL keeps for a tablespace.</summary>
     public static bool IsTablespaceLink(string path) => Path.GetDirectoryName(path) == "/data/pg_tblspc";
@@ -43,7 +51,8 @@ internal sealed class DataLinks(FileOwner owner, List<string> warnings)
         foreach (var entry in LinksAndDirectories(directories[^1]))
         {
             var path = $"{recorded}/{Path.GetFileName(entry)}";
-            if (DataFolderFilter.Filter.LeavesOut(path)) continue;
+            if (DataFolderFilter.Filter.LeavesOut(path))
+                continue;
             if (new FileInfo(entry).LinkTarget is null)
             {
                 Visit(path, [.. directories, entry], sources);
@@ -61,26 +70,39 @@ internal sealed class DataLinks(FileOwner owner, List<string> warnings)
         var target = BytePaths.Resolve(link);
         var problem =
             target is null ? "its target does not exist"
-            : directories.Any(above => $"{above}/".StartsWith($"{target}/", StringComparison.Ordinal)) ? "it forms a loop"
+            : directories.Any(above => $"{above}/".StartsWith($"{target}/", StringComparison.Ordinal))
+                ? "it forms a loop"
             : !MayFollow(target, owner) ? $"'{target}' does not belong to the database user"
             : null;
-        if (problem is null) return target;
+        if (problem is null)
+            return target;
 
         var message = $"The target of the symlink '{link}' is not backed up: {problem}.";
         if (IsEssential(recorded))
-            throw new HoldfastException(ErrorKind.Conflict, "database.link-unusable", message, "Fix the symlink and retry.");
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.link-unusable",
+                message,
+                "Fix the symlink and retry."
+            );
         warnings.Add(message);
         return null;
     }
 
     private static List<string> LinksAndDirectories(string directory)
     {
-        if (!Directory.Exists(directory)) return [];
+        if (!Directory.Exists(directory))
+            return [];
         try
         {
-            return new FileSystemEnumerable<string>(directory, (ref entry) => entry.ToFullPath(), new() { AttributesToSkip = 0 })
+            return new FileSystemEnumerable<string>(
+                directory,
+                (ref entry) => entry.ToFullPath(),
+                new() { AttributesToSkip = 0 }
+            )
             {
-                ShouldIncludePredicate = (ref entry) => entry.IsDirectory || entry.Attributes.HasFlag(FileAttributes.ReparsePoint),
+                ShouldIncludePredicate = (ref entry) =>
+                    entry.IsDirectory || entry.Attributes.HasFlag(FileAttributes.ReparsePoint),
             }.ToList();
         }
         catch (DirectoryNotFoundException)

@@ -14,7 +14,10 @@ internal sealed class PostgresChainReader(IBlobSource vault)
     private readonly List<TimelineReuse> _reused = [];
     private string _previous = "";
 
-    public async Task<PostgresChain> ReadAsync(IReadOnlyList<DatabaseSnapshot> chain, CancellationToken cancellationToken)
+    public async Task<PostgresChain> ReadAsync(
+        IReadOnlyList<DatabaseSnapshot> chain,
+        CancellationToken cancellationToken
+    )
     {
         foreach (var entry in chain)
         {
@@ -24,10 +27,12 @@ internal sealed class PostgresChainReader(IBlobSource vault)
             }
             catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
             {
-                foreach (var segment in PostgresLog.SegmentsOf(entry)) _segments.TryAdd(segment, null);
+                foreach (var segment in PostgresLog.SegmentsOf(entry))
+                    _segments.TryAdd(segment, null);
             }
 
-            if (entry.IsBase) _bases.Add((entry, PostgresBase.Of(entry)));
+            if (entry.IsBase)
+                _bases.Add((entry, PostgresBase.Of(entry)));
             _previous = entry.Snapshot.ShortId;
         }
 
@@ -43,7 +48,11 @@ internal sealed class PostgresChainReader(IBlobSource vault)
 
     private async Task AddAsync(DatabaseSnapshot entry, CancellationToken cancellationToken)
     {
-        var folder = await _files.FindAsync(entry.Snapshot.Tree, entry.IsBase ? "data/pg_wal" : "wal", cancellationToken);
+        var folder = await _files.FindAsync(
+            entry.Snapshot.Tree,
+            entry.IsBase ? "data/pg_wal" : "wal",
+            cancellationToken
+        );
         if (folder?.Subtree is not { } tree || !PostgresLog.TrySegmentBytes(entry.Facts, out var segmentBytes))
             throw DatabaseErrors.Damaged(entry, "its WAL is missing");
 
@@ -53,10 +62,13 @@ internal sealed class PostgresChainReader(IBlobSource vault)
             var file = new StoredLogFile(node, entry.Snapshot.ShortId);
             if (WalSegment.TryParse(node.Name, segmentBytes) is { } segment)
             {
-                if (await IsNewAsync(_segments.GetValueOrDefault(segment), node, segment)) _segments[segment] = file;
+                if (await IsNewAsync(_segments.GetValueOrDefault(segment), node, segment))
+                    _segments[segment] = file;
             }
-            else if (WalFiles.HistoryOf(node.Name) is { } timeline
-                && await IsNewAsync(_histories.GetValueOrDefault(timeline).File, node, new(timeline, 0)))
+            else if (
+                WalFiles.HistoryOf(node.Name) is { } timeline
+                && await IsNewAsync(_histories.GetValueOrDefault(timeline).File, node, new(timeline, 0))
+            )
             {
                 var text = Encoding.UTF8.GetString(await _files.ReadAsync(node, cancellationToken));
                 _histories[timeline] = (TimelineHistory.Parse(timeline, text), file);
@@ -65,8 +77,10 @@ internal sealed class PostgresChainReader(IBlobSource vault)
 
         async Task<bool> IsNewAsync(StoredLogFile? known, Node node, WalSegment from)
         {
-            if (known is null) return true;
-            if (await WalConflicts.AreSameAsync(_files, known.Node, node, cancellationToken)) return false;
+            if (known is null)
+                return true;
+            if (await WalConflicts.AreSameAsync(_files, known.Node, node, cancellationToken))
+                return false;
             DropEarlierServer(from, entry);
             return true;
         }
@@ -75,7 +89,8 @@ internal sealed class PostgresChainReader(IBlobSource vault)
     /// <summary>WAL of two servers must never be mixed, so the later one takes the timeline from here on.</summary>
     private void DropEarlierServer(WalSegment from, DatabaseSnapshot entry)
     {
-        foreach (var segment in _segments.Keys.Where(IsReplaced).ToList()) _segments.Remove(segment);
+        foreach (var segment in _segments.Keys.Where(IsReplaced).ToList())
+            _segments.Remove(segment);
         _bases.RemoveAll(each => each.Base.OwnSegments.Any(IsReplaced));
         _reused.Add(new(from.Timeline, entry.Snapshot.Time, _previous));
 

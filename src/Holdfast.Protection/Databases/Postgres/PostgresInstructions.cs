@@ -7,20 +7,31 @@ internal static class PostgresInstructions
 {
     private const int MaxSocketDirectoryBytes = 90; // A socket's whole path has at most 107.
 
-    public static RestoredDatabase AddTo(RestoredDatabase restored, string? programs, FileOwner owner, bool replacesSource)
+    public static RestoredDatabase AddTo(
+        RestoredDatabase restored,
+        string? programs,
+        FileOwner owner,
+        bool replacesSource
+    )
     {
         var folder = restored.Folder;
         // A copy gets its own socket and no TCP port, so that no client reaches it in place of the source.
-        var (host, port) = Encoding.UTF8.GetByteCount(folder) <= MaxSocketDirectoryBytes && !folder.Contains(',', StringComparison.Ordinal)
-            ? (folder, "5432")
-            : ("/tmp", "54321");
-        string[] isolation = replacesSource ? [] : ["-o", ShellCommand.Format("-c", "listen_addresses=", "-k", host, "-p", port)];
+        var (host, port) =
+            Encoding.UTF8.GetByteCount(folder) <= MaxSocketDirectoryBytes
+            && !folder.Contains(',', StringComparison.Ordinal)
+                ? (folder, "5432")
+                : ("/tmp", "54321");
+        string[] isolation = replacesSource
+            ? []
+            : ["-o", ShellCommand.Format("-c", "listen_addresses=", "-k", host, "-p", port)];
         var log = Path.Combine(folder, DataFolderFilter.OwnFolder, "server.log");
         var role = PostgresBase.Of(restored.Base).Role;
         return restored with
         {
             StartCommand = ShellCommand.As(owner, [Program("pg_ctl"), "-D", folder, "-l", log, .. isolation, "start"]),
-            ConnectCommand = replacesSource ? null : ShellCommand.As(owner, Program("psql"), "-h", host, "-p", port, "-U", role, "-d", "postgres"),
+            ConnectCommand = replacesSource
+                ? null
+                : ShellCommand.As(owner, Program("psql"), "-h", host, "-p", port, "-U", role, "-d", "postgres"),
             Notes =
             [
                 replacesSource

@@ -18,11 +18,19 @@ internal static class RecoveryLimits
     /// <summary>The higher of the values in the output of <c>pg_controldata</c> and those found in the WAL.</summary>
     public static int[] Combine(string controlData, IReadOnlyList<int> inWal)
     {
-        var values = controlData.Split('\n')
+        var values = controlData
+            .Split('\n')
             .Select(line => line.Split(" setting:", 2))
             .Where(fields => fields.Length == 2)
             .ToDictionary(fields => fields[0], fields => fields[1]);
-        return [.. All.Zip(inWal, (limit, seen) =>
-            Math.Max(seen, int.Parse(values.GetValueOrDefault(limit.ControlName, "0"), CultureInfo.InvariantCulture)))];
+        return
+        [
+            .. All.Zip(inWal, (limit, seen) =>
+                Math.Max(
+                    seen,
+                    int.Parse(values.GetValueOrDefault(limit.ControlName, "0"), CultureInfo.InvariantCulture)
+                )
+            ),
+        ];
     }
 }

@@ -6,7 +6,12 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>Decides where the files of a base backup go, so that none of them leads back to the source.</summary>
-internal sealed class RestoreLayout(DatabaseRestoreRequest request, DatabaseSnapshot backup, string folder, List<string> warnings)
+internal sealed class RestoreLayout(
+    DatabaseRestoreRequest request,
+    DatabaseSnapshot backup,
+    string folder,
+    List<string> warnings
+)
 {
     private const string ControlFile = "global/pg_control";
 
@@ -44,11 +49,13 @@ internal sealed class RestoreLayout(DatabaseRestoreRequest request, DatabaseSnap
 
         foreach (var (from, to) in request.Tablespaces.Where(pair => !_mapped.Contains(pair.Key.TrimEnd('/'))))
         {
-            if (from != to) warnings.Add($"--tablespace {from} is ignored: the base backup has no such tablespace.");
+            if (from != to)
+                warnings.Add($"--tablespace {from} is ignored: the base backup has no such tablespace.");
         }
 
         var bytes = 0L;
-        foreach (var (path, tree, _) in _trees) bytes += await InspectAsync(path, tree, cancellationToken);
+        foreach (var (path, tree, _) in _trees)
+            bytes += await InspectAsync(path, tree, cancellationToken);
         return bytes;
     }
 
@@ -56,14 +63,16 @@ internal sealed class RestoreLayout(DatabaseRestoreRequest request, DatabaseSnap
     /// <exception cref="HoldfastException"><c>database.tablespace-in-wal</c></exception>
     public void RequireSafe(string location)
     {
-        if ((request.ReplaceSource || MappingOf(location)?.TrimEnd('/') == location) && RestoreFiles.IsEmpty(location)) return;
+        if ((request.ReplaceSource || MappingOf(location)?.TrimEnd('/') == location) && RestoreFiles.IsEmpty(location))
+            return;
         throw new HoldfastException(
             ErrorKind.Conflict,
             "database.tablespace-in-wal",
             $"A tablespace was created in '{location}' after base backup {backup.Snapshot.ShortId}. "
                 + "Recovery would write to that directory, which belongs to the source.",
             "Take a new base backup or choose an earlier target. "
-                + $"Where that directory is empty, restore with --tablespace {location}={location}.");
+                + $"Where that directory is empty, restore with --tablespace {location}={location}."
+        );
     }
 
     /// <summary>Writes everything except the control file.</summary>
@@ -75,11 +84,16 @@ internal sealed class RestoreLayout(DatabaseRestoreRequest request, DatabaseSnap
             await _files.LayDownAsync(tree, target, Owner, name => IsWritten($"{path}/{name}"), cancellationToken);
         }
 
-        foreach (var name in DataFolderFilter.Emptied.Append("pg_stat").Where(name => SkippedLinks.ContainsKey("/data/" + name)))
+        foreach (
+            var name in DataFolderFilter
+                .Emptied.Append("pg_stat")
+                .Where(name => SkippedLinks.ContainsKey("/data/" + name))
+        )
             StoredFiles.MakeFolderWithin(Path.Combine(folder, name), Owner);
 
         // The server creates the tablespace symlinks from this file.
-        if (_map.Count > 0) RestoreFiles.Write(Path.Combine(folder, "tablespace_map"), TablespaceMap.Format(_map), Owner);
+        if (_map.Count > 0)
+            RestoreFiles.Write(Path.Combine(folder, "tablespace_map"), TablespaceMap.Format(_map), Owner);
     }
 
     /// <summary>Writes the control file below a directory. No server starts without it.</summary>
@@ -88,7 +102,8 @@ internal sealed class RestoreLayout(DatabaseRestoreRequest request, DatabaseSnap
         var control = await FindAsync("/data/" + ControlFile, cancellationToken)
             ?? throw DatabaseErrors.Damaged(backup, "its control file is missing");
         var global = Path.Combine(directory, "global");
-        if (!Directory.Exists(global)) StoredFiles.MakeFolderWithin(global, Owner);
+        if (!Directory.Exists(global))
+            StoredFiles.MakeFolderWithin(global, Owner);
         await _files.LayDownAsync(control, Path.Combine(directory, ControlFile), Owner, cancellationToken);
     }
 
@@ -106,7 +121,8 @@ internal sealed class RestoreLayout(DatabaseRestoreRequest request, DatabaseSnap
     {
         if (await FindAsync(path, cancellationToken) is not { Subtree: { } tree } node)
             throw DatabaseErrors.Damaged(backup, $"the directory {path} is missing");
-        if (Targets.Contains(target)) throw DatabaseErrors.FolderNotEmpty(target);
+        if (Targets.Contains(target))
+            throw DatabaseErrors.FolderNotEmpty(target);
         RestoreFiles.RequireEmpty(target);
         _trees.Add((path, tree, target));
         return node;
@@ -118,8 +134,12 @@ internal sealed class RestoreLayout(DatabaseRestoreRequest request, DatabaseSnap
         foreach (var node in (await Tree.LoadAsync(request.Vault, tree, cancellationToken)).Nodes)
         {
             var path = $"{directory}/{node.Name}";
-            if (node.Type == NodeType.SymbolicLink) InspectLink(path, node);
-            else bytes += node.Subtree is { } subtree ? await InspectAsync(path, subtree, cancellationToken) : (long)node.Size;
+            if (node.Type == NodeType.SymbolicLink)
+                InspectLink(path, node);
+            else
+                bytes += node.Subtree is { } subtree
+                    ? await InspectAsync(path, subtree, cancellationToken)
+                    : (long)node.Size;
         }
 
         return bytes;
@@ -128,12 +148,17 @@ internal sealed class RestoreLayout(DatabaseRestoreRequest request, DatabaseSnap
     private void InspectLink(string path, Node link)
     {
         var target = link.LinkTarget;
-        if (!target.StartsWith('/') && !target.Split('/').Contains("..")) return; // It stays inside the copy.
+        if (!target.StartsWith('/') && !target.Split('/').Contains(".."))
+            return; // It stays inside the copy.
 
         SkippedLinks[path] = target;
-        if (DataLinks.IsTablespaceLink(path) || RestoredConfiguration.Replaces(link.Name)) return;
+        if (DataLinks.IsTablespaceLink(path) || RestoredConfiguration.Replaces(link.Name))
+            return;
         if (DataLinks.IsEssential(path))
-            throw DatabaseErrors.Damaged(backup, $"{path} was a symlink to '{target}', and the files there were not backed up");
+            throw DatabaseErrors.Damaged(
+                backup,
+                $"{path} was a symlink to '{target}', and the files there were not backed up"
+            );
         warnings.Add($"The symlink {path} is not restored: it points to '{target}', outside the restored directory.");
     }
 }

@@ -24,7 +24,11 @@ internal sealed class RestoredConfiguration
 
     /// <summary>Reads the configuration of a base backup, with its includes merged.</summary>
     public static async Task<RestoredConfiguration> ReadAsync(
-        IBlobSource vault, DatabaseSnapshot backup, List<string> warnings, CancellationToken cancellationToken)
+        IBlobSource vault,
+        DatabaseSnapshot backup,
+        List<string> warnings,
+        CancellationToken cancellationToken
+    )
     {
         var files = new StoredFiles(vault);
         var paths = backup.Facts.AllDetails(ConfigBackup.Fact).ToList();
@@ -35,18 +39,26 @@ internal sealed class RestoredConfiguration
         {
             // Older backups have only the three main files: at the top if they were outside the data directory.
             var path = paths.ElementAtOrDefault(index) ?? (await ReadFileAsync(name) is null ? "/data/" : "/") + name;
-            configuration._files[name] =
-                await includes.MergeAsync(path, hasNameLists: name != Main) ?? (name == Hba ? "local all all peer\n" : "");
+            configuration._files[name] = await includes.MergeAsync(path, hasNameLists: name != Main)
+                ?? (name == Hba ? "local all all peer\n" : "");
         }
 
-        configuration._files[Auto] = RecoverySettings.WithoutRecovery(ByteText.Decode(await ReadFileAsync("data/" + Auto) ?? []));
-        warnings.AddRange(includes.Missing.Select(path => $"The configuration in '{path}' is not in the backup. The server starts without it."));
+        configuration._files[Auto] = RecoverySettings.WithoutRecovery(
+            ByteText.Decode(await ReadFileAsync("data/" + Auto) ?? [])
+        );
+        warnings.AddRange(
+            includes.Missing.Select(path =>
+                $"The configuration in '{path}' is not in the backup. The server starts without it."
+            )
+        );
         return configuration;
 
         Task<Node?> FindAsync(string path) => files.FindAsync(backup.Snapshot.Tree, path.Trim('/'), cancellationToken);
 
         async Task<byte[]?> ReadFileAsync(string path) =>
-            await FindAsync(path) is { Type: NodeType.File } file ? await files.ReadAsync(file, cancellationToken) : null;
+            await FindAsync(path) is { Type: NodeType.File } file
+                ? await files.ReadAsync(file, cancellationToken)
+                : null;
 
         async Task<string[]?> ListAsync(string path) =>
             await FindAsync(path) is { Subtree: { } tree }
@@ -60,8 +72,10 @@ internal sealed class RestoredConfiguration
         _overrides["archive_mode"] = "off";
         // A subscription of the copy would consume changes that the source then never receives.
         _overrides["max_logical_replication_workers"] = "0";
-        if (Get("synchronous_standby_names") is { Length: > 0 }) _overrides["synchronous_standby_names"] = "";
-        if (Get("log_directory") is not null) _overrides["log_directory"] = "log";
+        if (Get("synchronous_standby_names") is { Length: > 0 })
+            _overrides["synchronous_standby_names"] = "";
+        if (Get("log_directory") is not null)
+            _overrides["log_directory"] = "log";
     }
 
     /// <summary>Warns of settings that a replacement inherits and that need attention.</summary>
@@ -81,7 +95,9 @@ internal sealed class RestoredConfiguration
     {
         foreach (var (limit, value) in RecoveryLimits.All.Zip(needed))
         {
-            if (value > (int.TryParse(Get(limit.Name), CultureInfo.InvariantCulture, out var set) ? set : limit.Default))
+            if (
+                value > (int.TryParse(Get(limit.Name), CultureInfo.InvariantCulture, out var set) ? set : limit.Default)
+            )
                 _overrides[limit.Name] = value.ToString(CultureInfo.InvariantCulture);
         }
     }
@@ -91,14 +107,22 @@ internal sealed class RestoredConfiguration
     /// <param name="links">The targets of the symlinks that were not restored, by snapshot path.</param>
     public void CheckCertificates(string folder, IReadOnlyDictionary<string, string> links)
     {
-        if (Get("ssl")?.ToLowerInvariant() is not ("on" or "true" or "yes" or "1")) return;
+        if (Get("ssl")?.ToLowerInvariant() is not ("on" or "true" or "yes" or "1"))
+            return;
         (string, string)[] settings =
-            [("ssl_cert_file", "server.crt"), ("ssl_key_file", "server.key"), ("ssl_ca_file", ""), ("ssl_crl_file", "")];
+        [
+            ("ssl_cert_file", "server.crt"),
+            ("ssl_key_file", "server.key"),
+            ("ssl_ca_file", ""),
+            ("ssl_crl_file", ""),
+        ];
         foreach (var (name, standard) in settings)
         {
             var file = Get(name) ?? standard;
-            if (links.TryGetValue("/data/" + file, out var target)) _overrides[name] = file = target;
-            if (file.Length == 0 || File.Exists(Path.Combine(folder, file))) continue;
+            if (links.TryGetValue("/data/" + file, out var target))
+                _overrides[name] = file = target;
+            if (file.Length == 0 || File.Exists(Path.Combine(folder, file)))
+                continue;
             _overrides["ssl"] = "off";
             _warnings.Add($"TLS is turned off in {Auto} because {name} '{file}' does not exist on this machine.");
         }
@@ -110,20 +134,34 @@ internal sealed class RestoredConfiguration
         {
             var text = name is Main or Auto ? string.Join('\n', content.Split('\n').Select(Disable)) : content;
             // This file is read last, so it also wins over a configuration kept in /etc.
-            if (name == Auto) text += RecoverySettings.Format([.. _overrides, .. recovery]);
+            if (name == Auto)
+                text += RecoverySettings.Format([.. _overrides, .. recovery]);
             RestoreFiles.Write(Path.Combine(folder, name), text, owner);
         }
     }
 
     private static string Disable(string line) =>
         ConfigLine.Parse(line)?.Name is { } name
-        && (name is "data_directory" or "config_file" or "hba_file" or "ident_file" or "external_pid_file"
-                or "stats_temp_directory" or "recovery_min_apply_delay" or "recovery_end_command"
-                or "archive_cleanup_command"
-            || name.StartsWith("recovery_target", StringComparison.Ordinal))
+        && (
+            name
+                is "data_directory"
+                    or "config_file"
+                    or "hba_file"
+                    or "ident_file"
+                    or "external_pid_file"
+                    or "stats_temp_directory"
+                    or "recovery_min_apply_delay"
+                    or "recovery_end_command"
+                    or "archive_cleanup_command"
+            || name.StartsWith("recovery_target", StringComparison.Ordinal)
+        )
             ? "# Disabled by Holdfast: " + line
             : line;
 
     private string? Get(string name) =>
-        (_files[Main] + _files[Auto]).Split('\n').Select(ConfigLine.Parse).LastOrDefault(line => line?.Name == name)?.Value;
+        (_files[Main] + _files[Auto])
+            .Split('\n')
+            .Select(ConfigLine.Parse)
+            .LastOrDefault(line => line?.Name == name)
+            ?.Value;
 }

@@ -22,20 +22,41 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
     public static TimelineReservation? Of(DatabaseSnapshot entry) =>
         uint.TryParse(entry.Facts.Detail(TimelineFact), CultureInfo.InvariantCulture, out var timeline)
         && PostgresLog.TrySegmentBytes(entry.Facts, out var bytes)
-            ? new(timeline, entry.Snapshot.Time,
-                [.. entry.Facts.AllDetails(KnownFact).Select(name => WalSegment.TryParse(name, bytes)).OfType<WalSegment>()])
+            ? new(
+                timeline,
+                entry.Snapshot.Time,
+                [
+                    .. entry
+                        .Facts.AllDetails(KnownFact)
+                        .Select(name => WalSegment.TryParse(name, bytes))
+                        .OfType<WalSegment>(),
+                ]
+            )
             : null;
 
     /// <summary>The lowest timeline number above all that the snapshots hold or reserve.</summary>
     internal static uint NextTimeline(IEnumerable<DatabaseSnapshot> chain) =>
-        1 + chain.SelectMany(entry => PostgresLog.SegmentsOf(entry).Select(segment => segment.Timeline)
-            .Concat(entry.Facts.AllDetails("file").Select(name => WalFiles.HistoryOf(name) ?? 1))
-            .Append(Of(entry)?.Timeline ?? 1)).Max();
+        1
+        + chain
+            .SelectMany(entry =>
+                PostgresLog
+                    .SegmentsOf(entry)
+                    .Select(segment => segment.Timeline)
+                    .Concat(entry.Facts.AllDetails("file").Select(name => WalFiles.HistoryOf(name) ?? 1))
+                    .Append(Of(entry)?.Timeline ?? 1)
+            )
+            .Max();
 
     /// <summary>Reserves the next free timeline, no lower than <paramref name="least"/>.</summary>
     internal static async Task<uint> ReserveAsync(
-        VaultRepository vault, PostgresChain chain, PostgresRestorePlan plan, uint least, string dataFolder,
-        TimeProvider time, CancellationToken cancellationToken)
+        VaultRepository vault,
+        PostgresChain chain,
+        PostgresRestorePlan plan,
+        uint least,
+        string dataFolder,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
     {
         await using var held = await VaultLock.ShareAsync(vault, time, cancellationToken);
         var (now, bytes, source) = (time.GetLocalNow(), plan.Base.SegmentBytes, plan.Snapshot.Facts);
@@ -43,7 +64,8 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
         var wal = TreeEditor.Folder(plan.Log[0].Node, "wal", empty.Id, now);
         var root = await new Tree([wal]).SaveAsync(vault, cancellationToken);
         await vault.FlushAsync(cancellationToken);
-        var known = chain.Segments.Keys.GroupBy(segment => segment.Timeline)
+        var known = chain
+            .Segments.Keys.GroupBy(segment => segment.Timeline)
             .Select(timeline => KeyValuePair.Create(KnownFact, timeline.MaxBy(segment => segment.Number).Name(bytes)))
             .ToList();
 
@@ -67,7 +89,8 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
 
             // Of two restores that race for a number, at least one sees the other's record and moves on.
             current = await ListAsync();
-            if (current.Count(entry => Of(entry)?.Timeline == timeline) <= 1) return timeline;
+            if (current.Count(entry => Of(entry)?.Timeline == timeline) <= 1)
+                return timeline;
         }
 
         async Task<IReadOnlyList<DatabaseSnapshot>> ListAsync() =>

@@ -19,14 +19,18 @@ internal sealed class TimelineSelector
         var segments = chain.Segments.ToLookup(entry => entry.Key.Timeline);
         _branches =
         [
-            .. from number in segments.Select(timeline => timeline.Key)
-                   .Union(chain.Histories.Keys).Union(chain.Bases.Select(each => each.Base.Timeline)).Order()
-               let history = chain.Histories.GetValueOrDefault(number)
-               select new Branch(
-                   number,
-                   number == 1 ? TimelineHistory.First : history.History,
-                   segments[number].Max(entry => (ulong?)entry.Key.Number),
-                   segments[number].Any() ? segments[number].Max(entry => entry.Value?.WrittenAt) : history.File?.WrittenAt),
+            .. from number in segments
+                .Select(timeline => timeline.Key)
+                .Union(chain.Histories.Keys)
+                .Union(chain.Bases.Select(each => each.Base.Timeline))
+                .Order()
+            let history = chain.Histories.GetValueOrDefault(number)
+            select new Branch(
+                number,
+                number == 1 ? TimelineHistory.First : history.History,
+                segments[number].Max(entry => (ulong?)entry.Key.Number),
+                segments[number].Any() ? segments[number].Max(entry => entry.Value?.WrittenAt) : history.File?.WrittenAt
+            ),
         ];
     }
 
@@ -34,40 +38,50 @@ internal sealed class TimelineSelector
     /// <exception cref="HoldfastException"><see cref="Diverged"/></exception>
     public uint Select(PostgresBase? named)
     {
-        if (named is not null && _target is RecoveryTarget.Consistent) return named.Timeline;
+        if (named is not null && _target is RecoveryTarget.Consistent)
+            return named.Timeline;
 
         var since = (named ?? _chain.Bases[0].Base).StopTime;
         var candidates = _branches.Where(IsCandidate).ToList();
         var newest = candidates[^1];
-        if (newest.History is not { } path) return newest.Number; // The planner reports the missing history.
+        if (newest.History is not { } path)
+            return newest.Number; // The planner reports the missing history.
 
         var reservation = _chain.Reservations.LastOrDefault(each => path.Covers(each.Timeline, default));
         var reused = _chain.Reused.Where(reuse => reuse.Time >= since && !(reservation?.Time > reuse.Time)).ToList();
-        if (reused.Count == 0 && !candidates.SkipLast(1).Any(other => Competes(other, path, reservation))) return newest.Number;
+        if (reused.Count == 0 && !candidates.SkipLast(1).Any(other => Competes(other, path, reservation)))
+            return newest.Number;
 
         throw new HoldfastException(
             ErrorKind.Conflict,
             Diverged,
             $"The timelines of this database have diverged: {string.Join("; ", candidates.Select(Describe))}."
                 + string.Concat(reused.Select(reuse => " " + reuse.Description)),
-            "Choose one with --timeline. Production is usually the one that was written last.");
+            "Choose one with --timeline. Production is usually the one that was written last."
+        );
 
         // A timeline that no base leads to and that ended before the oldest base is only a leftover of retention.
-        bool IsCandidate(Branch branch) => named is not null
-            ? branch.Includes(named) || (branch.History is null && branch.Number > named.Timeline && !(branch.WrittenAt < since))
-            : _chain.Bases.Any(each => branch.Includes(each.Base)) || !(branch.WrittenAt < since);
+        bool IsCandidate(Branch branch) =>
+            named is not null
+                ? branch.Includes(named)
+                    || (branch.History is null && branch.Number > named.Timeline && !(branch.WrittenAt < since))
+                : _chain.Bases.Any(each => branch.Includes(each.Base)) || !(branch.WrittenAt < since);
     }
 
     /// <summary>Whether another timeline has WAL off the path that the user may have meant.</summary>
     private bool Competes(Branch other, TimelineHistory path, TimelineReservation? reservation)
     {
-        if (other.LastSegment is not { } last) return false;
+        if (other.LastSegment is not { } last)
+            return false;
         var end = new Lsn((last + 1) * (ulong)_segmentBytes);
-        if (path.Covers(other.Number, end)) return false;
-        if (other.History is { } history && IsTargetBefore(ForkOf(path, history), path)) return false;
+        if (path.Covers(other.Number, end))
+            return false;
+        if (other.History is { } history && IsTargetBefore(ForkOf(path, history), path))
+            return false;
 
         // The user left this WAL behind on purpose, and nothing was added since. A target inside it is still open.
-        if (reservation?.Known.Any(known => known.Timeline == other.Number && known.Number >= last) != true) return true;
+        if (reservation?.Known.Any(known => known.Timeline == other.Number && known.Number >= last) != true)
+            return true;
         return _target switch
         {
             RecoveryTarget.Moment moment => moment.Time < reservation.Time,
@@ -77,23 +91,30 @@ internal sealed class TimelineSelector
         };
     }
 
-    private bool IsTargetBefore(Lsn fork, TimelineHistory path) => _target switch
-    {
-        RecoveryTarget.Place place => Lsn.TryParse(place.Position) < fork,
-        RecoveryTarget.Moment moment => _chain.Segments.Any(entry =>
-            entry.Key.Number < fork.SegmentNumber(_segmentBytes)
-            && entry.Value?.WrittenAt > moment.Time
-            && path.TimelinesOf(entry.Key.Number, _segmentBytes).First() == entry.Key.Timeline),
-        _ => false,
-    };
+    private bool IsTargetBefore(Lsn fork, TimelineHistory path) =>
+        _target switch
+        {
+            RecoveryTarget.Place place => Lsn.TryParse(place.Position) < fork,
+            RecoveryTarget.Moment moment => _chain.Segments.Any(entry =>
+                entry.Key.Number < fork.SegmentNumber(_segmentBytes)
+                && entry.Value?.WrittenAt > moment.Time
+                && path.TimelinesOf(entry.Key.Number, _segmentBytes).First() == entry.Key.Timeline
+            ),
+            _ => false,
+        };
 
     private static Lsn ForkOf(TimelineHistory one, TimelineHistory other)
     {
         Lsn fork = default;
-        foreach (var (left, right) in Steps(one).Zip(Steps(other)).TakeWhile(pair => pair.First.Timeline == pair.Second.Timeline))
+        foreach (
+            var (left, right) in Steps(one)
+                .Zip(Steps(other))
+                .TakeWhile(pair => pair.First.Timeline == pair.Second.Timeline)
+        )
         {
             fork = left.Until < right.Until ? left.Until : right.Until;
-            if (left.Until != right.Until) break;
+            if (left.Until != right.Until)
+                break;
         }
 
         return fork;

@@ -8,11 +8,15 @@ internal static class WalConflicts
 {
     /// <exception cref="HoldfastException"><c>database.log-differs</c></exception>
     public static async Task RequireNoneAsync(
-        IBlobSource vault, IEnumerable<DatabaseSnapshot> chain, BlobId incoming, CancellationToken cancellationToken)
+        IBlobSource vault,
+        IEnumerable<DatabaseSnapshot> chain,
+        BlobId incoming,
+        CancellationToken cancellationToken
+    )
     {
         var files = new StoredFiles(vault);
-        var unmatched = (await Tree.LoadAsync(vault, incoming, cancellationToken)).Nodes
-            .Where(node => WalSegment.IsName(node.Name) || WalFiles.HistoryOf(node.Name) is not null)
+        var unmatched = (await Tree.LoadAsync(vault, incoming, cancellationToken))
+            .Nodes.Where(node => WalSegment.IsName(node.Name) || WalFiles.HistoryOf(node.Name) is not null)
             .ToDictionary(node => node.Name);
         Dictionary<string, DatabaseSnapshot> different = [];
         foreach (var entry in chain.Reverse())
@@ -22,9 +26,12 @@ internal static class WalConflicts
                 foreach (var name in NamesIn(entry).Where(unmatched.ContainsKey))
                 {
                     var path = (entry.IsBase ? "data/pg_wal/" : "wal/") + name;
-                    if (await files.FindAsync(entry.Snapshot.Tree, path, cancellationToken) is not { } stored) continue;
-                    if (await AreSameAsync(files, stored, unmatched[name], cancellationToken)) unmatched.Remove(name);
-                    else different[name] = entry;
+                    if (await files.FindAsync(entry.Snapshot.Tree, path, cancellationToken) is not { } stored)
+                        continue;
+                    if (await AreSameAsync(files, stored, unmatched[name], cancellationToken))
+                        unmatched.Remove(name);
+                    else
+                        different[name] = entry;
                 }
             }
             catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
@@ -34,26 +41,43 @@ internal static class WalConflicts
         }
 
         // An older vault may hold two versions of a file. Matching either is enough, or its backups would stop.
-        if (different.Keys.FirstOrDefault(unmatched.ContainsKey) is not { } conflict) return;
+        if (different.Keys.FirstOrDefault(unmatched.ContainsKey) is not { } conflict)
+            return;
         throw new HoldfastException(
             ErrorKind.Conflict,
             "database.log-differs",
             $"WAL file {conflict} differs from the one in snapshot {different[conflict].Snapshot.ShortId}: "
                 + "two servers write the same timeline, or this server was rolled back.",
-            "Nothing was stored or removed. Back up this server under a new name, with its own spool.");
+            "Nothing was stored or removed. Back up this server under a new name, with its own spool."
+        );
     }
 
     /// <summary>Compares content. Snapshots copied from another vault may be chunked differently.</summary>
-    public static async Task<bool> AreSameAsync(StoredFiles files, Node one, Node other, CancellationToken cancellationToken)
+    public static async Task<bool> AreSameAsync(
+        StoredFiles files,
+        Node one,
+        Node other,
+        CancellationToken cancellationToken
+    )
     {
-        if ((one.Content ?? []).SequenceEqual(other.Content ?? [])) return true;
-        var (first, second) = (await files.ReadAsync(one, cancellationToken), await files.ReadAsync(other, cancellationToken));
+        if ((one.Content ?? []).SequenceEqual(other.Content ?? []))
+            return true;
+        var (first, second) = (
+            await files.ReadAsync(one, cancellationToken),
+            await files.ReadAsync(other, cancellationToken)
+        );
         return first.AsSpan().SequenceEqual(second);
     }
 
     private static IEnumerable<string> NamesIn(DatabaseSnapshot entry) =>
         PostgresLog.TrySegmentBytes(entry.Facts, out var bytes)
-            ? PostgresLog.SegmentsOf(entry).Select(segment => segment.Name(bytes))
-                .Concat(entry.IsBase ? [WalFiles.HistoryName(PostgresBase.Of(entry).Timeline)] : entry.Facts.AllDetails("file"))
+            ? PostgresLog
+                .SegmentsOf(entry)
+                .Select(segment => segment.Name(bytes))
+                .Concat(
+                    entry.IsBase
+                        ? [WalFiles.HistoryName(PostgresBase.Of(entry).Timeline)]
+                        : entry.Facts.AllDetails("file")
+                )
             : [];
 }

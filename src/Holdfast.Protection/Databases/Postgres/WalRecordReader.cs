@@ -19,14 +19,17 @@ internal sealed class WalRecordReader(Action<Lsn, ReadOnlySpan<byte>> onRecord)
 
     public void Read(ReadOnlySpan<byte> segment)
     {
-        if (WalHeader.TryParse(segment) is not { } header) return;
+        if (WalHeader.TryParse(segment) is not { } header)
+            return;
         var pageBytes = ReadInt32LittleEndian(segment[36..]);
-        if (pageBytes is < 1024 or > 65536) return;
+        if (pageBytes is < 1024 or > 65536)
+            return;
         for (var offset = 0; offset + pageBytes <= segment.Length; offset += pageBytes)
         {
             var page = segment.Slice(offset, pageBytes);
             var address = header.Address.Value + (ulong)offset;
-            if (ReadUInt64LittleEndian(page[8..]) != address) return; // The unused rest after a segment switch.
+            if (ReadUInt64LittleEndian(page[8..]) != address)
+                return; // The unused rest after a segment switch.
             ReadPage(page, address);
         }
     }
@@ -36,13 +39,16 @@ internal sealed class WalRecordReader(Action<Lsn, ReadOnlySpan<byte>> onRecord)
         var flags = ReadUInt16LittleEndian(page[2..]);
         long at = (flags & HasLongHeader) != 0 ? WalHeader.Length : ShortPageHeaderBytes;
         var continued = (flags & ContinuesRecord) != 0 ? ReadUInt32LittleEndian(page[16..]) : 0;
-        if (continued > 0 && continued == _remaining) Append(page[(int)at..]);
-        else _remaining = 0; // A crash cut the pending record off, or its start lies before the first segment.
+        if (continued > 0 && continued == _remaining)
+            Append(page[(int)at..]);
+        else
+            _remaining = 0; // A crash cut the pending record off, or its start lies before the first segment.
 
-        for (at += Align(continued); at + sizeof(uint) <= page.Length;)
+        for (at += Align(continued); at + sizeof(uint) <= page.Length; )
         {
             var length = ReadUInt32LittleEndian(page[(int)at..]);
-            if (length < RecordHeaderBytes) return;
+            if (length < RecordHeaderBytes)
+                return;
             (_position, _kept, _remaining) = (new(address + (ulong)at), 0, length);
             Append(page[(int)at..]);
             at += Align(length);
@@ -56,7 +62,8 @@ internal sealed class WalRecordReader(Action<Lsn, ReadOnlySpan<byte>> onRecord)
         rest[..keep].CopyTo(_record.AsSpan(_kept));
         _kept += keep;
         _remaining -= length;
-        if (_remaining == 0) onRecord(_position, _record.AsSpan(0, _kept));
+        if (_remaining == 0)
+            onRecord(_position, _record.AsSpan(0, _kept));
     }
 
     private static long Align(long length) => (length + 7) & ~7L;

@@ -7,8 +7,13 @@ namespace Holdfast.Protection.Databases.Postgres;
 internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
 {
     // Resource managers (rmgrlist.h) and their record types.
-    private const byte Xlog = 0, Transaction = 1, Tablespace = 5;
-    private const int ParameterChange = 0x60, Create = 0x00, Commit = 0x00, Abort = 0x20;
+    private const byte Xlog = 0,
+        Transaction = 1,
+        Tablespace = 5;
+    private const int ParameterChange = 0x60,
+        Create = 0x00,
+        Commit = 0x00,
+        Abort = 0x20;
 
     private static readonly DateTimeOffset Epoch = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -35,8 +40,10 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
 
     public void Add(Lsn position, ReadOnlySpan<byte> record)
     {
-        if (_reachedTarget || position < backup.Start) return;
-        if (LastRecord is { } last && ReadUInt64LittleEndian(record[8..]) != last.Value) BrokenAfter ??= last;
+        if (_reachedTarget || position < backup.Start)
+            return;
+        if (LastRecord is { } last && ReadUInt64LittleEndian(record[8..]) != last.Value)
+            BrokenAfter ??= last;
 
         var (manager, type) = (record[17], record[16] & 0xF0);
         var data = MainData(record[WalRecordReader.RecordHeaderBytes..]);
@@ -53,24 +60,26 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
         {
             _reachedTarget = target switch
             {
-                RecoveryTarget.Moment moment =>
-                    ReadInt64LittleEndian(data) > (moment.Time - Epoch).Ticks / TimeSpan.TicksPerMicrosecond,
+                RecoveryTarget.Moment moment => ReadInt64LittleEndian(data)
+                    > (moment.Time - Epoch).Ticks / TimeSpan.TicksPerMicrosecond,
                 RecoveryTarget.Transaction wanted => ReadUInt32LittleEndian(record[4..]) == (uint)wanted.Id,
                 _ => false,
             };
         }
 
         _reachedTarget |= position >= _stop;
-        if (!_reachedTarget) LastRecord = position;
+        if (!_reachedTarget)
+            LastRecord = position;
     }
 
     /// <summary>The payload of a record without block references; empty for any other.</summary>
-    private static ReadOnlySpan<byte> MainData(ReadOnlySpan<byte> body) => body switch
-    {
-        [255, _, .. var data] => data, // XLR_BLOCK_ID_DATA_SHORT
-        [254, _, _, _, _, .. var data] => data, // XLR_BLOCK_ID_DATA_LONG
-        [253, _, _, .. var rest] => MainData(rest), // XLR_BLOCK_ID_ORIGIN
-        [252, _, _, _, _, .. var rest] => MainData(rest), // XLR_BLOCK_ID_TOPLEVEL_XID
-        _ => [],
-    };
+    private static ReadOnlySpan<byte> MainData(ReadOnlySpan<byte> body) =>
+        body switch
+        {
+            [255, _, .. var data] => data, // XLR_BLOCK_ID_DATA_SHORT
+            [254, _, _, _, _, .. var data] => data, // XLR_BLOCK_ID_DATA_LONG
+            [253, _, _, .. var rest] => MainData(rest), // XLR_BLOCK_ID_ORIGIN
+            [252, _, _, _, _, .. var rest] => MainData(rest), // XLR_BLOCK_ID_TOPLEVEL_XID
+            _ => [],
+        };
 }

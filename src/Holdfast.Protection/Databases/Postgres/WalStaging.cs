@@ -1,7 +1,12 @@
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>Puts the WAL for a recovery into the restored data directory and builds the settings that read it.</summary>
-internal sealed class WalStaging(DatabaseRestoreRequest request, PostgresRestorePlan plan, string folder, FileOwner owner)
+internal sealed class WalStaging(
+    DatabaseRestoreRequest request,
+    PostgresRestorePlan plan,
+    string folder,
+    FileOwner owner
+)
 {
     // Relative to the data directory. With an absolute path, moving the directory would look like the end of the WAL.
     private const string Staged = DataFolderFilter.OwnFolder + "/wal";
@@ -27,7 +32,11 @@ internal sealed class WalStaging(DatabaseRestoreRequest request, PostgresRestore
         }
 
         if (request.FetchCommand is not null)
-            RestoreFiles.Write(PathOf(ScannedList), string.Concat(plan.Log.Select(file => file.Node.Name + "\n")), owner);
+            RestoreFiles.Write(
+                PathOf(ScannedList),
+                string.Concat(plan.Log.Select(file => file.Node.Name + "\n")),
+                owner
+            );
         return scan;
     }
 
@@ -38,10 +47,14 @@ internal sealed class WalStaging(DatabaseRestoreRequest request, PostgresRestore
             RestoreFiles.Write(PathOf(WalFiles.HistoryName(taken)), "# This timeline number is taken.\n", owner);
     }
 
-    public async Task<IReadOnlyDictionary<string, string>> SettingsAsync(string? programs, CancellationToken cancellationToken)
+    public async Task<IReadOnlyDictionary<string, string>> SettingsAsync(
+        string? programs,
+        CancellationToken cancellationToken
+    )
     {
         // A copy fetches only WAL that was scanned: later WAL could create a tablespace in the source's directory.
-        var otherwise = request.FetchCommand is not { } fetch ? "exit 1"
+        var otherwise =
+            request.FetchCommand is not { } fetch ? "exit 1"
             : request.ReplaceSource ? fetch
             : $"grep -qxF %f {Staged}/{ScannedList} && {fetch}";
         // Exit codes up to 125 mean "end of WAL", which a failed copy is not.
@@ -53,9 +66,10 @@ internal sealed class WalStaging(DatabaseRestoreRequest request, PostgresRestore
     /// <summary>PostgreSQL rejects a target time with no commit after it. The end of the WAL is that target.</summary>
     private async Task<bool> IsEndOfWalAsync(string? programs, CancellationToken cancellationToken)
     {
-        if (plan.Target is not RecoveryTarget.Moment moment || programs is null || request.FetchCommand is not null) return false;
-        var late = plan.Log
-            .Where(file => WalSegment.IsName(file.Node.Name) && file.WrittenAt > moment.Time)
+        if (plan.Target is not RecoveryTarget.Moment moment || programs is null || request.FetchCommand is not null)
+            return false;
+        var late = plan
+            .Log.Where(file => WalSegment.IsName(file.Node.Name) && file.WrittenAt > moment.Time)
             .Select(file => PathOf(file.Node.Name));
         return await CommitTimes.AnyAfterAsync(programs, owner, [.. late], moment.Time, cancellationToken) == false;
     }
