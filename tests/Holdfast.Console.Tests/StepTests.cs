@@ -262,7 +262,7 @@ public sealed class StepTests(Browser browser)
         await ChooseAsync(page, "Vault", "archive");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Name", Exact = true }).FillAsync("register*");
         await window.PressAsync("Find");
-        await Assertions.Expect(page.GetByLabel("Files like register*, table").GetByText(Contents.Register).First).ToBeVisibleAsync();
+        await Assertions.Expect(page.GetByLabel("Files matching register*, table").GetByText(Contents.Register).First).ToBeVisibleAsync();
         await window.KeepAsync("find");
         Assert.Empty(await window.AxeFaultsAsync());
         await window.GoAsync("/snapshots", "Snapshots");
