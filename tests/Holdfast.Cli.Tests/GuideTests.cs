@@ -7,6 +7,7 @@ namespace Holdfast.Cli.Tests;
 public sealed partial class GuideTests
 {
     [Theory]
+    [InlineData("getting-started.md")]
     [InlineData("back-up-and-restore-files.md")]
     public async Task The_commands_of_a_guide_succeed_as_written(string guide)
     {

@@ -136,7 +136,7 @@ internal static class ConfigurationReference
             ### Protected item
 
             {Header}
-            | `tree`, `image` | The absolute path of a directory, or of a device or image file. | |
+            | `directory` (or `tree`), `image` | The absolute path of a directory, or of a device or image file. | |
             | `volume`, `shared-volume`, `database` | A name from the inventory; `*` and `?` are wildcards. | |
             | `node` | The node, or a pattern. On its own it protects the whole node. | every node that has the item |
             | `with` | The role that the item moves with. | none |

@@ -33,7 +33,7 @@ internal static partial class ProductSource
     private static partial Regex Variable();
 
     [GeneratedRegex(
-        """(\.Take\w*\(|\w\((fields|placement|inner), )"(?<name>[a-z-]+)"(, (alias: )?"(?<name>[a-z-]+)")?"""
+        """(\.(Take\w*|KeyOrAlias)\(|\w\((fields|placement|inner), )"(?<name>[a-z-]+)"(, "(?<name>[a-z-]+)")?"""
     )]
     private static partial Regex YamlKey();
 }
