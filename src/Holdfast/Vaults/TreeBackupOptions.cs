@@ -135,7 +135,7 @@ internal sealed class TreeBackupOptions
             DryRun = run.Get(_dryRun),
             AllowEmpty = run.Get(_allowEmpty),
             OnFinding = finding => onWarning($"{finding}."),
-            Stream = command is not null ? new CommandOutput(command, cancellationToken) : isStream ? run.Surroundings.OpenInput() : null,
+            Stream = command is not null ? new CommandOutputStream(command, cancellationToken) : isStream ? run.Surroundings.OpenInput() : null,
             StreamName = run.Get(_standardInputName),
             Facts = new() { Node = HostName.Current },
             Hooks = HooksOf(run),

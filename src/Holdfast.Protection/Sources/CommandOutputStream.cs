@@ -9,7 +9,7 @@ namespace Holdfast.Protection.Sources;
 /// </summary>
 /// <param name="command">The program and its arguments. No shell is involved.</param>
 /// <param name="cancellationToken">Kills the command.</param>
-public sealed class CommandOutput(IReadOnlyList<string> command, CancellationToken cancellationToken) : Stream
+public sealed class CommandOutputStream(IReadOnlyList<string> command, CancellationToken cancellationToken) : Stream
 {
     private Process? _process;
     private CancellationTokenRegistration _cancellation;
