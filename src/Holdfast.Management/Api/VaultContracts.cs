@@ -91,7 +91,11 @@ public sealed record RestoreStep(string Path, string Action, long? Size);
 // What the commands print, as far as it is used here.
 internal sealed record ListedSnapshot(string Id, DateTimeOffset Time, string Hostname, string[] Paths, string[] Tags, string? Type, long? DeltaBytes, long? UsedBytes, bool Held, string[]? SharedVolumes = null, string? Node = null, string? Original = null, DateTimeOffset? DeleteAfter = null, bool Incomplete = false);
 
-internal sealed record ListedDatabase(string Snapshot, string Database, string Engine, string Id, string Type, DateTimeOffset Time, long Bytes);
+internal sealed record ListedDatabase(string Snapshot, string Database, string Engine, string Id, string Type, DateTimeOffset Time, long Bytes)
+{
+    /// <summary>A restore reserves its timeline with an empty WAL snapshot, which nodes of every version list.</summary>
+    public bool IsTimelineReservation() => Type == "log" && Bytes == 0;
+}
 
 internal sealed record DatabasePreview(string Base, DateTimeOffset BaseTime, int Logs, long Bytes, string[]? Notes = null, string[]? Warnings = null, string? StartCommand = null);
 

@@ -90,6 +90,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     internal static IReadOnlyList<DatabaseInVault> Databases(IEnumerable<ListedDatabase> backups) =>
     [
         .. from backup in backups
+           where !backup.IsTimelineReservation()
            group backup by (backup.Database, backup.Engine, backup.Id) into all
            orderby all.Key.Database, all.Max(backup => backup.Time) descending
            select new DatabaseInVault(all.Key.Database, all.Key.Engine, all.Key.Id, all.Max(backup => backup.Time), all.Key.Engine == EngineWithLog,

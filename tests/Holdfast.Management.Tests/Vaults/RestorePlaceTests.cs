@@ -62,6 +62,16 @@ public sealed class RestorePlaceTests
             found.Select(database => (database.Name, database.Id, database.AnyPoint, (int)(database.Latest - start).TotalHours, string.Join(',', database.Bases.Select(each => each.Snapshot)))));
     }
 
+    [Fact]
+    public void A_timeline_reservation_is_not_the_last_backup()
+    {
+        var full = new ListedDatabase("a", "shop", "postgresql", "1", "full", DateTimeOffset.UnixEpoch, 4096);
+        var wal = full with { Snapshot = "b", Type = "log", Time = full.Time.AddHours(1) };
+        var reservation = wal with { Snapshot = "c", Time = full.Time.AddHours(2), Bytes = 0 };
+
+        Assert.Equal(wal.Time, Assert.Single(RestoreDesk.Databases([full, wal, reservation])).Latest);
+    }
+
     private static RestoreAsked Asked(string target, string[] paths) => new("office", "latest", paths, target, "a");
 
     private static RestoreAsked Of(DatabaseWanted database) => new("office", null, null, "/srv/back", "a", Database: database);
