@@ -17,6 +17,12 @@ internal static class VaultErrors
     public static HoldfastException IsOne(IVaultBackend backend) =>
         new(ErrorKind.Conflict, "vault.exists", $"A vault already exists at {backend.Location}.", "Use it, or choose another location.");
 
+    public static HoldfastException ConfigLost(IVaultBackend backend, VaultFileKind found) =>
+        new(ErrorKind.Conflict, "vault.exists",
+            $"{backend.Location} has no config file, but holds files of a vault in {new VaultFile(found, "")}.",
+            "Restore the config file from a copy, or choose another location. "
+                + "Delete the files only if an interrupted 'vault init' left them and data/ holds no files.");
+
     public static HoldfastException WrongPassword(IVaultBackend backend, int keys) =>
         new(ErrorKind.Forbidden, "vault.wrong-password", $"The password {(keys == 1 ? "does not match the key" : $"matches none of the {keys} keys")} of the vault {backend.Location}.", "Check the password or password file.");
 

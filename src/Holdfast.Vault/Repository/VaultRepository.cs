@@ -60,6 +60,13 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
         // First: a directory that is not there yet cannot be asked anything. In a vault it changes nothing.
         await backend.CreateAsync(cancellationToken);
         if (await backend.LengthAsync(VaultFile.Config, cancellationToken) is not null) throw VaultErrors.IsOne(backend);
+        // A new master key could not read what an earlier vault left here.
+        foreach (var kind in (VaultFileKind[])[VaultFileKind.Snapshot, VaultFileKind.Index, VaultFileKind.Key])
+        {
+            if (await backend.ListAsync(kind, cancellationToken).AnyAsync(cancellationToken))
+                throw VaultErrors.ConfigLost(backend, kind);
+        }
+
         var time = TimeProvider.System;
         var key = MasterKey.Random();
         try
