@@ -108,4 +108,5 @@ internal sealed record ListedFile(string Path, string Type, long? Size, int? Mod
 internal sealed record PreviewLine(
     [property: JsonPropertyName("message_type")] string MessageType, string? Action, string? Path, long? Bytes,
     [property: JsonPropertyName("files_restored")] long? FilesRestored, [property: JsonPropertyName("bytes_restored")] long? BytesRestored, [property: JsonPropertyName("deleted")] long? Deleted,
-    string[]? Unmatched = null, bool Incomplete = false);
+    string[]? Unmatched = null, bool Incomplete = false,
+    [property: JsonPropertyName("relative_sources")] Dictionary<string, string>? RelativeSources = null);

@@ -108,6 +108,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
 
         var lines = Lines(told).Select(line => JsonSerializer.Deserialize(line, MachineJson.Default.PreviewLine)!).ToList();
         var summary = lines.LastOrDefault(line => line.MessageType == "summary");
+        if (summary?.RelativeSources is { } relative) RefuseRelativeSources(asked.Paths ?? [], relative);
         // Overwrites come first, so that the limit cannot hide them.
         var steps = lines.Where(line => line.MessageType == "action").OrderBy(line => line.Action != "update").Select(line => new RestoreStep(line.Path!, line.Action!, line.Bytes)).ToList();
         var missing = (asked.Paths ?? []).Where(path => summary?.Unmatched?.Contains(PatternOf(path)) == true).ToList();
@@ -118,6 +119,20 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
                 ["files"] = summary?.FilesRestored ?? 0, ["bytes"] = summary?.BytesRestored ?? 0, ["deleted"] = summary?.Deleted ?? 0,
                 ["overwritten"] = steps.Count(step => step.Action == "update"),
             });
+    }
+
+    /// <summary>A source that was backed up as <c>data</c> would land in <c>/data</c>, not in its original location.</summary>
+    private static void RefuseRelativeSources(IReadOnlyList<string> selected, Dictionary<string, string> sources)
+    {
+        foreach (var (location, source) in sources)
+        {
+            if (!selected.Any(path => IsIn(path, location) || IsIn(location, path))) continue;
+            throw Invalid(
+                $"target: {source} was backed up by a relative path and would be restored to {location}, not to its original location.",
+                "Restore to a separate directory. To restore in place, enter the directory that the backup was run in.");
+        }
+
+        static bool IsIn(string path, string directory) => $"{path}/".StartsWith($"{directory.TrimEnd('/')}/", StringComparison.Ordinal);
     }
 
     private async Task<RestoreAnswer> BeginAsync(VaultRecord vault, RestoreAsked asked, Person by, CancellationToken cancellationToken)

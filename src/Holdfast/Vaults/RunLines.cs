@@ -20,7 +20,7 @@ internal sealed record RestoreActionLine(string MessageType, string Action, stri
 /// <summary>The end of a restore, as a line of JSON.</summary>
 internal sealed record RestoreSummaryLine(
     string MessageType, string Snapshot, long FilesRestored, long BytesRestored, long BytesWritten, long Deleted, long FilesVerified, long Failures, double SecondsElapsed, bool DryRun,
-    long Overwritten, long Preserved, IReadOnlyList<string> Unmatched, bool Incomplete);
+    long Overwritten, long Preserved, IReadOnlyList<string> Unmatched, bool Incomplete, IReadOnlyDictionary<string, string>? RelativeSources);
 
 /// <summary>The end of a backup of a volume, as a line of JSON.</summary>
 internal sealed record ImageBackupSummaryLine(

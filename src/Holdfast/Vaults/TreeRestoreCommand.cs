@@ -3,6 +3,7 @@ using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
 using Holdfast.Protection.Volumes;
@@ -89,7 +90,8 @@ internal static class TreeRestoreCommand
                 var started = run.Surroundings.Time.GetTimestamp();
                 var result = await display.WhileAsync(() => restore.RunAsync(request, cancellationToken), restore.Meter.Read);
                 ReportUnmatched(run, found, request, result);
-                Summarise(run, found, result, request, run.Surroundings.Time.GetElapsedTime(started));
+                var relative = request is { DryRun: true, Target: "/" } ? await RelativeSources.FindAsync(vault, found, cancellationToken) : null;
+                Summarise(run, found, result, request, relative, run.Surroundings.Time.GetElapsedTime(started));
                 if (result.Failures > 0) throw new HoldfastException(ErrorKind.Conflict, "restore.incomplete", $"The restore had {(result.Failures == 1 ? "1 error" : $"{result.Failures} errors")}.",
                     NameText.ForPeople($"Other files are not affected. First error: {firstIssue!.Path}: {firstIssue.Message}"));
             });
@@ -124,10 +126,10 @@ internal static class TreeRestoreCommand
         else run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"{kind,-6} {SizeText.Format(action.Bytes),11}  {run.Report.Name(action.Path)}"));
     }
 
-    private static void Summarise(Invocation run, Snapshot snapshot, RestoreResult result, RestoreRequest request, TimeSpan elapsed)
+    private static void Summarise(Invocation run, Snapshot snapshot, RestoreResult result, RestoreRequest request, IReadOnlyDictionary<string, string>? relative, TimeSpan elapsed)
     {
         var line = new RestoreSummaryLine("summary", snapshot.Id, result.Files, result.Bytes, result.WrittenBytes, result.Deleted, result.VerifiedFiles, result.Failures, elapsed.TotalSeconds, request.DryRun,
-            result.Overwritten, result.Preserved, [.. result.Unmatched.Select(ByteText.ToPrintable)], snapshot.Facts.IsIncomplete);
+            result.Overwritten, result.Preserved, [.. result.Unmatched.Select(ByteText.ToPrintable)], snapshot.Facts.IsIncomplete, relative);
         run.Report.Result(line, RunLinesJson.Default.RestoreSummaryLine, _ =>
         {
             if (request.DryRun) run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Would restore {result.Files} files, {SizeText.Format(result.Bytes)}{SideEffects(snapshot, result)}. Dry run: nothing was written."));

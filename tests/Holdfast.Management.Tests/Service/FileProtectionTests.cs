@@ -76,6 +76,39 @@ public sealed class FileProtectionTests(DevService dev)
         }
     }
 
+    [Theory]
+    [InlineData("data", "/data/a")]
+    [InlineData("data/a", "/data")]
+    public async Task The_original_location_is_refused_only_for_relative_sources(string source, string selected)
+    {
+        await using var vault = await KnownVault.CreateAsync(dev, "relative");
+        Directory.CreateDirectory($"{vault.Folder}/data");
+        var absolute = $"{vault.Folder}/b";
+        await File.WriteAllTextAsync($"{vault.Folder}/data/a", "saved");
+        await File.WriteAllTextAsync(absolute, "saved");
+        await vault.RunAsync("backup", source, absolute);
+        var node = Text((await dev.Admin.GetAsync("nodes"))[0], "name");
+
+        var (_, code) = await dev.Admin.RefusedAsync(HttpMethod.Post, "restores", DryRun("/", selected));
+        var inPlace = await dev.Admin.PostAsync("restores", DryRun("/", absolute));
+        var separate = await dev.Admin.PostAsync("restores", DryRun(vault.Folder, selected));
+
+        Assert.Equal("restore.invalid", code);
+        Assert.Equal("Nothing was changed.", Text(inPlace, "reason"));
+        Assert.Equal("Nothing was changed.", Text(separate, "reason"));
+
+        object DryRun(string target, params string[] paths) =>
+            new
+            {
+                vault = vault.Name,
+                snapshot = "latest",
+                paths,
+                target,
+                node,
+                dryRun = true,
+            };
+    }
+
     private static string? Text(JsonElement element, string name) => element.GetProperty(name).GetString();
 
     private static string? StatusOf(JsonElement run, IEnumerable<JsonElement> snapshots) =>

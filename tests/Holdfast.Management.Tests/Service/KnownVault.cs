@@ -28,10 +28,10 @@ public sealed class KnownVault : IAsyncDisposable
         return vault;
     }
 
-    /// <summary>Runs the product's command on it.</summary>
+    /// <summary>Runs the product's command on it, in <see cref="Folder"/>.</summary>
     public async Task<string> RunAsync(params string[] arguments)
     {
-        var start = new ProcessStartInfo(Path.Combine(DevService.Root(), "dist", "holdfast")) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(Path.Combine(DevService.Root(), "dist", "holdfast")) { WorkingDirectory = Folder, RedirectStandardOutput = true, RedirectStandardError = true };
         foreach (var argument in (string[])[.. arguments, "--vault", Location, "--password-file", Key]) start.ArgumentList.Add(argument);
         using var process = Process.Start(start)!;
         var (said, problem) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
