@@ -60,15 +60,15 @@ public sealed class FileProtectionTests(DevService dev)
         await File.WriteAllTextAsync($"{data}/a", "saved");
         try
         {
-            Assert.Equal("completed", Text(await BackUpAsync(data, "off"), "state"));
+            Assert.Equal("completed", Text(await RunPolicyAsync("emptied", data, "allow-empty: off"), "state"));
             File.Delete($"{data}/a");
 
-            var missed = await BackUpAsync(data, "off");
+            var missed = await RunPolicyAsync("emptied", data, "allow-empty: off");
 
             Assert.Equal("failed", Text(missed, "state"));
             Assert.Equal("partial", StatusOf(missed, await vault.CatalogueAsync()));
             Assert.Equal("partial", StatusOf(missed, await vault.ListAsync()));
-            Assert.Equal("completed", Text(await BackUpAsync(data, "on"), "state"));
+            Assert.Equal("completed", Text(await RunPolicyAsync("emptied", data, "allow-empty: on"), "state"));
         }
         finally
         {
@@ -109,30 +109,69 @@ public sealed class FileProtectionTests(DevService dev)
             };
     }
 
+    [Fact]
+    public async Task A_run_that_missed_its_data_does_not_satisfy_the_RPO()
+    {
+        await using var vault = await KnownVault.CreateAsync(dev, "missed");
+        var data = Directory.CreateDirectory($"{vault.Folder}/data").FullName;
+        await File.WriteAllTextAsync($"{data}/a.txt", "excluded by accident");
+        try
+        {
+            var run = await RunPolicyAsync("missed", data, "exclude: ['*.txt']");
+            var item = await ComplianceAfterRunAsync("missed");
+
+            Assert.Equal("partial", StatusOf(run, await vault.ListAsync()));
+            Assert.Equal("broken", Text(item, "state"));
+        }
+        finally
+        {
+            (await dev.Admin.SendAsync(HttpMethod.Delete, "policies/missed")).Dispose();
+        }
+    }
+
     private static string? Text(JsonElement element, string name) => element.GetProperty(name).GetString();
 
     private static string? StatusOf(JsonElement run, IEnumerable<JsonElement> snapshots) =>
         Text(snapshots.Single(snapshot => Text(snapshot, "id") == Text(run, "snapshot")), "status");
 
-    private async Task<JsonElement> BackUpAsync(string data, string allowEmpty)
+    // The report is periodic. Until it has seen a run end, the item is absent, unknown or without a job.
+    private async Task<JsonElement> ComplianceAfterRunAsync(string policy)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
+        while (true)
+        {
+            foreach (var item in (await dev.Admin.GetAsync($"things?policy={policy}")).EnumerateArray())
+            {
+                var hasJob = !Text(item, "sentence")!.StartsWith("No backup job", StringComparison.Ordinal);
+                if (hasJob && Text(item, "state") != "unknown")
+                    return item;
+            }
+
+            await poll.WaitForNextTickAsync(limit.Token);
+        }
+    }
+
+    private async Task<JsonElement> RunPolicyAsync(string name, string data, string itemOption)
     {
         using var policy = new StringContent(
             $"""
             kind: Policy
-            name: emptied
+            name: {name}
             user: {Environment.UserName}
             things:
               - tree: {data}/
-                allow-empty: {allowEmpty}
-            vaults: [emptied]
+                {itemOption}
+            vaults: [{name}]
             schedule: on-demand
+            rpo: 1h
             """
         );
         await dev.Admin.PostAsync("apply", policy);
         var job = (await dev.Admin.GetAsync("jobs"))
             .EnumerateArray()
             .Select(each => Text(each, "name")!)
-            .Single(name => name.StartsWith("emptied-", StringComparison.Ordinal));
+            .Single(each => each.StartsWith($"{name}-", StringComparison.Ordinal));
         return await EndOfAsync($"{job}:{Text(await dev.Admin.PostAsync($"jobs/{job}/run"), "run")}");
     }
 
