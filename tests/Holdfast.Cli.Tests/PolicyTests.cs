@@ -58,7 +58,7 @@ public sealed class PolicyTests : IDisposable
         var (list, show) = (await agent.RunAsync("policy", "list"), await agent.RunAsync("policy", "show", "gold"));
 
         Assert.Equal(("", 0), (list.Error, list.Exit));
-        Assert.Contains(list.Lines, line => line.StartsWith("gold", StringComparison.Ordinal) && line.Contains("every 1h", StringComparison.Ordinal) && line.EndsWith("tree /srv", StringComparison.Ordinal));
+        Assert.Contains(list.Lines, line => line.StartsWith("gold", StringComparison.Ordinal) && line.Contains("every 1h", StringComparison.Ordinal) && line.EndsWith("directory /srv", StringComparison.Ordinal));
         Assert.Equal(("", 0), (show.Error, show.Exit));
         Assert.Contains("not-on: [sat]", show.Out, StringComparison.Ordinal);
         Assert.Contains("There is no snapshot yet.", show.Out, StringComparison.Ordinal);

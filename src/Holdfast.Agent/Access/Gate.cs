@@ -94,7 +94,7 @@ internal sealed class Gate(AgentHost host, TimeProvider time)
     {
         if (http.Request.Headers[CallerText.Header] is not [{ } text]) return null;
         // What cannot be read may do nothing: to take it for root would be the worst answer.
-        return CallerText.Read(text) ?? new Caller("somebody unknown", "the management service", AccessLevel.None, []);
+        return CallerText.Read(text) ?? new Caller("an unknown user", "the management service", AccessLevel.None, []);
     }
 
     private async Task PassAsync(HttpContext http, RequestDelegate next, Caller caller)

@@ -91,7 +91,7 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
     /// <exception cref="HoldfastException">Codes <c>person.invalid</c>, <c>person.last-admin</c>.</exception>
     public async Task<string?> PutAsync(string name, PersonPut put, Person by, CancellationToken cancellationToken)
     {
-        EntityName.Require(name, "person");
+        EntityName.Require(name, "user");
         if (put is { Password: not null, OneTimePassword: true }) throw Invalid("password", "cannot be combined with oneTimePassword.");
         if (put.Password is { } chosen) Require(chosen);
         if (put.Level is AccessLevel.None) throw Invalid("level", "cannot be none; disable the user instead.");

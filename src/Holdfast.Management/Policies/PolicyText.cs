@@ -163,12 +163,13 @@ public static class PolicyText
     {
         ThingKind? kind = null;
         string? name = null;
+        string? kindKey = null;
         foreach (var candidate in new[] { ThingKind.Tree, ThingKind.Volume, ThingKind.SharedVolume, ThingKind.Image, ThingKind.Database })
         {
             var key = candidate == ThingKind.Tree ? fields.KeyOrAlias("tree", "directory") : ProtectedThing.KindWord(candidate);
             if (fields.TakeText(key) is not { } text) continue;
-            if (kind is not null) reading.Report(fields.Path, $"has both {ProtectedThing.KindWord(kind.Value)} and {ProtectedThing.KindWord(candidate)}; an item has exactly one type.", item);
-            (kind, name) = (candidate, text);
+            if (kind is not null) reading.Report(fields.Path, $"has both {kindKey} and {key}; an item has exactly one type.", item);
+            (kind, kindKey, name) = (candidate, key, text);
         }
 
         var node = fields.TakeText("node");
@@ -179,7 +180,7 @@ public static class PolicyText
             AllowEmpty = fields.TakeParsed("allow-empty", false, text => text switch { "on" or "true" => (true, null), "off" or "false" => (false, null), _ => (false, $"is '{text}'; it must be on or off.") }),
             Server = Within(fields, "server", reading) is { } server ? ReadServer(server) : null,
         };
-        fields.RefuseRest("thing");
+        fields.RefuseRest("protected item");
         if (kind is null && !reading.IsReported(fields.Path)) reading.Report(fields.Path, "needs one of these keys: directory, volume, shared-volume, image, database or node.", item);
         return kind is null ? null : thing;
     }

@@ -96,7 +96,7 @@ internal static class ThingResolver
 
     private static void TellNothing(PolicyThing thing, string field, PolicyInventory inventory, ICollection<PolicyProblem> problems, ICollection<PolicyProblem> warnings)
     {
-        var kind = ProtectedThing.KindWord(thing.Kind);
+        var kind = thing.Kind == ThingKind.Tree ? "directory" : ProtectedThing.KindWord(thing.Kind);
         if (Pattern.IsPattern(thing.Name) || (thing.Node is { } node && Pattern.IsPattern(node)))
         {
             warnings.Add(new(field, $"matches no {kind} yet, so it currently protects nothing."));

@@ -59,10 +59,10 @@ public static class DatabaseForget
     /// </summary>
     private static string? WhyNeeded(DatabaseSnapshot log, Dictionary<(string, string, string), Lsn?> needed)
     {
-        if (!needed.TryGetValue(ChainOf(log), out var start)) return "log of a database without a base backup";
-        if (start is not { } from || !PostgresLog.TrySegmentBytes(log.Facts, out var length)) return "log whose place is not known";
+        if (!needed.TryGetValue(ChainOf(log), out var start)) return "WAL of a database without a base backup";
+        if (start is not { } from || !PostgresLog.TrySegmentBytes(log.Facts, out var length)) return "timeline record or WAL at an unknown position";
         var ends = log.Facts.AllDetails("wal").Select(range => WalSegment.TryParse(range[(range.IndexOf('-', StringComparison.Ordinal) + 1)..], length)).ToList();
-        if (ends.Count == 0 || ends.Contains(null) || log.Facts.AllDetails("file").Any(file => file.EndsWith(".history", StringComparison.Ordinal))) return "log whose place is not known";
-        return ends.Any(last => new Lsn((last!.Value.Number + 1) * (ulong)length) > from) ? "log since a base that is kept" : null;
+        if (ends.Count == 0 || ends.Contains(null) || log.Facts.AllDetails("file").Any(file => file.EndsWith(".history", StringComparison.Ordinal))) return "timeline record or WAL at an unknown position";
+        return ends.Any(last => new Lsn((last!.Value.Number + 1) * (ulong)length) > from) ? "WAL needed by a retained base backup" : null;
     }
 }

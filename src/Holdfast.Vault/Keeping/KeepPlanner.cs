@@ -20,7 +20,7 @@ public static class KeepPlanner
         var list = snapshots.OrderByDescending(snapshot => snapshot.Time).ToList(); // Stable, as restic's.
         if (rules.IsEmpty) return [.. list.Select(snapshot => new KeepDecision(snapshot, ["policy is empty"]))];
 
-        List<KeepDecision> decisions = [.. list.TakeWhile(snapshot => snapshot.Time > now).Select(snapshot => new KeepDecision(snapshot, ["its time is still to come"]))];
+        List<KeepDecision> decisions = [.. list.TakeWhile(snapshot => snapshot.Time > now).Select(snapshot => new KeepDecision(snapshot, ["dated in the future"]))];
         var past = list[decisions.Count..];
         var matches = Match(past, rules);
         var reasons = matches.ConvertAll(match => match.ToList());

@@ -23,7 +23,7 @@ internal static class PolicyTables
         {
             table.Row(
                 policy.Name, policy.Suspended ? "suspended" : "active", policy.Schedule.When, string.Join(", ", policy.Vaults), policy.Rpo is { } rpo ? Durations.Format(rpo) : Phrases.Nothing,
-                string.Join(", ", policy.Things.Select(thing => $"{ProtectedThing.KindWord(thing.Kind)} {thing.Name}")));
+                string.Join(", ", policy.Things.Select(thing => $"{(thing.Kind == ThingKind.Tree ? "directory" : ProtectedThing.KindWord(thing.Kind))} {thing.Name}")));
         }
 
         table.Write(report.Out, report.Palette, report.Width);
@@ -46,9 +46,9 @@ internal static class PolicyTables
     public static void WritePreview(string policy, PolicyPreview preview, Report report)
     {
         report.Line($"Policy {policy}:");
-        foreach (var problem in preview.Problems) report.Line($"  {report.Palette.Removed("mistake")}: {PolicyText.AsWritten(problem)}");
+        foreach (var problem in preview.Problems) report.Line($"  {report.Palette.Removed("error")}: {PolicyText.AsWritten(problem)}");
         foreach (var warning in preview.Warnings) report.Line($"  note: {PolicyText.AsWritten(warning)}");
-        foreach (var job in preview.Jobs) report.Line($"  {job.Action} {job.Name}{(job.Purpose is { } purpose ? $" ({purpose}{(job.Thing is { } thing ? $" of {thing}" : "")} to {job.Vault})" : "")}");
+        foreach (var job in preview.Jobs) report.Line($"  {job.Action} {job.Name}{(job.Purpose is { } purpose ? $" ({(purpose == "proof" ? "verification" : purpose)}{(job.Thing is { } thing ? $" of {thing}" : "")} to {job.Vault})" : "")}");
         foreach (var line in preview.Diff.Split('\n', StringSplitOptions.RemoveEmptyEntries)) report.Line($"    {line}");
     }
 }

@@ -83,7 +83,7 @@ internal sealed class ProofWorker(TimeProvider time) : IWorker
             .Add("restoreMilliseconds", (long)proof.RestoreTook.TotalMilliseconds).Add("recoveryMilliseconds", (long)proof.RecoveryTook.TotalMilliseconds);
         return proof.IsProven
             ? new WorkerMessage.Result(Completed: true, $"database {facts.Name} was restored and its server started on it, at {proof.ReachedPoint}; checks: {DatabaseTexts.Summary(proof.Checks)}", Figures: figures, Proved: newest.LastingId)
-            : new WorkerMessage.Result(Completed: false, $"database {facts.Name} could not be proved: {proof.Failure?.TrimEnd('.') ?? $"{bad} of {proof.Checks.Count} checks are bad; see the job's log"}", ErrorClass.Permanent, Figures: figures, Proved: newest.LastingId);
+            : new WorkerMessage.Result(Completed: false, $"database {facts.Name} failed verification: {proof.Failure?.TrimEnd('.') ?? $"{bad} of {proof.Checks.Count} checks failed; see the job's log"}", ErrorClass.Permanent, Figures: figures, Proved: newest.LastingId);
     }
 
     private ImmutableSortedDictionary<string, long> FiguresOf(Snapshot snapshot, long begun) => ImmutableSortedDictionary<string, long>.Empty

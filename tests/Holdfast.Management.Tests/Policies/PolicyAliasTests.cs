@@ -27,6 +27,8 @@ public sealed class PolicyAliasTests
     [InlineData("items: [{ tree: /a, directory: /b }]", "only one")]
     [InlineData("items: [{ tree: relative }]", "items[0]")]
     [InlineData("things: [{ tree: relative }]", "things[0]")]
+    [InlineData("items: [{ directory: /a, image: /b }]", "both directory and image")]
+    [InlineData("items: [{ directory: /a, nodes: b }]", "in a protected item")]
     [InlineData("itmes: [{ tree: /a }]", "'items'")]
     public void Errors_use_the_keys_of_the_file(string yaml, string expected)
     {
