@@ -88,7 +88,7 @@ internal sealed partial class LeaseKeeper(
             await ExclusiveAsync(() =>
             {
                 Terms = null;
-                if (Standing.Incarnation != 0) Standing = new(0, null, "the incarnation is over");
+                if (Standing.Incarnation != 0) Standing = new(0, null, "the incarnation has ended");
                 return Task.CompletedTask;
             });
             await time.PauseAsync(RetryDelay, cancellationToken);
@@ -201,7 +201,7 @@ internal sealed partial class LeaseKeeper(
 
                 // Promisers that are down extend nothing, and a holder without them does not outlast its suspension.
                 if (answer == PromiseAnswer.Granted || clock.Now.ObservedSince(lastAnswer) >= (silence * 2) + FailsafeRules.SuspensionLimit) return again;
-                Standing = Standing with { Reason = $"it waits for another node to confirm over UDP that its lease from before the reboot is over, or for {FailsafeRules.SuspensionLimit.TotalSeconds:0} s without an answer" };
+                Standing = Standing with { Reason = $"it waits for another node to confirm over UDP that its lease from before the reboot has expired, or for {FailsafeRules.SuspensionLimit.TotalSeconds:0} s without an answer" };
                 await Task.Delay(look, time, cancellationToken);
             }
         }

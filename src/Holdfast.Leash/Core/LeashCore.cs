@@ -263,7 +263,7 @@ internal sealed partial class LeashCore
     {
         if (incarnation != Incarnation || incarnation == 0) return WrongIncarnation(incarnation);
         Tick(now);
-        return Expired ? new(Refusal.Expired, $"Incarnation {Incarnation} is over: {ExpiryReason}.") : null;
+        return Expired ? new(Refusal.Expired, $"Incarnation {Incarnation} has ended: {ExpiryReason}.") : null;
     }
 
     private Refusal WrongIncarnation(long incarnation) => new(Refusal.Incarnation, Incarnation == 0

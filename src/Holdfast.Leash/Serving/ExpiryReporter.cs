@@ -36,7 +36,7 @@ internal sealed class ExpiryReporter(LeashShell shell, RevokeList revokes, Guard
         if (_expiredTold != incarnation)
         {
             _expiredTold = incarnation;
-            Log.Write("expired", $"incarnation {incarnation} is over: {reason}");
+            Log.Write("expired", $"incarnation {incarnation} ended: {reason}");
             shell.Tell(new LeashEvent.Expired(incarnation, reason));
         }
 

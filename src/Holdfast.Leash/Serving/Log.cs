@@ -28,7 +28,7 @@ internal static class Log
                 return;
             }
 
-            if (_lost > 0) Waiting.Enqueue($"log-lost: {_lost} lines, because nobody read them");
+            if (_lost > 0) Waiting.Enqueue($"log-lost: {_lost} lines were dropped because the log reader was too slow");
             _lost = 0;
             Waiting.Enqueue($"{eventName}: {message}");
             _isStarted = _isStarted || Threads.TryStart("log", WriteAll);
