@@ -65,6 +65,7 @@ public sealed class DiskOfRoleTests(WorkerFolder folder) : IClassFixture<WorkerF
         using var volume = LoopVolume.Ext4();
         await File.WriteAllTextAsync(Path.Combine(volume.Mount, "film"), "content");
         var above = Path.GetDirectoryName(volume.Mount)!;
+        await File.WriteAllTextAsync(Path.Combine(above, "note"), "A backup with all its data excluded would fail.");
 
         var all = await FilesOfAsync("all", above, "off");
         var one = await FilesOfAsync("one", above, "on");
