@@ -87,6 +87,7 @@ internal static class DevCommand
 
         var option = run.Get(GlobalOptions.RunDirectory) is null && AgentSocket.Find(null, run.Surroundings.Environment) == socket ? "" : $" --run-dir {socket.RunDirectory}";
         report.Line($"Cluster {agent.Cluster} runs on node {agent.Node}; its state is in {socket.RunDirectory}. Press Ctrl-C to stop.");
+        report.Line("Roles and jobs run as your user. Even as root, they may be unable to read other users' files.");
         report.Line();
         if (listen != AgentOptions.NotListening)
         {

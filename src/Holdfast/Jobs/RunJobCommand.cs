@@ -23,7 +23,7 @@ internal static class RunJobCommand
                 var name = run.Get(job);
                 var asked = await run.Agent.RunJobAsync(name, cancellationToken);
                 if (run.Get(wait)) await UntilOverAsync(run, name, asked.Run, run.Get(timeout), cancellationToken);
-                run.Report.Result(asked, NodeApiJson.Printed.JobRunAnswer, answer => run.Report.Line(answer.Message));
+                run.Report.Result(asked, NodeApiJson.Printed.JobRunAnswer, answer => run.Report.Line(run.Get(wait) ? $"Job {name} completed run {answer.Run}." : answer.Message));
             });
     }
 

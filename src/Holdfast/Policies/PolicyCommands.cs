@@ -48,7 +48,15 @@ internal static class PolicyCommands
                 var declaration = await DeclarationFile.ReadAsync(run, run.Get(file), cancellationToken);
                 var (policies, problems) = PolicyText.Read(PolicyDocuments.Of(declaration.Text).Policies, declaration.Name);
                 if (!problems.IsEmpty) throw Agent.Declarations.DeclarationErrors.Of(problems);
-                if (policies.IsEmpty) throw new HoldfastException(ErrorKind.Invalid, "declaration.no-policy", $"{declaration.Name} contains no policy.", "A policy is a document with 'kind: Policy'.");
+                if (policies.IsEmpty)
+                {
+                    // A syntax error hides the policies of a file.
+                    var hint = DeclarationCheck.Read(declaration).Problems is [var first, ..]
+                        ? first.ToString()
+                        : "A policy is a document with 'kind: Policy'.";
+                    throw new HoldfastException(ErrorKind.Invalid, "declaration.no-policy", $"{declaration.Name} contains no valid policy.", hint);
+                }
+
                 foreach (var policy in policies)
                 {
                     var preview = await run.Agent.PostAsync($"{NodeApi.Policy(policy.Name)}/preview", policy, PolicyJson.Default.Policy, PolicyJson.Default.PolicyPreview, cancellationToken);

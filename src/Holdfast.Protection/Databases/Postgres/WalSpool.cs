@@ -51,11 +51,20 @@ public sealed class WalSpool(string folder)
     public IReadOnlyList<string> List() =>
         Directory.Exists(Folder) ? [.. Directory.EnumerateFiles(Folder).Select(path => Path.GetFileName(path)).Where(WalFiles.IsArchived).Order(StringComparer.Ordinal)] : [];
 
-    /// <summary>Refuses a missing spool: a disk that is not mounted must not look like an idle database.</summary>
-    /// <exception cref="HoldfastException"><c>database.spool-missing</c></exception>
+    /// <summary>Refuses a missing or unreadable spool: a disk that is not mounted must not look like an idle database.</summary>
+    /// <exception cref="HoldfastException"><c>database.spool-missing</c>, <c>file.forbidden</c></exception>
     public void RequireExists()
     {
-        if (Directory.Exists(Folder)) return;
+        try
+        {
+            if (List().Count > 0 || Directory.Exists(Folder)) return;
+        }
+        catch (UnauthorizedAccessException denied)
+        {
+            throw new HoldfastException(ErrorKind.Forbidden, "file.forbidden", $"Cannot read '{Folder}': permission denied.",
+                "Run the WAL backup as the user that owns the spool. In a job or policy, set 'user'.", denied);
+        }
+
         throw new HoldfastException(ErrorKind.NotFound, "database.spool-missing", $"The WAL spool '{Folder}' does not exist.",
             "Check that archive_command names the same directory and that its disk is mounted.");
     }
