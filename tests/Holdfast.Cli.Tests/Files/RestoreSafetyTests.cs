@@ -105,6 +105,30 @@ public sealed class RestoreSafetyTests : FileCommandTest
     }
 
     [Fact]
+    public async Task Delete_needs_confirmation_for_a_repaired_snapshot()
+    {
+        Scratch.Restic("backup", Data, "--tag", "hf:repaired");
+        Scratch.Write("out/extra", "");
+
+        await FailsAsync("restore.delete-unsafe", [.. ToOut, "--delete"]);
+
+        Assert.Equal(["extra"], FilesIn("out"));
+    }
+
+    [Theory]
+    [InlineData("n", "extra")]
+    [InlineData("y", "a")]
+    public async Task A_terminal_is_asked_before_deleting_without_a_record(string answer, string remaining)
+    {
+        Scratch.Restic("backup", Data);
+        Scratch.Write("out/extra", "");
+
+        await CommandLineRun.OfAsync(WithVault([.. ToOut, "--delete"]), answer, canAsk: true);
+
+        Assert.Equal([remaining], FilesIn("out"));
+    }
+
+    [Fact]
     public async Task Delete_needs_confirmation_for_an_incomplete_snapshot_without_a_record()
     {
         Scratch.Restic("backup", Data, "--exclude", "hf:incomplete=yes");

@@ -50,6 +50,23 @@ public abstract class RepositoryContract : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Fence_secrets_in_old_events_and_audit_entries_are_masked()
+    {
+        const string Stored = "fence_test token=sesame";
+        await WriteAsync(async transaction =>
+        {
+            await EventsTable.AddAsync(transaction, Event(0, Stored));
+            await AuditTable.AddAsync(transaction, new AuditRow(0, Start, "root", "local", "a", Stored, "done"));
+        });
+
+        var events = await _database.Events.ListAsync(new EventsQuery(), default);
+        var audit = await _database.Audit.ListAsync(new AuditQuery(), default);
+
+        Assert.Equal("fence_test token=***", Assert.Single(events.Items).Message);
+        Assert.Equal("fence_test token=***", Assert.Single(audit.Items).What);
+    }
+
+    [Fact]
     public async Task What_a_machine_told_takes_the_place_of_what_it_told_before_until_it_is_forgotten()
     {
         await _database.Machines.PutAsync([new("b", Start, "[1]", "[]"), new("a", Start, "[]", "[]")], default);
