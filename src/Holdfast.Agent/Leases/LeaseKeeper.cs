@@ -29,6 +29,7 @@ internal sealed partial class LeaseKeeper(
     private long _revision;
     private long _foundAt; // The revision of the lease before this agent wrote it for the present incarnation.
     private long _foundMark;
+    private long _givenUp; // The leash may report this incarnation's end after the keeper has moved on.
     private string _bootId = "";
     private bool _stopping;
 
@@ -98,9 +99,10 @@ internal sealed partial class LeaseKeeper(
     /// <summary>Tells the keeper that the leash ended an incarnation.</summary>
     public void OnExpired(long incarnation, string reason)
     {
-        if (Standing.Incarnation != incarnation) return;
+        var isCurrent = Standing.Incarnation == incarnation;
+        if (!isCurrent && incarnation != _givenUp) return;
         journal.Add("lease.expired", $"Incarnation {incarnation} ended: {reason}. All roles on this node were stopped.");
-        _over.Cancel();
+        if (isCurrent) _over.Cancel();
     }
 
     /// <summary>Ends the incarnation because the store cannot be the one it was registered with (leases rule 17).</summary>
@@ -147,7 +149,7 @@ internal sealed partial class LeaseKeeper(
                 return held.Incarnation;
             }
 
-            await leash.ExpireAsync(held.Incarnation, "the store does not know this incarnation", cancellationToken);
+            await GiveUpAsync(held.Incarnation, "the store does not know this incarnation", cancellationToken);
         }
 
         await WaitCleanAsync(cancellationToken);
@@ -317,6 +319,7 @@ internal sealed partial class LeaseKeeper(
 
     private async Task<bool> GiveUpAsync(long incarnation, string why, CancellationToken cancellationToken)
     {
+        _givenUp = incarnation;
         await leash.ExpireAsync(incarnation, why, cancellationToken);
         return false;
     }

@@ -37,7 +37,7 @@ public sealed class LeashTests(ThreeNodes lab) : IAsyncLifetime
     }
 
     [ClusterFact]
-    public async Task When_the_agent_hangs_its_leash_ends_the_roles_before_another_node_takes_them_and_the_node_comes_back()
+    public async Task When_the_agent_hangs_its_leash_suspends_the_roles_before_another_node_takes_them_and_the_node_comes_back()
     {
         var owner = await BeginAsync("stopped", "10.77.0.141", 7141);
         var other = OtherThan(owner);
@@ -46,12 +46,12 @@ public sealed class LeashTests(ThreeNodes lab) : IAsyncLifetime
 
         owner.Send(agent, Signal.Stop); // And nobody lets it go on.
         var taker = await TakenOverAsync("stopped", owner);
-        Assert.Empty(owner.FindService(Script));
         Assert.False(await owner.HasAddressAsync("10.77.0.141"));
 
         await lab.UntilAsync(() => !owner.Find(ProductProcess.Agent).Contains(agent), "another agent takes the place of the one that hangs");
         await lab.AllUpAsync();
         Assert.True((await Cluster.NodeAsync(other, owner.Name)).Number("incarnation") > incarnation);
+        Assert.Empty(owner.FindService(Script));
         Assert.Same(taker, await lab.OnlineAsync("stopped"));
         lab.Beats("stopped").RequireOneAtATime();
         await RequireOneHolderAsync("stopped", "10.77.0.141", taker);

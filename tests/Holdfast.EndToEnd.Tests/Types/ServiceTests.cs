@@ -30,7 +30,7 @@ public sealed class ServiceTests(ThreeNodesWithSystemd lab) : IClassFixture<Thre
         await lab["b"].PullCableAsync();
         var taker = await TakenOverAsync(lab["b"]);
         Assert.Equal("active", await StateAsync(taker));
-        Assert.Contains("frozen 1", await lab["b"].ShellAsync("cat /sys/fs/cgroup/system.slice/nginx.service/cgroup.events"), StringComparison.Ordinal);
+        Assert.True(await IsFrozenAsync(lab["b"], "nginx"));
         await lab["b"].PlugCableAsync();
         await lab.AllUpAsync();
         Assert.Contains(await StateAsync(lab["b"]), (string[])["inactive", "failed"]);
@@ -41,8 +41,9 @@ public sealed class ServiceTests(ThreeNodesWithSystemd lab) : IClassFixture<Thre
         await lab.Lab.SilenceAsync();
         await lab.UntilAsync(async () => (await taker.LookAsync("cluster"))?.Text("lease") == "suspended", "the service is suspended");
         await lab.Lab.EndSilenceAsync();
+        await lab.UntilAsync(async () => !await IsFrozenAsync(taker, "nginx"), "the service resumes");
+        foreach (var host in Cluster.Hosts) await lab.UntilAsync(async () => (await host.LookAsync("cluster"))?.Text("lease") == "held", $"{host.Name} renews again");
         await lab.AllUpAsync();
-        Assert.Contains("frozen 0", await taker.ShellAsync("cat /sys/fs/cgroup/system.slice/nginx.service/cgroup.events"), StringComparison.Ordinal);
         Assert.Equal(workers, Workers(taker));
 
         // Nobody starts it where the role is not: not by hand, and not by what systemd does by itself.
@@ -110,7 +111,7 @@ public sealed class ServiceTests(ThreeNodesWithSystemd lab) : IClassFixture<Thre
     }
 
     [TypeFact]
-    public async Task A_service_named_by_an_alias_is_killed_at_the_deadline()
+    public async Task A_service_named_by_an_alias_is_frozen_at_the_deadline_and_then_killed()
     {
         foreach (var host in Cluster.Hosts)
         {
@@ -131,10 +132,14 @@ public sealed class ServiceTests(ThreeNodesWithSystemd lab) : IClassFixture<Thre
 
         await TakenOverAsync(lab["a"]);
 
-        Assert.Empty(lab["a"].Find(arguments => arguments is [_, "86401", ..]));
+        Assert.True(await IsFrozenAsync(lab["a"], "real"));
         await lab["a"].PlugCableAsync();
         await lab.AllUpAsync();
+        Assert.Empty(lab["a"].Find(arguments => arguments is [_, "86401", ..]));
     }
+
+    private static async Task<bool> IsFrozenAsync(LabHost host, string service) =>
+        (await host.ShellAsync($"cat /sys/fs/cgroup/system.slice/{service}.service/cgroup.events")).Contains("frozen 1", StringComparison.Ordinal);
 
     private static string Web(string service, string more) => $$"""
         roles:
