@@ -75,7 +75,7 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
     /// <exception cref="HoldfastException">Code <c>upgrade.not-empty</c>.</exception>
     public void RequireEmpty()
     {
-        if (UpgradeRules.RolesOf(fleet.View, Runtime.Node).ToList() is { Count: > 0 } roles)
+        if (MustLeave(Runtime.Node).ToList() is { Count: > 0 } roles)
             throw new HoldfastException(ErrorKind.Conflict, "upgrade.not-empty", $"Node {Runtime.Node} still owns {string.Join(", ", roles)}.", $"Drain it first: holdfast node drain {Runtime.Node}");
     }
 
@@ -88,11 +88,11 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
 
     private async Task EmptyAsync(NodeName node, string running, string wanted, Func<string, Task> tell, CancellationToken cancellationToken)
     {
-        var roles = UpgradeRules.RolesOf(fleet.View, node).ToList();
+        var roles = MustLeave(node).ToList();
         await Runtime.Operations.DrainForRestartAsync(node, cancellationToken);
-        await tell($"{node}: {Short(running)} to {Short(wanted)}; {(roles.Count == 0 ? "it owns no roles" : $"{string.Join(", ", roles)} {(roles.Count == 1 ? "moves" : "move")} away")}");
-        await fleet.UntilAsync(() => Task.FromResult(!UpgradeRules.RolesOf(fleet.View, node).Any()), EmptyLimit, () => new HoldfastException(ErrorKind.Conflict, "upgrade.not-empty",
-            $"{string.Join(", ", UpgradeRules.RolesOf(fleet.View, node))} did not move off {node}, so the node was not restarted.", $"See 'holdfast role explain'. To stop draining {node}: holdfast node resume {node}"), cancellationToken);
+        await tell($"{node}: {Short(running)} to {Short(wanted)}; {(roles.Count == 0 ? "no roles need to move" : $"{string.Join(", ", roles)} {(roles.Count == 1 ? "moves" : "move")} away")}");
+        await fleet.UntilAsync(() => Task.FromResult(!MustLeave(node).Any()), EmptyLimit, () => new HoldfastException(ErrorKind.Conflict, "upgrade.not-empty",
+            $"{string.Join(", ", MustLeave(node))} did not move off {node}, so the node was not restarted.", $"See 'holdfast role explain'. To stop draining {node}: holdfast node resume {node}"), cancellationToken);
     }
 
     private async Task RestartAsync(NodeName node, CancellationToken cancellationToken)
@@ -115,6 +115,12 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
             WellLimit, () => new HoldfastException(ErrorKind.Conflict, "upgrade.unwell", $"Node {node} runs {Short(wanted)} but failed its health checks: {string.Join(" ", problems.Select(problem => problem.What))} The upgrade has stopped.",
                 $"{string.Join(" ", problems.Select(problem => problem.Do).OfType<string>().Distinct())} Then run the command again."), cancellationToken);
         await tell($"{node}: runs {Short(wanted)} and passed its health checks");
+    }
+
+    private IEnumerable<RoleName> MustLeave(NodeName node)
+    {
+        var (view, seen) = Runtime.Operations.Situation();
+        return UpgradeRules.MustLeave(view, seen, node);
     }
 
     private bool IsMember(NodeName node) => fleet.IsUp(node) && fleet.View.Nodes.TryGetValue(node, out var record) && !record.Value.ShuttingDown;

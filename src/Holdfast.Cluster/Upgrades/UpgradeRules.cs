@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -29,6 +30,16 @@ public static class UpgradeRules
     public static IEnumerable<RoleName> RolesOf(ClusterView view, NodeName node) =>
         view.Placements.Values.Where(placement => placement.Value.Owner == node && !placement.Value.IsFree).Select(placement => placement.Value.Role);
 
+    /// <summary>The roles that must leave a node before it restarts.</summary>
+    public static IEnumerable<RoleName> MustLeave(ClusterView view, Observations seen, NodeName node) =>
+        RolesOf(view, node).Where(role => !MayStay(view, seen, node, role));
+
+    // A job that can run nowhere else resumes after the restart. A build of format 1 refuses to restart with any role.
+    private static bool MayStay(ClusterView view, Observations seen, NodeName node, RoleName name) =>
+        view.Builds.TryGetValue(node, out var build) && build.Value.Format >= 2
+        && view.TryFindRole(name, out var role, out _) && role.IsJobOnly()
+        && !Planner.Candidates(view, seen, name).Any(other => other.Eligible && other.Node != node);
+
     /// <summary>Refuses to restart a node while that would cost more than planned moves.</summary>
     /// <exception cref="HoldfastException">Codes <c>node.not-found</c>, <c>upgrade.under-way</c>, <c>upgrade.quorum</c>, <c>upgrade.paused</c>, <c>upgrade.role-stays</c>.</exception>
     public static void Require(ClusterView view, Observations seen, NodeName node)
@@ -41,8 +52,8 @@ public static class UpgradeRules
             throw new HoldfastException(ErrorKind.Conflict, "upgrade.quorum", $"Node {node} cannot be restarted now: without it {outlook.Quorum}", "Bring back the voters that are down, then run the command again.");
         if (view.Nodes[node].Value.Intent == NodeIntent.Paused && RolesOf(view, node).Any())
             throw new HoldfastException(ErrorKind.Conflict, "upgrade.paused", $"Node {node} is paused, so its roles would not move.", $"Resume or drain it first: holdfast node resume {node}");
-        if (!outlook.Stay.IsEmpty)
-            throw new HoldfastException(ErrorKind.Conflict, "upgrade.role-stays", $"Node {node} cannot be restarted without an outage: {string.Join(" ", outlook.Stay.Select(stay => $"{stay.Key} cannot move: {stay.Value.Sentence}"))}",
+        if (outlook.Stay.Where(stay => !MayStay(view, seen, node, stay.Key)).ToList() is { Count: > 0 } stuck)
+            throw new HoldfastException(ErrorKind.Conflict, "upgrade.role-stays", $"Node {node} cannot be restarted without an outage: {string.Join(" ", stuck.Select(stay => $"{stay.Key} cannot move: {stay.Value.Sentence}"))}",
                 $"Give each role another eligible node, or stop it. If an outage is acceptable, run 'systemctl restart holdfast' on {node}.");
     }
 

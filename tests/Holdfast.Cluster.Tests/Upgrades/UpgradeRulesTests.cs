@@ -48,6 +48,19 @@ public sealed class UpgradeRulesTests
         Refused("upgrade.role-stays", Three.Role("db", role => role with { PossibleOwners = [N("a")] }), "a");
 
     [Fact]
+    public void A_job_that_can_run_nowhere_else_stays_on_a_restarting_node()
+    {
+        var jobs = Three.Job("pinned", job => job with { PossibleOwners = [N("c")] }).OnlineOn("pinned", "c")
+            .Job("movable").OnlineOn("movable", "c");
+        var current = Said(jobs, "c", 2);
+
+        UpgradeRules.Require(current.View, current.Seen, N("c"));
+        Assert.Equal([R("movable")], UpgradeRules.MustLeave(current.View, current.Seen, N("c")));
+        Refused("upgrade.role-stays", Said(jobs, "c", 1), "c");
+        Refused("upgrade.role-stays", Said(Three.Role("db", role => role with { PossibleOwners = [N("a")] }), "a", 2), "a");
+    }
+
+    [Fact]
     public void A_paused_node_keeps_its_roles_and_is_left_alone()
     {
         Refused("upgrade.paused", Three.Node("b", NodeIntent.Paused), "b");

@@ -27,6 +27,8 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         var (a, b, c) = (lab["a"], lab["b"], lab["c"]);
         await Cluster.ApplyAsync(a, Ledger);
         await Cluster.ApplyAsync(a, Declarations.Beating("beat", "10.77.0.181", 7181, "preferred-owners: [b]"));
+        await Cluster.ApplyAsync(a, "{ kind: Job, name: pinned, run: command, command: [/usr/bin/true], placement: { required: [c] } }");
+        await lab.OnlineAsync("pinned", c);
         await lab.OnlineAsync("ledger", a);
         await lab.OnlineAsync("beat", b);
         var writer = lab.Lab.Client.Start(["perl", "/opt/services/writer.pl", "10.77.0.180", "7180", "/opt/beats/acknowledged"]);
@@ -51,6 +53,8 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         // One node: the others are of the older build, and nothing that they could not read gets into the store.
         await InstallAsync(2, c);
         await Cluster.CommandAsync(a, "node", "upgrade", "c");
+        await lab.OnlineAsync("pinned", c);
+        await Cluster.CommandAsync(a, "delete", "pinned", "--yes");
         Assert.Equal(["0.1.0", "0.1.0", "0.2.0"], (await BuildsAsync(a)).Select(node => node.Text("agent").Split('+')[0]));
         var file = await c.WriteAsync(Declarations.Sleeping("told", "purpose: a key that the older build does not know"));
         Assert.Contains("'purpose'", await Cluster.RefusedAsync(c, 4, "format.not-yet", "apply", "-f", file), StringComparison.Ordinal);
