@@ -52,8 +52,8 @@ public sealed record VaultFigures(long Snapshots, long RestoreBytes, long Restor
 /// <param name="Target">Where to, on the node: a folder; of a database one that is empty or not there, of a dump a file.</param>
 /// <param name="DryRun">Only says what would be done.</param>
 /// <param name="Database">The database, and to which point; null for files.</param>
-/// <param name="Overwrite">Confirms that files in the target may be overwritten. The target / implies it.</param>
-public sealed record RestoreAsked(string Vault, string? Snapshot, IReadOnlyList<string>? Paths, string Target, string Node, bool DryRun = false, DatabaseWanted? Database = null, bool Overwrite = false);
+/// <param name="Overwrite">Confirms that files in the target may be overwritten. The default is true only for the target /.</param>
+public sealed record RestoreAsked(string Vault, string? Snapshot, IReadOnlyList<string>? Paths, string Target, string Node, bool DryRun = false, DatabaseWanted? Database = null, bool? Overwrite = null);
 
 /// <summary>GET /api/v1/databases: a database in a vault.</summary>
 /// <param name="Name">What its server is called.</param>

@@ -28,7 +28,7 @@ internal sealed class ActJudge(PolicyDesk policies, PeopleDesk people, SettingsD
                 return (acts[0].Sentence, request.Read(ApiJson.Default.RestoreRequest).DryRun ? [] : acts);
             case "POST /restores":
                 var restore = request.Read(MachineJson.Default.RestoreAsked);
-                return ($"Restore {(restore.Database is { } database ? $"database {database.Name}" : restore.Snapshot)} from {restore.Vault} to {restore.Target} on {restore.Node}{(restore.Overwrite ? ", overwriting existing files" : "")}", restore.DryRun ? [] : acts);
+                return ($"Restore {(restore.Database is { } database ? $"database {database.Name}" : restore.Snapshot)} from {restore.Vault} to {restore.Target} on {restore.Node}{(restore.Overwrite == true ? ", overwriting existing files" : "")}", restore.DryRun ? [] : acts);
             case "POST /vaults/{name}/forget":
                 var forget = request.Read(MachineJson.Default.ForgetAsked);
                 // Without a rule it is refused, which nobody has to approve.

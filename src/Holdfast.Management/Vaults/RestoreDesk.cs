@@ -148,7 +148,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     /// <summary>The arguments that keep a restore from overwriting files without confirmation.</summary>
     private async Task<string[]> GuardTargetAsync(VaultRecord vault, RestoreAsked asked, CancellationToken cancellationToken)
     {
-        if (asked.Overwrite || IsRoot(asked.Target)) return [];
+        if (asked.Overwrite ?? IsRoot(asked.Target)) return [];
         var upgrade = await agent.GetAsync("v1/upgrade", ApiJson.Default.UpgradeStatus, cancellationToken);
         if (upgrade.Format >= 2 || upgrade.Nodes.Any(node => node.Node == asked.Node && node.Format >= 2)) return ["--no-overwrite"];
 

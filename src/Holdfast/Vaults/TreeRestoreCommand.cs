@@ -133,7 +133,7 @@ internal static class TreeRestoreCommand
         run.Report.Result(line, RunLinesJson.Default.RestoreSummaryLine, _ =>
         {
             if (request.DryRun) run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Would restore {result.Files} files, {SizeText.Format(result.Bytes)}{SideEffects(snapshot, result)}. Dry run: nothing was written."));
-            else run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Restored {result.Files} files, {SizeText.Format(result.Bytes)} ({SizeText.Format(result.WrittenBytes)} written) of {snapshot.ShortId} to {run.Report.Name(request.Target)} in {elapsed:h\\:mm\\:ss\\.f}{SideEffects(snapshot, result)}."));
+            else run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"{(result.Failures > 0 ? "Incomplete restore of" : "Restored")} {result.Files} files, {SizeText.Format(result.Bytes)} ({SizeText.Format(result.WrittenBytes)} written) of {snapshot.ShortId} to {run.Report.Name(request.Target)} in {elapsed:h\\:mm\\:ss\\.f}{SideEffects(snapshot, result)}."));
             if (request.Verify && !request.DryRun) run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Verified {result.VerifiedFiles} files."));
         });
     }

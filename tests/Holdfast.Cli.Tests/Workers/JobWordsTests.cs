@@ -43,7 +43,7 @@ public sealed class JobWordsTests
     [InlineData($"{Vault}, run: prune, keep: {{ last: '1' }}, delay: later", "delay", "is not a duration")]
     [InlineData($"{Vault}, run: prune, keep: {{ last: '1' }}, max-unused: some", "max-unused", "'some'")]
     [InlineData($"{Vault}, run: check, read: half", "read", "is not a valid data subset")]
-    [InlineData($"{Vault}, run: proof, scratch: /s, sample: much", "sample", "Write a size such as 500M")]
+    [InlineData($"{Vault}, run: proof, scratch: /s, sample: much", "sample", "Use a size such as 500M")]
     public void What_it_would_refuse_hours_later_is_refused_at_once_by_its_name(string job, string property, string sentence)
     {
         var (named, message) = Assert.Single(Judge(job));

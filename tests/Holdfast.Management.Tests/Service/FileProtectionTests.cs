@@ -39,13 +39,18 @@ public sealed class FileProtectionTests(DevService dev)
             await dev.Admin.RefusedAsync(HttpMethod.Post, "restores", Request(["typo"], dryRun: true))
         );
 
-        object Request(string[] names, bool dryRun = false, bool overwrite = false) =>
+        await File.WriteAllTextAsync($"{data}/ab", "edited");
+        var inPlace = await RestoreAsync(Request(["ab"], overwrite: false, target: "/"));
+        Assert.Contains("would overwrite", Text(inPlace, "reason"), StringComparison.Ordinal);
+        Assert.Equal("edited", await File.ReadAllTextAsync($"{data}/ab"));
+
+        object Request(string[] names, bool dryRun = false, bool? overwrite = null, string? target = null) =>
             new
             {
                 vault = vault.Name,
                 snapshot = "latest",
                 paths = names.Select(name => $"{data}/{name}"),
-                target = $"{vault.Folder}/out",
+                target = target ?? $"{vault.Folder}/out",
                 node,
                 dryRun,
                 overwrite,
