@@ -105,7 +105,9 @@ internal static class NodeApi
         }
         catch (HoldfastException error)
         {
-            last = new ProgressLine(null, null, ApiProblems.From(error));
+            var problem = ApiProblems.From(error);
+            http.Features.Set(problem); // For the audit: the status code of a stream is always 200.
+            last = new ProgressLine(null, null, problem);
         }
 
         await LineAsync(http, last, ApiJson.Default.ProgressLine);

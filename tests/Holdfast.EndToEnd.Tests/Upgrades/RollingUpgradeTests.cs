@@ -48,6 +48,8 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         await InstallAsync(2, a, b);
         var refused = await Cluster.RefusedAsync(a, 4, "upgrade.not-installed", "cluster", "upgrade");
         Assert.Contains("c has 0.1.0", refused, StringComparison.Ordinal);
+        await lab.UntilAsync(async () => (await Cluster.QueryAsync(a, "audit")).EnumerateArray()
+            .Any(entry => entry.Text("what").Contains("/v1/upgrade", StringComparison.Ordinal) && entry.Text("outcome") == "refused (409)"), "the refusal is audited");
         Assert.All(await BuildsAsync(a), node => Assert.StartsWith("0.1.0", node.Text("agent"), StringComparison.Ordinal));
 
         // One node: the others are of the older build, and nothing that they could not read gets into the store.
