@@ -36,8 +36,7 @@ public sealed class LegacyFenceSecretsTests : IDisposable
     }
 
     [Fact]
-    public void Old_audit_records_are_masked_in_a_cluster_backup() =>
-        SimulationRun.Play(1, async simulation =>
+    public void Old_audit_records_are_masked_in_a_cluster_backup() => SimulationRun.Play(1, async simulation =>
         {
             var cluster = await SimulatedCluster.StartAsync(simulation, ["a"]);
             var (key, type) = (RegistryKeys.Audit + "old", RegistryJson.Default.AuditRecord);

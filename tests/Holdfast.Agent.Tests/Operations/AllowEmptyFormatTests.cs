@@ -24,8 +24,7 @@ public sealed class AllowEmptyFormatTests
         """;
 
     [Fact]
-    public void A_job_with_allow_empty_is_refused_in_record_format_1() =>
-        SimulationRun.Play(1, async simulation =>
+    public void A_job_with_allow_empty_is_refused_in_record_format_1() => SimulationRun.Play(1, async simulation =>
         {
             var cluster = await SimulatedCluster.StartAsync(simulation, ["a"]);
             var settings = cluster.View().Settings! with { Format = 1 };
