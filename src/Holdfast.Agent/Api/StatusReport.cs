@@ -22,7 +22,7 @@ internal static class StatusReport
         var (view, seen) = runtime.Operations.Situation();
         var nodes = Nodes(runtime, view, seen, storeLeader);
         var voters = nodes.Where(node => node.Voter).ToList();
-        var quorate = runtime.Feed.Trouble is null;
+        var quorate = runtime.Feed.Trouble is null && !runtime.LeaseMode.IsFailsafe;
         return new ClusterStatus
         {
             Name = view.Settings?.Name ?? runtime.Identity.ClusterName,
@@ -51,8 +51,9 @@ internal static class StatusReport
                where node.Intent != NodeIntent.Evicted
                let lease = view.Leases.TryGetValue(node.Name, out var found) ? found.Value : null
                let age = seen.Leases.TryGetValue(node.Name, out var sighting) ? seen.Now.ObservedSince(sighting.FirstSeen) : (TimeSpan?)null
+               let state = StateOf(lease, age, answers: runtime.LeaseMode.IsFailsafe && node.Kind != NodeKind.Client)
                select new NodeStatus(
-                   node.Name.Value, node.Kind, node.Voter, node.Name.Value == storeLeader, node.Address, node.Kind == NodeKind.Client && StateOf(lease, age) == "down" ? "away" : StateOf(lease, age), node.Intent, lease?.Incarnation ?? 0,
+                   node.Name.Value, node.Kind, node.Voter, node.Name.Value == storeLeader, node.Address, node.Kind == NodeKind.Client && state == "down" ? "away" : state, node.Intent, lease?.Incarnation ?? 0,
                    age is { } a ? Math.Round(a.TotalMilliseconds, 1) : null,
                    [.. owned[node.Name]],
                    node.Quarantine is { } quarantine && seen.Wall < quarantine.Until ? quarantine : null,
@@ -84,7 +85,7 @@ internal static class StatusReport
             parts.Any(part => part.Summary.Blocked), MaintenanceMode.Of(view, spec, seen.Wall)?.Maintenance,
             [.. parts.Select(part => new InstanceSummary(part.Node.Value, part.Summary.Epoch, part.Summary.Phase, part.Summary.State, part.Summary.Reason, part.Summary.Resources))]);
 
-        bool IsUp(NodeName node) => StateOf(view.Leases.TryGetValue(node, out var lease) ? lease.Value : null, seen.Leases.TryGetValue(node, out var sighting) ? seen.Now.ObservedSince(sighting.FirstSeen) : null) == "up";
+        bool IsUp(NodeName node) => StateOf(view.Leases.TryGetValue(node, out var lease) ? lease.Value : null, seen.Leases.TryGetValue(node, out var sighting) ? seen.Now.ObservedSince(sighting.FirstSeen) : null, answers: runtime.LeaseMode.IsFailsafe) == "up";
     }
 
     private static RoleSummary Role(NodeRuntime runtime, ClusterView view, Observations seen, RoleSpec spec)
@@ -116,12 +117,13 @@ internal static class StatusReport
     private static string MaintenanceWarning(string what, Maintenance maintenance, string end) =>
         $"{what} is in maintenance until {maintenance.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC{(maintenance.Reason is { } reason ? $" ({reason})" : "")}: automatic recovery is disabled. To end it: {end}";
 
-    private static string StateOf(LeaseRecord? lease, TimeSpan? age) => lease switch
+    // In failsafe mode no lease is renewed in the store, so its age says nothing about a node that answers.
+    private static string StateOf(LeaseRecord? lease, TimeSpan? age, bool answers) => lease switch
     {
         null => "joining",
         { State: LeaseState.Ended } => "down",
         { State: LeaseState.Closing } => "closing",
-        _ => age >= lease.Duration + lease.Margin ? "down" : "up",
+        _ => !answers && age >= lease.Duration + lease.Margin ? "down" : "up",
     };
 
     private static IEnumerable<string> Warnings(NodeRuntime runtime, ClusterView view, Observations seen, List<NodeStatus> voters)

@@ -29,6 +29,9 @@ internal sealed class LeaseModeReporter(
         : IsSilent ? Suspended
         : None;
 
+    /// <summary>Gets whether the store is unavailable while every member and witness answers.</summary>
+    public bool IsFailsafe => Mode == Failsafe;
+
     /// <summary>Gets the status warning in failsafe mode and during a suspension; otherwise null.</summary>
     public string? Warning => WarningFor(Mode);
 

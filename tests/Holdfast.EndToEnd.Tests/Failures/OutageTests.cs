@@ -83,6 +83,16 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
 
             await StaysInAsync("failsafe", seconds: 60);
 
+            List<System.Text.Json.JsonElement> nodes = [];
+            await lab.UntilAsync(
+                async () =>
+                {
+                    nodes = [.. (await lab.Cluster.SeeAsync(Owner, "nodes")).EnumerateArray()];
+                    return nodes.TrueForAll(node => node.GetProperty("leaseAgeMs").GetDouble() > 5000);
+                },
+                "every lease in the store is overdue"
+            );
+            Assert.All(nodes, node => Assert.Equal("up", node.Text("state")));
             Assert.StartsWith("a ", await lab.AskAsync(Address, BeatPort), StringComparison.Ordinal);
             foreach (var host in lab.Cluster.Hosts)
                 host.ResumeStore();
