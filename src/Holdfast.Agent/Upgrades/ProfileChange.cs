@@ -28,8 +28,8 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
         var target = TimingProfile.Find(name);
         target.RequireFormat(Runtime.Operations.Format);
         if (target.BrokenRules() is [var broken, ..]) throw new HoldfastException(ErrorKind.Invalid, "profile.impossible", broken, "Choose another profile.");
-        await RequireFitAsync(target, cancellationToken);
-        await tell($"every node is fast enough for profile {name}");
+        var misfits = await RequireFitAsync(target, cancellationToken);
+        await tell(misfits.Count == 0 ? $"every node is fast enough for profile {name}" : $"warning: {string.Join(" ", misfits)}");
         while (true)
         {
             RequireAllUp();
@@ -58,7 +58,7 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
 
     private TimingProfile LeasesNow() => TimingProfile.Find(fleet.View.Settings?.Profile ?? Runtime.Identity.Profile);
 
-    private async Task RequireFitAsync(TimingProfile target, CancellationToken cancellationToken)
+    private async Task<List<string>> RequireFitAsync(TimingProfile target, CancellationToken cancellationToken)
     {
         List<string> misfits = [];
         // One node after the other: together they would measure each other.
@@ -69,8 +69,9 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
             misfits.AddRange((found ?? throw Fleet.Unreachable(node.Name)).Select(misfit => $"{node.Name}: {misfit}"));
         }
 
-        if (misfits.Count > 0)
-            throw new HoldfastException(ErrorKind.Conflict, "profile.unfit", $"The cluster is too slow for timing profile {target.Name}. This command changed nothing. {string.Join(" ", misfits)}", "Reduce the load on the nodes and network and try again, or choose a slower profile.");
+        // A slower profile is the remedy for a slow node, even if it does not fit either.
+        if (misfits.Count == 0 || target.LeaseDuration >= LeasesNow().LeaseDuration) return misfits;
+        throw new HoldfastException(ErrorKind.Conflict, "profile.unfit", $"The cluster is too slow for timing profile {target.Name}. This command changed nothing. {string.Join(" ", misfits)}", "Reduce the load on the nodes and network and try again, or choose a slower profile.");
     }
 
     /// <summary>A voter that is down would come back with the old timing, at any moment.</summary>

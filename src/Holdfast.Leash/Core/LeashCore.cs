@@ -20,6 +20,8 @@ internal sealed partial class LeashCore
     /// <summary>CLOCK_BOOTTIME goes on in suspend and CLOCK_MONOTONIC_RAW does not. No slew makes such a difference between two looks at an armed lease.</summary>
     private const long SuspendJumpNanoseconds = 100_000_000;
 
+    private static readonly TimeSpan PauseThreshold = TimeSpan.FromMilliseconds(400);
+
     private readonly List<UnitEntry> _units = new(Capacity);
     private readonly Dictionary<string, RoleEpoch> _closed;
     private long _lastMinted;
@@ -196,7 +198,9 @@ internal sealed partial class LeashCore
         if (!Expired || Clean || HasRoleUnits()) return false;
         Clean = true;
         LastSweep = Since(_expiredFrom, now);
-        if (LastSweep > WorstSweep) WorstSweep = LastSweep;
+        // A deadline that is noticed this late means that the machine was paused, which says nothing about how fast it kills.
+        var worked = Since(_expiredFrom, _latchedAt) >= PauseThreshold ? Since(_latchedAt, now) : LastSweep;
+        if (worked > WorstSweep) WorstSweep = worked;
         return true;
     }
 

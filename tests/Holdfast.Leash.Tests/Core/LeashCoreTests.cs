@@ -329,6 +329,17 @@ public sealed class LeashCoreTests
     }
 
     [Fact]
+    public void A_pause_of_the_machine_does_not_count_as_time_spent_killing()
+    {
+        var core = Armed(1, until: 1_000_000);
+
+        core.Tick(At(5_000_000_000));
+        core.TrySettle(At(5_002_000_000));
+
+        Assert.Equal(TimeSpan.FromMilliseconds(2), core.WorstSweep);
+    }
+
+    [Fact]
     public void The_sweep_is_measured_from_the_deadline_and_the_worst_is_kept()
     {
         var core = Armed(1, until: 1_000_000);
