@@ -130,6 +130,7 @@ internal static class StatusReport
     {
         if (runtime.Feed.Trouble is { } trouble) yield return $"The cluster store is unreachable: {trouble} Showing the last known state.";
         if (view.Settings is { Stopped: true }) yield return "The cluster is stopped: roles and jobs, including backups, do not run. To start it: holdfast cluster start";
+        if (runtime.AddressProblem is { } missing) yield return $"{missing.Message} {missing.Hint}";
         if (runtime.MemberWaits is { } waits) yield return waits;
         foreach (var path in runtime.FailsafePaths?.Warnings ?? []) yield return path;
         if (runtime.LeaseMode.Warning is { } leaseWarning) yield return leaseWarning;

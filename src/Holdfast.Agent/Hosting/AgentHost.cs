@@ -47,7 +47,6 @@ public sealed class AgentHost : IAsyncDisposable
     private readonly TimeProvider _time = TimeProvider.System;
 
     private ILeash? _control;
-    private volatile HoldfastException? _addressProblem;
     private CancellationTokenSource? _ending;
 
     private AgentHost(AgentOptions options, ILoggerFactory loggers)
@@ -100,7 +99,7 @@ public sealed class AgentHost : IAsyncDisposable
         : Runtime is { LeftBehind: { } left }
         ? throw new HoldfastException(ErrorKind.Conflict, "node.left-behind", left, "Clear this machine's state directory and join it again: 'holdfast cluster token' on a node of the cluster, then 'holdfast node join' here.")
         : Runtime is { Feed.Outgrown: { } outgrown } ? throw new HoldfastException(outgrown.Kind, outgrown.Code, outgrown.Message, outgrown.Hint)
-        : _addressProblem is { } missing && Runtime is { Keeper.Holds: false } ? throw new HoldfastException(missing.Kind, missing.Code, missing.Message, missing.Hint)
+        : Runtime is { AddressProblem: { } missing, Keeper.Holds: false } ? throw new HoldfastException(missing.Kind, missing.Code, missing.Message, missing.Hint)
         : Runtime ?? throw new HoldfastException(ErrorKind.Conflict, "node.unconfigured", "This machine does not belong to a cluster yet.", "Create one with 'holdfast cluster create', or join one with 'holdfast node join'.");
 
     /// <summary>Gets what looks at this node and its cluster.</summary>
@@ -118,7 +117,7 @@ public sealed class AgentHost : IAsyncDisposable
         var (state, reason) = runtime is { MemberWaits: { } waits, Feed.Trouble: not null } ? ("no-quorum", waits)
             : runtime.Feed.Trouble is { } trouble ? ("no-quorum", trouble)
             : runtime.Keeper.Holds ? ("member", $"incarnation {runtime.Keeper.Standing.Incarnation}") : ("fenced", runtime.Keeper.Standing.Reason);
-        return new AgentInfo(Version, runtime.Node.Value, runtime.Identity.ClusterName, state, _addressProblem?.Message ?? reason);
+        return new AgentInfo(Version, runtime.Node.Value, runtime.Identity.ClusterName, state, runtime.AddressProblem?.Message ?? reason);
     }
 
     /// <summary>Founds a cluster here.</summary>
@@ -213,7 +212,7 @@ public sealed class AgentHost : IAsyncDisposable
             ResetCheck.Announce(_options.StateDirectory, Journal);
             await using var local = await StartLocalAsync(_options.AgentSocket, ending.Token);
             var runtime = await _started.Task.WaitAsync(ending.Token);
-            await using var remote = runtime.Keys is null || !await WaitForAddressAsync(runtime.Identity, running, ending.Token) ? null : BuildRemote(runtime);
+            await using var remote = runtime.Keys is null || !await WaitForAddressAsync(runtime, running, ending.Token) ? null : BuildRemote(runtime);
             if (remote is not null) await remote.StartAsync(ending.Token);
             _listening.TrySetResult();
             var door = new Door(runtime, _options, Builder, _time, Journal).RunAsync(ending.Token);
@@ -232,18 +231,19 @@ public sealed class AgentHost : IAsyncDisposable
     }
 
     /// <summary>Waits until this machine has its cluster address; false when the node ended first.</summary>
-    private async Task<bool> WaitForAddressAsync(NodeIdentity identity, Task running, CancellationToken cancellationToken)
+    private async Task<bool> WaitForAddressAsync(NodeRuntime runtime, Task running, CancellationToken cancellationToken)
     {
+        var identity = runtime.Identity;
         while (NodeAddressCheck.FindProblem(identity.Node, identity.Address, _options.StateDirectory) is { } problem)
         {
-            if (_addressProblem is null) Journal.Add("node.address-missing", $"{problem.Message} {problem.Hint}");
-            _addressProblem = problem;
+            if (runtime.AddressProblem is null) Journal.Add("node.address-missing", $"{problem.Message} {problem.Hint}");
+            runtime.AddressProblem = problem;
             await Task.WhenAny(running, Task.Delay(TimeSpan.FromMilliseconds(500), _time, cancellationToken));
             if (running.IsCompleted || cancellationToken.IsCancellationRequested) return false;
         }
 
-        if (_addressProblem is not null) Journal.Add("node.address-restored", $"Node {identity.Node} has its address {identity.Address} again.");
-        _addressProblem = null;
+        if (runtime.AddressProblem is not null) Journal.Add("node.address-restored", $"Node {identity.Node} has its address {identity.Address} again.");
+        runtime.AddressProblem = null;
         return true;
     }
 

@@ -188,6 +188,9 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     /// <summary>Gets why this node is no part of the cluster any more, which went on without it; null when it is one.</summary>
     public string? LeftBehind { get; private set; }
 
+    /// <summary>Gets or sets why the node API is not listening; null when the machine has its cluster address.</summary>
+    public HoldfastException? AddressProblem { get; set; }
+
     /// <summary>Gets why nobody may change anything through this node now; null when anybody may.</summary>
     public string? Suspended { get; private set; }
 

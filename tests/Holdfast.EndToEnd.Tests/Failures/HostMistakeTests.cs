@@ -31,7 +31,7 @@ public sealed class HostMistakeTests(ThreeNodesWithStandbys lab) : IAsyncLifetim
     {
         await ApplyAsync("possible-owners: [a]", "{ type: process, command: [/usr/bin/setsid, -f, sleep, '600'] }");
 
-        await UntilEventAsync("a daemon that forks must be given its foreground option");
+        await UntilEventAsync("run a forking daemon with its foreground option");
     }
 
     [ClusterFact]
@@ -57,19 +57,27 @@ public sealed class HostMistakeTests(ThreeNodesWithStandbys lab) : IAsyncLifetim
         await host.StopProductAsync();
         await host.ShellAsync($"ip address del {host.Address}/24 dev eth0; ip address add 10.77.0.99/24 dev eth0");
 
-        host.StartProduct();
+        try
+        {
+            host.StartProduct();
 
-        await lab.UntilAsync(
-            async () =>
-                (await Cluster.TryCommandAsync(host, "cluster", "status")).Output.Contains(
-                    $"{host.Address}, which this machine no longer has",
-                    StringComparison.Ordinal
-                ),
-            "the node reports its missing address"
-        );
-        await host.ShellAsync($"ip address del 10.77.0.99/24 dev eth0; ip address add {host.Address}/24 dev eth0");
+            // An error while the node has no lease, and a warning once it reaches the store from the other address.
+            await lab.UntilAsync(
+                async () =>
+                    (await Cluster.TryCommandAsync(host, "cluster", "status", "--json")).Output.Contains(
+                        $"{host.Address}, which this machine no longer has",
+                        StringComparison.Ordinal
+                    ),
+                "the node reports its missing address"
+            );
+        }
+        finally
+        {
+            await host.ShellAsync($"ip address del 10.77.0.99/24 dev eth0; ip address add {host.Address}/24 dev eth0");
+        }
+
         await lab.AllUpAsync();
-        await UntilEventAsync($"has its address {host.Address} again"); // Only the agent that waited says this.
+        await UntilEventAsync($"has its address {host.Address} again", "--node", "c");
     }
 
     private Task ApplyAsync(string owners, string resource) =>
