@@ -40,11 +40,12 @@ public sealed partial class VaultServer : IAsyncDisposable
 
         CheckUsers(options.UsersFile);
         var certificate = ServerCertificate.Load(options.CertificateFile, options.KeyFile);
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders().SetMinimumLevel(LogLevel.Information).AddFilter("Microsoft", LogLevel.Warning).AddFilter("Microsoft.Extensions.Hosting", LogLevel.None).AddSimpleConsole(console => console.SingleLine = true);
+        // The other builders watch everything below the working directory for settings. For a service that is /, and takes minutes.
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Logging.SetMinimumLevel(LogLevel.Information).AddFilter("Microsoft", LogLevel.Warning).AddFilter("Microsoft.Extensions.Hosting", LogLevel.None).AddSimpleConsole(console => console.SingleLine = true);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopLimit); // What is being sent is cut off then; clients try again.
         builder.Services.AddHostedService(_ => new LeftoverSweep(options.DataDirectory, TimeProvider.System));
-        builder.WebHost.UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
+        builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
             foreach (var listen in options.Listen)
