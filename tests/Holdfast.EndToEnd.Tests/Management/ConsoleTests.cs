@@ -72,7 +72,8 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
         var service = now.GetProperty("service");
         Assert.Equal(service.Text("node"), said.Groups[1].Value);
         Assert.NotEqual(owner.Name, said.Groups[1].Value);
-        Assert.Equal(service.GetProperty("outageSeconds").GetDouble(), Seconds(said.Groups[2].Value, said.Groups[3].Value), 0.06);
+        var outage = service.GetProperty("outageSeconds").GetDouble();
+        Assert.Equal(outage, Seconds(said.Groups[2].Value, said.Groups[3].Value), outage < 10 ? 0.06 : 0.51); // The console shows whole seconds from 10 s.
 
         var name = window.Page.GetByRole(AriaRole.Textbox, new() { Name = "Name", Exact = true });
         await Assertions.Expect(name).ToHaveValueAsync("half-written");
