@@ -14,6 +14,7 @@ namespace Holdfast.Agent.Upgrades;
 internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider time)
 {
     private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LapseLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LeaseLimit = TimeSpan.FromMinutes(1);
 
     private NodeRuntime Runtime => fleet.Here;
@@ -32,7 +33,7 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
         await tell(misfits.Count == 0 ? $"every node is fast enough for profile {name}" : $"warning: {string.Join(" ", misfits)}");
         while (true)
         {
-            RequireAllUp();
+            await RequireAllUpAsync(cancellationToken);
             var members = await MembersAsync(cancellationToken);
             switch (TimingChange.Next(LeasesNow(), members, target))
             {
@@ -74,12 +75,12 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
         throw new HoldfastException(ErrorKind.Conflict, "profile.unfit", $"The cluster is too slow for timing profile {target.Name}. This command changed nothing. {string.Join(" ", misfits)}", "Reduce the load on the nodes and network and try again, or choose a slower profile.");
     }
 
-    /// <summary>A voter that is down would come back with the old timing, at any moment.</summary>
-    private void RequireAllUp()
+    /// <summary>A voter that is down would come back with the old timing, at any moment. A short lease that lapses for a moment is waited for: a slower profile is its remedy.</summary>
+    private Task RequireAllUpAsync(CancellationToken cancellationToken)
     {
-        var down = fleet.Nodes.Select(node => node.Name).Where(node => !fleet.IsUp(node, patience: true)).ToList();
-        if (down.Count > 0)
-            throw new HoldfastException(ErrorKind.Conflict, "profile.node-down", $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down. All nodes must be up to change the timing profile.", "Bring all nodes back online, or evict permanently failed ones, then run the command again.");
+        List<NodeName> down = [];
+        return fleet.UntilAsync(() => Task.FromResult((down = [.. fleet.Nodes.Select(node => node.Name).Where(node => !fleet.IsUp(node, patience: true))]).Count == 0), LapseLimit,
+            () => new HoldfastException(ErrorKind.Conflict, "profile.node-down", $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down. All nodes must be up to change the timing profile.", "Bring all nodes back online, or evict permanently failed ones, then run the command again."), cancellationToken);
     }
 
     private async Task<ImmutableArray<(NodeName Node, TimingProfile Profile)>> MembersAsync(CancellationToken cancellationToken)
