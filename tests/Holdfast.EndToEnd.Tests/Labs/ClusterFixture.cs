@@ -9,7 +9,7 @@ namespace Holdfast.EndToEnd.Tests.Labs;
 
 /// <summary>The lab of one test class: hosts with the product on them, some of them a cluster, and a folder that all hosts share.</summary>
 /// <remarks>Standby agents cost an eighth of what a lab does. Those labs have them whose tests end agents, or change what a standby follows: members, keys, the store.</remarks>
-public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bool lastIsWitness = false, string profile = "lan", bool serviceManager = false, bool nextBuild = false, bool standbyAgents = false) : IAsyncLifetime
+public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bool lastIsWitness = false, string profile = "lan", bool serviceManager = false, bool standbyAgents = false) : IAsyncLifetime
 {
     /// <summary>How long anything may take: far beyond what it takes on a busy machine.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
@@ -37,6 +37,12 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
     /// <summary>Gets the variables that the product runs with, each as NAME=VALUE.</summary>
     protected virtual IReadOnlyList<string> Variables => [];
 
+    /// <summary>Gets the folder of the build that the hosts start with.</summary>
+    protected virtual string Product => Repository.Product;
+
+    /// <summary>Gets the folder of a second build that they can upgrade to; null for none.</summary>
+    protected virtual string? NextProduct => null;
+
     /// <summary>Gets what the hosts' addresses begin with.</summary>
     protected virtual string Subnet => new LabOptions().Subnet;
 
@@ -58,8 +64,8 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
         File.SetUnixFileMode(BeatFolder, (UnixFileMode)0b111_111_111); // The services run as nobody.
         Lab = await LabNetwork.CreateAsync(new LabOptions
         {
-            ProductFolder = Repository.Product,
-            NextProductFolder = nextBuild ? Repository.NextProduct : null,
+            ProductFolder = Product,
+            NextProductFolder = NextProduct,
             ServiceManager = serviceManager,
             ProductCommand = ["env", .. NoPublicAuthorities, .. Variables, "holdfast-leash", .. ShippedUnit.LeashOptions, .. standbyAgents ? (string[])[] : ["--no-standby-agent"], "--", "holdfast", "agent"],
             Environment = new Dictionary<string, string> { ["DOTNET_EnableWriteXorExecute"] = "0" }, // A thousand commands start as fast as an agent does.

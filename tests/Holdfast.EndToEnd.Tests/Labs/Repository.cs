@@ -14,6 +14,10 @@ internal static class Repository
     /// <exception cref="InvalidOperationException">There is none yet.</exception>
     public static string NextProduct => Find("artifacts/next", "./build --next");
 
+    /// <summary>Gets the folder with the last release.</summary>
+    /// <exception cref="InvalidOperationException">There is none yet.</exception>
+    public static string ReleasedProduct => Find("artifacts/released", "./build --released");
+
     private static string Find(string folder, string command) =>
         Path.Combine(Root, folder) is var path && File.Exists(Path.Combine(path, "holdfast")) && File.Exists(Path.Combine(path, "holdfast-leash")) ? path
         : throw new InvalidOperationException($"There is no product in {path}: run {command} first.");

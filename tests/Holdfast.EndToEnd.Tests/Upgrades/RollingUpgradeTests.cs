@@ -13,7 +13,7 @@ namespace Holdfast.EndToEnd.Tests.Upgrades;
 [Collection(Alone.Name)]
 public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputHelper output) : IClassFixture<ThreeNodesAndNextBuild>, IAsyncLifetime
 {
-    private const string Data = "/srv/ledger/data/numbers";
+    internal const string Data = "/srv/ledger/data/numbers";
 
     private LabCluster Cluster => lab.Cluster;
 
@@ -64,7 +64,7 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
 
         // Interrupted half-way, and taken up again by the node that is restarted in the course of it.
         await InterruptAsync(b);
-        var told = await WalkAsync(a, "cluster", "upgrade");
+        var told = await ResumeAsync(a);
         output.WriteLine(told);
         Assert.Equal(["0.2.0", "0.2.0", "0.2.0"], (await BuildsAsync(a)).Select(node => node.Text("agent").Split('+')[0]));
         Assert.All((await Cluster.QueryAsync(a, "node", "list")).EnumerateArray(), node => Assert.Equal("active", node.Text("intent")));
@@ -182,7 +182,7 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         return (process, arguments[arguments.ToList().IndexOf("--election-timeout") + 1]);
     }
 
-    private static string Ledger => $$"""
+    internal static string Ledger => $$"""
         roles:
           ledger:
             preferred-owners: [a]
@@ -200,15 +200,24 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         """;
 
     /// <summary>What an installer leaves: the link leads to the other build. What runs, runs on.</summary>
-    private static async Task InstallAsync(int build, params LabHost[] hosts)
+    internal static async Task InstallAsync(int build, params LabHost[] hosts)
     {
         foreach (var host in hosts) await host.ShellAsync($"ln -sfn /opt/builds/{build} /opt/holdfast");
     }
 
     /// <summary>A walk takes longer than other commands.</summary>
-    private static async Task<string> WalkAsync(LabHost host, params string[] arguments)
+    internal static async Task<string> WalkAsync(LabHost host, params string[] arguments)
     {
         var result = await host.RunAsync(["holdfast", .. arguments], TimeSpan.FromMinutes(4));
+        Assert.True(result.ExitCode == 0, $"{result.ExitCode}: {result.Output}");
+        return result.Output;
+    }
+
+    /// <summary>The interrupted walk may already have restarted the node that is asked, whose agent is then away for a moment.</summary>
+    private async Task<string> ResumeAsync(LabHost host)
+    {
+        CommandResult result = null!;
+        await lab.UntilAsync(async () => (result = await host.RunAsync(["holdfast", "cluster", "upgrade"], TimeSpan.FromMinutes(4))).ExitCode != 5, $"the agent of {host.Name} is back");
         Assert.True(result.ExitCode == 0, $"{result.ExitCode}: {result.Output}");
         return result.Output;
     }

@@ -1,0 +1,13 @@
+using Holdfast.EndToEnd.Tests.Labs;
+
+namespace Holdfast.EndToEnd.Tests.Upgrades;
+
+/// <summary>Three members that run the last release and can upgrade to this build, with a shared disk.</summary>
+internal sealed class ReleasedCluster() : ClusterFixture(["a", "b", "c"], profile: "wan", standbyAgents: true)
+{
+    protected override string Product => Repository.ReleasedProduct;
+
+    protected override string NextProduct => Repository.Product;
+
+    protected override async Task PrepareAsync() => await Lab.AddSharedDiskAsync("ledger", 128 << 20);
+}
