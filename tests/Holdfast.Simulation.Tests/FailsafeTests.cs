@@ -111,6 +111,31 @@ public sealed class FailsafeTests
         });
 
     [Fact]
+    public void Promises_extend_nothing_while_a_new_list_of_promisers_is_unacknowledged() =>
+        Play("lan", async (simulation, cluster) =>
+        {
+            // b and c never hear of d, so they would still promise. Only the renewal whose answer is lost lists d.
+            var (a, b, c) = (cluster["a"], cluster["b"], cluster["c"]);
+            b.Store.StallWatches();
+            c.Store.StallWatches();
+            a.Store.Directed = transaction =>
+            {
+                if (transaction.Writes.Any(write => write.Value?.Span.IndexOf("b,c,d"u8) >= 0))
+                {
+                    foreach (var node in new[] { a, b, c })
+                        node.Store.Cut(Direction.FromStore);
+                }
+
+                return null;
+            };
+
+            var d = await cluster.JoinAsync("d");
+
+            await simulation.Until(() => d.Kernel.Running.Count > 0, TimeSpan.FromSeconds(10), "d has the role");
+            Assert.Empty(a.Kernel.Running);
+        });
+
+    [Fact]
     public void A_node_that_recovers_the_store_ends_failsafe_mode_for_all() =>
         Play("lan", async (simulation, cluster) =>
         {

@@ -133,7 +133,7 @@ internal sealed class SimulatedLeash
 
     public LeashInstant Arm(long incarnation, LeashInstant deadline)
     {
-        if (_mistake == Mistake.LeaseFromReply) deadline = _kernel.Clock.Now.Plus(_profile.LeaseDuration).ToLeash();
+        if (_mistake is Mistake.LeaseFromReply or Mistake.PromiseFromReply) deadline = _kernel.Clock.Now.Plus(_profile.LeaseDuration).ToLeash();
         Require(_core.Arm(incarnation, deadline, Now));
         if (!_core.Suspended && !Expired) _world.Resumptions += _kernel.ResumeRoles();
         Guard();

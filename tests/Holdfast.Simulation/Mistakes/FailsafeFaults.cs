@@ -29,6 +29,7 @@ internal sealed class FailsafeFaults(SimulationRun simulation, SimulatedCluster 
         [Mistake.UnlistedNodeTakesOver] = faults => faults.NodeJoinsAsync(),
         [Mistake.SilenceIsPromise] = faults => faults.OwnerIsolatedAsync(),
         [Mistake.PromiseNotKept] = faults => faults.OwnerLosesStoreAsync(),
+        [Mistake.PromiseFromReply] = faults => faults.AnswersArriveLateAsync(),
         [Mistake.PromiseDespiteTakeover] = faults => faults.TakeoverInFlightAsync(restart: false),
         [Mistake.TakeoverForgotten] = faults => faults.TakeoverInFlightAsync(restart: true),
         [Mistake.PromiseForgotten] = faults => faults.PromiserRestartsAsync(),
@@ -139,6 +140,16 @@ internal sealed class FailsafeFaults(SimulationRun simulation, SimulatedCluster 
     {
         A.Leash.CannotFreeze = true;
         return OwnerIsolatedAsync();
+    }
+
+    private async Task AnswersArriveLateAsync()
+    {
+        await EnterFailsafeAsync();
+        Reconnect(B, C);
+        B.Network.Latency = C.Network.Latency = Profile.LeaseDuration * 0.7;
+        await simulation.Delay(LongEnough);
+        A.Network.CutOff = Direction.ToStore; // Answers that are on their way still arrive.
+        await UntilTakenOverAsync();
     }
 
     private async Task NodeJoinsAsync()

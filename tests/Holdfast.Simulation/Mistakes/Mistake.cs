@@ -120,6 +120,9 @@ public enum Mistake
     /// <summary>Rule 21: a node promises without restarting its count.</summary>
     PromiseNotKept,
 
+    /// <summary>Rule 21: promises count from the last answer instead of from before the request.</summary>
+    PromiseFromReply,
+
     /// <summary>Rule 22: a node promises although its takeover may still commit.</summary>
     PromiseDespiteTakeover,
 
