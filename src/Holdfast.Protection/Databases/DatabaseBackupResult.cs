@@ -12,4 +12,7 @@ public sealed record DatabaseBackupResult(DatabaseSnapshot Saved, BackupCounts C
 
     /// <summary>Gets why WAL archiving fails; null if it works or is turned off.</summary>
     public string? ArchiveProblem { get; init; }
+
+    /// <summary>Gets why the WAL that was stored cannot be replayed; null if it can.</summary>
+    public string? Gap { get; init; }
 }

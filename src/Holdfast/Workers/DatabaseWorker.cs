@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Databases;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Management.Alerts.Sources;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
@@ -35,8 +36,15 @@ internal sealed class DatabaseWorker(TimeProvider time) : IWorker
         if (result is null)
         {
             // A completed run counts towards the RPO, so an empty spool must really mean that nothing is due.
-            ArchiveHealth.RequireWorking(name, DatabaseCatalog.Of(snapshots), time.GetUtcNow());
+            ArchiveHealth.RequireWorking(name, new WalSpool(assignment.Needed("spool")), DatabaseCatalog.Of(snapshots), time.GetUtcNow());
             return new WorkerMessage.Result(Completed: true, $"{name} has no new WAL");
+        }
+
+        if (result.Gap is { } gap)
+        {
+            // Permanent, because a second attempt would find the snapshot and report success.
+            var error = WalGaps.Error(gap);
+            return new WorkerMessage.Result(Completed: false, $"{error.Message} {error.Hint} [{error.Code}]", ErrorClass.Permanent, Snapshot: result.Saved.Snapshot.Id);
         }
 
         foreach (var warning in DatabaseTexts.Warnings(result)) talk.Log("warning: " + warning);

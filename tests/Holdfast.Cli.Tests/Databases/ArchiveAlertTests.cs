@@ -26,20 +26,37 @@ public sealed class ArchiveAlertTests(WorkerFolder folder) : IClassFixture<Worke
         Assert.Empty(JobSignals.Of([new("db", null, null, [], [working, failing])]));
     }
 
-    private async Task<RunInfo> RunAsync(DebianSite site)
+    [Fact]
+    public async Task A_WAL_job_stores_what_follows_a_gap_and_fails()
     {
-        var job = new JobOfTest(
-            "db",
-            folder.Properties(
-                ("database", PropertyValue.Of("db")),
-                ("data", PropertyValue.Of(site.Production.Data)),
-                ("programs", PropertyValue.Of(DebianSite.Programs))
-            )
-        );
-        var result = await new WorkerInProcess("database", job.Begin("a", 1).Assignment, name => new WorkerAnswer(
-            name,
-            Granted: true
-        )).ResultAsync();
+        using var site = new DebianSite();
+        await site.CreateAsync();
+        await RunAsync(site, "gap");
+        site.Production.Sql("insert into t values (1)");
+        site.Production.Archive();
+        site.Shell("rm spool/*");
+        site.Production.Sql("insert into t values (2)");
+        site.Production.Archive();
+
+        var result = await WorkAsync("gap", ("type", "log"), ("spool", $"{site.Root}/spool"));
+
+        Assert.True(result is { Completed: false, Error: ErrorClass.Permanent, Snapshot: not null }, result.Reason);
+        Assert.Contains("[database.wal-missing]", result.Reason, StringComparison.Ordinal);
+    }
+
+    private Task<WorkerMessage.Result> WorkAsync(string database, params (string Key, string Value)[] settings)
+    {
+        var properties = folder.Properties([
+            ("database", PropertyValue.Of(database)),
+            .. settings.Select(setting => (setting.Key, PropertyValue.Of(setting.Value))),
+        ]);
+        var assignment = new JobOfTest(database, properties).Begin("a", 1).Assignment;
+        return new WorkerInProcess("database", assignment, name => new WorkerAnswer(name, Granted: true)).ResultAsync();
+    }
+
+    private async Task<RunInfo> RunAsync(DebianSite site, string database = "db")
+    {
+        var result = await WorkAsync(database, ("data", site.Production.Data), ("programs", DebianSite.Programs));
         Assert.True(result is { Completed: true, Snapshot: not null }, result.Reason);
         return new(
             "1",

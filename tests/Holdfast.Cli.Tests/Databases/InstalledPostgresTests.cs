@@ -144,6 +144,37 @@ public sealed class InstalledPostgresTests : IDisposable
     }
 
     [Fact]
+    public async Task WAL_that_never_reached_the_vault_fails_every_WAL_backup_until_the_next_base()
+    {
+        const string Gap = "[database.wal-missing]";
+        await _site.CreateAsync();
+        await _site.BackUpAsync();
+        _site.Production.Sql("insert into t values (1)");
+        _site.Production.Archive();
+        _site.Production.Sql("checkpoint");
+        await _site.RunAsync("log");
+        await _site.RunAsync("log"); // An idle server.
+
+        // The same as an archive_command of /bin/true, or one that writes to another directory.
+        _site.Production.Sql("insert into t values (2)");
+        _site.Production.Archive();
+        _site.Shell("rm spool/*");
+        _site.Production.Sql("checkpoint");
+        await _site.RefusedAsync(Gap, "log");
+
+        _site.Production.Sql("insert into t values (3)");
+        _site.Production.Archive();
+        await _site.RefusedAsync(Gap, "log");
+        Assert.Empty(Directory.GetFiles($"{Root}/spool"));
+        await _site.RefusedAsync(Gap, "log");
+
+        await _site.BackUpAsync();
+        await _site.ShipAsync();
+        await _site.RunAsync("log");
+        Assert.Equal(Enumerable.Range(1, 3), (await _site.RestoreAsync()).Rows());
+    }
+
+    [Fact]
     public async Task An_unreadable_snapshot_fails_verification_and_a_replacement_that_cannot_archive_is_noticed()
     {
         await _site.CreateAsync();

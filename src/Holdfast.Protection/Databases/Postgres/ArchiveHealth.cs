@@ -8,8 +8,13 @@ public static class ArchiveHealth
 
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(5);
 
-    /// <exception cref="HoldfastException"><c>database.archive-failing</c></exception>
-    public static void RequireWorking(string name, IEnumerable<DatabaseSnapshot> snapshots, DateTimeOffset now)
+    /// <exception cref="HoldfastException"><c>database.archive-failing</c>, <c>database.wal-missing</c></exception>
+    public static void RequireWorking(
+        string name,
+        WalSpool spool,
+        IEnumerable<DatabaseSnapshot> snapshots,
+        DateTimeOffset now
+    )
     {
         var chain = snapshots
             .Where(entry => entry.Facts.Name == name && entry.Facts.Engine == PostgresEngine.EngineName)
@@ -23,6 +28,19 @@ public static class ArchiveHealth
                 "Check archive_mode, archive_command and the server log. The command must write to this spool."
             );
         }
+
+        var current = chain.FindAll(entry => entry.Facts.Id == chain[^1].Facts.Id);
+        var gap = WalGaps.FindInVault(current)
+            ?? (DataFolderOf(current) is { } folder ? WalGaps.FindOnServer(current, folder, spool) : null);
+        if (gap is not null)
+            throw WalGaps.Error(gap);
+    }
+
+    /// <summary>The status files of the WAL that the server has yet to archive.</summary>
+    internal static IEnumerable<FileInfo> WaitingIn(string dataFolder)
+    {
+        var status = new DirectoryInfo(Path.Combine(dataFolder, "pg_wal", "archive_status"));
+        return status.Exists ? status.EnumerateFiles("*.ready") : [];
     }
 
     internal static string Failing(string cause) =>
@@ -45,21 +63,18 @@ public static class ArchiveHealth
                 return $"no WAL has reached the spool since base backup {backup.Snapshot.ShortId}";
         }
 
-        // The server runs where the last base backup found it, or where a later restore put its replacement.
-        if (
-            chain.Select(entry => entry.Facts.Detail(DataFolderFact)).LastOrDefault(path => path is not null)
-            is not { } folder
-        )
+        if (DataFolderOf(chain) is not { } folder)
             return null;
         if (CopyMarker.SourceOf(folder) is not null)
             return $"'{folder}' was restored without --replace-source";
 
-        var status = new DirectoryInfo(Path.Combine(folder, "pg_wal", "archive_status"));
-        var waiting = status.Exists
-            ? status.EnumerateFiles("*.ready").FirstOrDefault(file => file.Exists && file.LastWriteTimeUtc < overdue)
-            : null;
+        var waiting = WaitingIn(folder).FirstOrDefault(file => file.Exists && file.LastWriteTimeUtc < overdue);
         return waiting is null
             ? null
             : $"{Path.GetFileNameWithoutExtension(waiting.Name)} has waited for over {Grace.TotalMinutes:0} minutes";
     }
+
+    // The server runs where the last base backup found it, or where a later restore put its replacement.
+    private static string? DataFolderOf(List<DatabaseSnapshot> chain) =>
+        chain.Select(entry => entry.Facts.Detail(DataFolderFact)).LastOrDefault(path => path is not null);
 }

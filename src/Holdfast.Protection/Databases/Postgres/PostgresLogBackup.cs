@@ -48,7 +48,8 @@ public sealed class PostgresLogBackup(VaultRepository vault, TimeProvider time, 
         };
         var snapshot = await (recorder ?? new()).WriteAsync(vault, held, DatabaseSnapshots.Make(facts, result, ["/wal"], null, start, time.GetLocalNow()), cancellationToken);
         spool.Remove(names);
-        return new(new(snapshot, facts), result.Counts);
+        var saved = new DatabaseSnapshot(snapshot, facts);
+        return new(saved, result.Counts) { Gap = WalGaps.FindInVault([.. earlier.Where(entry => entry.Facts.Id == facts.Id), saved]) };
     }
 
     /// <summary>Reads everything back from the vault: the spool has the only copy, and PostgreSQL will not give another.</summary>
