@@ -15,6 +15,26 @@ internal static class RestoreFiles
     public static bool IsEmpty(string directory) =>
         Directory.Exists(directory) ? !Directory.EnumerateFileSystemEntries(directory).Any() : !File.Exists(directory);
 
+    /// <summary>Awaits a restore and reports a full, read-only or inaccessible target as such.</summary>
+    /// <exception cref="HoldfastException"><c>database.write-failed</c></exception>
+    public static async Task<RestoredDatabase> WithWriteErrorsAsync(string directory, Task<RestoredDatabase> restore)
+    {
+        try
+        {
+            return await restore;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "database.write-failed",
+                $"Cannot restore to '{directory}': {error.Message}",
+                "Check the free space and permissions there, remove any partly restored files, and retry.",
+                error
+            );
+        }
+    }
+
     /// <summary>Replaces a file that only its owner can read. A symlink of that name is never followed.</summary>
     public static void Write(string path, string text, FileOwner owner)
     {

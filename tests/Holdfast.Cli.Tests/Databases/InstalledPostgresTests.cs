@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Protection.Tests.Databases;
 
 namespace Holdfast.Cli.Tests.Databases;
 
@@ -172,6 +173,28 @@ public sealed class InstalledPostgresTests : IDisposable
         await _site.ShipAsync();
         await _site.RunAsync("log");
         Assert.Equal(Enumerable.Range(1, 3), (await _site.RestoreAsync()).Rows());
+    }
+
+    [Fact]
+    public async Task A_full_disk_is_reported_and_leaves_no_directory_that_starts()
+    {
+        await _site.CreateAsync("mkdir small");
+        await _site.BackUpAsync();
+        PostgresServer.Run("mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", $"{Root}/small");
+        try
+        {
+            var restore = await _site.TryAsync("restore", ["--target", $"{Root}/small/data"]);
+            var verify = await _site.TryAsync("verify", ["--scratch", $"{Root}/small"]);
+
+            Assert.All([restore, verify], ran =>
+                Assert.Contains("[database.write-failed]", ran.Error, StringComparison.Ordinal)
+            );
+            Assert.False(File.Exists($"{Root}/small/data/global/pg_control"));
+        }
+        finally
+        {
+            PostgresServer.Run("umount", $"{Root}/small");
+        }
     }
 
     [Fact]

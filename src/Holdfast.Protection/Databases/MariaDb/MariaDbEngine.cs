@@ -29,7 +29,10 @@ public sealed class MariaDbEngine(MariaDbOptions options) : IDatabaseEngine
 
     /// <inheritdoc/>
     /// <exception cref="HoldfastException"><c>database.target-unsupported</c>, <c>database.folder-not-empty</c>, <c>database.prepare-failed</c>.</exception>
-    public async Task<RestoredDatabase> RestoreAsync(DatabaseRestoreRequest request, CancellationToken cancellationToken)
+    public Task<RestoredDatabase> RestoreAsync(DatabaseRestoreRequest request, CancellationToken cancellationToken) =>
+        RestoreFiles.WithWriteErrorsAsync(request.Folder, WriteAsync(request, cancellationToken));
+
+    private static async Task<RestoredDatabase> WriteAsync(DatabaseRestoreRequest request, CancellationToken cancellationToken)
     {
         if (request.Target is not (RecoveryTarget.End or RecoveryTarget.Consistent)) throw new HoldfastException(ErrorKind.Invalid, "database.target-unsupported", "MariaDB can be restored only to the end of a backup.", "Choose the backup with --base.");
         var folder = Path.GetFullPath(request.Folder);
