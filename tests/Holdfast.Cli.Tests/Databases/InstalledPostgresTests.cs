@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Protection.Tests.Databases;
 
 namespace Holdfast.Cli.Tests.Databases;
 
@@ -141,6 +142,59 @@ public sealed class InstalledPostgresTests : IDisposable
         Assert.All([backup, nothingArrived, stuck], ran =>
             Assert.Contains("WAL archiving is failing", ran.Error, StringComparison.Ordinal)
         );
+    }
+
+    [Fact]
+    public async Task WAL_that_never_reached_the_vault_fails_every_WAL_backup_until_the_next_base()
+    {
+        const string Gap = "[database.wal-missing]";
+        await _site.CreateAsync();
+        await _site.BackUpAsync();
+        _site.Production.Sql("insert into t values (1)");
+        _site.Production.Archive();
+        _site.Production.Sql("checkpoint");
+        await _site.RunAsync("log");
+        await _site.RunAsync("log"); // An idle server.
+
+        // The same as an archive_command of /bin/true, or one that writes to another directory.
+        _site.Production.Sql("insert into t values (2)");
+        _site.Production.Archive();
+        _site.Shell("rm spool/*");
+        _site.Production.Sql("checkpoint");
+        await _site.RefusedAsync(Gap, "log");
+
+        _site.Production.Sql("insert into t values (3)");
+        _site.Production.Archive();
+        await _site.RefusedAsync(Gap, "log");
+        Assert.Empty(Directory.GetFiles($"{Root}/spool"));
+        await _site.RefusedAsync(Gap, "log");
+
+        await _site.BackUpAsync();
+        await _site.ShipAsync();
+        await _site.RunAsync("log");
+        Assert.Equal(Enumerable.Range(1, 3), (await _site.RestoreAsync()).Rows());
+    }
+
+    [Fact]
+    public async Task A_full_disk_is_reported_and_leaves_no_directory_that_starts()
+    {
+        await _site.CreateAsync("mkdir small");
+        await _site.BackUpAsync();
+        PostgresServer.Run("mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", $"{Root}/small");
+        try
+        {
+            var restore = await _site.TryAsync("restore", ["--target", $"{Root}/small/data"]);
+            var verify = await _site.TryAsync("verify", ["--scratch", $"{Root}/small"]);
+
+            Assert.All([restore, verify], ran =>
+                Assert.Contains("[database.write-failed]", ran.Error, StringComparison.Ordinal)
+            );
+            Assert.False(File.Exists($"{Root}/small/data/global/pg_control"));
+        }
+        finally
+        {
+            PostgresServer.Run("umount", $"{Root}/small");
+        }
     }
 
     [Fact]
