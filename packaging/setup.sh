@@ -76,7 +76,7 @@ check_machine() {
 # What can be asked only with ip and nft at hand.
 check_network() {
   allowed unshare --net sh -c 'ip link add lab0 type veth peer name lab1 && ip link add lab2 type bridge && ip link set lab0 master lab2' ||
-    fail "bridges or veth pairs cannot be made here; a container needs --privileged."
+    fail "bridges or veth pairs cannot be created here; a container needs --privileged."
   allowed unshare --net nft -f - <<<'table bridge lab { chain f { type filter hook forward priority 0; iifname "lab0" drop; }; }' ||
     fail "nftables cannot filter a bridge here (nf_tables); a container needs --privileged."
 }
@@ -101,7 +101,7 @@ need_kernel() {
   local folder=artifacts/kernel package
   [[ ! -d $folder ]] || return 0
   package=$(apt-cache depends linux-image-amd64 2>/dev/null | sed -n 's/.*Depends: \(linux-image-[0-9][^ ]*\).*/\1/p' | head -1) || true
-  [[ $package ]] || { say "There is no Debian kernel to fetch here; tests that need one in a virtual machine are skipped."; return 0; }
+  [[ $package ]] || { say "No Debian kernel package is available; the virtual machine tests are skipped."; return 0; }
   say "Fetching $package, for a virtual machine. It is not installed."
   rm -rf "$folder.new"
   mkdir -p "$folder.new"

@@ -1,7 +1,7 @@
-# The roles of ./demo. The client reaches both by their own addresses, wherever they are.
+# The roles of ./demo. Clients reach each one at its virtual IP address.
 roles:
-  # A small service that answers every connection with the node and the epoch it runs at. It listens on all addresses, so
-  # it need not wait for its own.
+  # A small service that responds with its node and epoch. It listens on all addresses, so it does not depend on
+  # the virtual IP.
   echo:
     preferred-owners: [a, b, c]
     failback: never
@@ -19,7 +19,7 @@ roles:
     failback: never
     restarts: 100 in 1h
     resources:
-      # The lab's disks have no reservations; a power-off there is real, so the lease is enough.
+      # The lab's disks have no reservations, so the demo relies on self-fencing. See docs/guides/timing-and-fencing.md.
       data: { type: disk, device: /dev/shared/orders, target: /srv/orders, fence: lease }
       address: { type: ip-address, address: 10.77.0.102/24 }
       database:

@@ -1,6 +1,6 @@
 #!/usr/bin/perl
-# A service to watch a cluster with: answers every TCP connection with one line, the node and the epoch it runs at.
-# Usage: echo.pl [PORT]    The environment is what Holdfast gives every role process.
+# A test service: responds to every TCP connection with one line, its node and epoch.
+# Usage: echo.pl [PORT]    Holdfast sets HOLDFAST_NODE and HOLDFAST_EPOCH for every role process.
 use strict;
 use warnings;
 use Socket;

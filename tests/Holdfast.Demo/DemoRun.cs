@@ -29,7 +29,7 @@ internal sealed class DemoRun(DemoOptions options)
         var load = await File.ReadAllTextAsync("/proc/loadavg", cancellationToken);
         foreach (var name in options.Faults)
         {
-            if (FaultCatalog.WhyNot(name, options.Store) is { } why) Say($"Left out: {name}, because {why}.");
+            if (FaultCatalog.WhyNot(name, options.Store) is { } why) Say($"Skipped {name}, because {why}.");
         }
 
         var shapes = options.Faults.Select(name => FaultCatalog.Find(name, options.Store)).OfType<Fault>().GroupBy(fault => fault.Shape).OrderBy(shape => shape.Key).ToList();
@@ -100,7 +100,7 @@ internal sealed class DemoRun(DemoOptions options)
         }
         catch (Exception exception) when (exception is InvalidOperationException or TimeoutException or IOException)
         {
-            _reports.AddRange(left.Select(next => new FaultReport { Fault = next.Fault, Failure = $"there is no cluster to make it on: {exception.Message}" }));
+            _reports.AddRange(left.Select(next => new FaultReport { Fault = next.Fault, Failure = $"the cluster could not be created: {exception.Message}" }));
             return null;
         }
     }
@@ -127,7 +127,7 @@ internal sealed class DemoRun(DemoOptions options)
         var (owner, isLeader) = await site.SettleAsync(fault.OnPreferred ? site.Lab.Hosts[0] : null);
         await fault.Prepare(site, owner);
         var (prepared, resets) = (BootClock.Now, site.Resets);
-        _console.MarkupLine($"\n[bold]{fault.Name}[/] on {owner.Name}{(isLeader ? ", which leads etcd" : "")}: {fault.Summary}");
+        _console.MarkupLine($"\n[bold]{fault.Name}[/] on {owner.Name}{(isLeader ? " (etcd leader)" : "")}: {fault.Summary}");
 
         var at = await fault.Strike(site, owner);
         await fault.Hold(site, owner);
@@ -150,7 +150,7 @@ internal sealed class DemoRun(DemoOptions options)
         List<Outage> outages = [];
         foreach (var role in DemoSite.Roles)
         {
-            var outage = Outage.Longest(site.Probes(role), at, until) ?? throw new InvalidOperationException($"{role} was not seen to answer before and after {fault.Name}");
+            var outage = Outage.Longest(site.Probes(role), at, until) ?? throw new InvalidOperationException($"{role} did not respond both before and after {fault.Name}");
             timeline.AddOutage(role, outage);
             outages.Add(outage);
             measured.Add(Measure(fault, role, isLeader, run, at, outage, events) with { Profile = site.Profile, Restarts = site.Starts(role, at, until) });
@@ -223,7 +223,7 @@ internal sealed class DemoRun(DemoOptions options)
         var first = site.Cluster.Hosts.First(host => host.IsOn);
         var password = (await site.Cluster.QueryAsync(first, "console", "password")).GetProperty("oneTimePassword").GetString();
         using var door = Relay.Start(DemoSite.Console.Port, site.Lab.Client.Network, () => site.Cluster.Hosts.Where(host => host.IsOn).Select(host => new IPEndPoint(IPAddress.Parse(host.Address), DemoSite.Console.Port)).Prepend(DemoSite.Console));
-        _console.WriteLine($"\nThe console is at https://{door.Address} (the certificate is the cluster's own). Sign in as admin with {password}, which serves once.");
+        _console.WriteLine($"\nThe console is at https://{door.Address} (with a certificate from the cluster's own CA). Sign in as admin with the one-time password {password}");
         _console.WriteLine("\nThe cluster is up until Ctrl-C. Try, in another terminal:");
         foreach (var host in site.Cluster.Hosts.Where(host => host.IsOn))
         {

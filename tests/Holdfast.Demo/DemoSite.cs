@@ -137,7 +137,7 @@ internal sealed class DemoSite : IAsyncDisposable
                 return away.Count == 0;
             },
             Limit,
-            "the cluster does not settle",
+            "the cluster does not stabilize",
             Look);
         await WaitSteadyAsync();
 
@@ -165,7 +165,7 @@ internal sealed class DemoSite : IAsyncDisposable
                     return since >= begun && recent.Count > 10 && recent.All(probe => probe.IsGood);
                 },
                 Limit,
-                $"{role} does not answer steadily");
+                $"{role} does not respond reliably");
         }
     }
 
@@ -180,7 +180,7 @@ internal sealed class DemoSite : IAsyncDisposable
             var voters = status.GetProperty("nodes").EnumerateArray().Where(node => node.GetProperty("voter").GetBoolean()).Select(node => Host(node.GetProperty("name").GetString()!));
             return (await Task.WhenAll(voters.Select(StoreAnswersAsync))).All(answers => answers);
         },
-        Limit, "redundancy does not come back", Look);
+        Limit, "redundancy is not restored", Look);
 
     /// <summary>Whether a node's member of etcd answers for the quorum: it does so only once it has caught up with what was committed before.</summary>
     public static async Task<bool> StoreAnswersAsync(LabHost host) =>
@@ -193,7 +193,7 @@ internal sealed class DemoSite : IAsyncDisposable
         await Waiting.UntilAsync(
             async () => await TryStatusAsync() is { } status
                 && (leader = status.GetProperty("nodes").EnumerateArray().Where(node => node.GetProperty("storeLeader").GetBoolean()).Select(node => node.GetProperty("name").GetString()!).FirstOrDefault("")).Length > 0,
-            Limit, "nobody leads etcd", Look);
+            Limit, "etcd has no leader", Look);
         return leader;
     }
 
@@ -282,7 +282,7 @@ internal sealed class DemoSite : IAsyncDisposable
         var onDatabase = _options.Store == StoreChoice.Postgres;
         string[] names = onDatabase ? ["a", "b"] : _shape == ClusterShape.FiveMembers ? ["a", "b", "c", "d", "e"] : ["a", "b", "c"];
         var lastIsWitness = _shape == ClusterShape.TwoMembersAndWitness;
-        say($"Making {names.Length} hosts, a bridge, a client and a shared disk{(onDatabase ? ", and a database for the cluster's state" : "")}…");
+        say($"Creating {names.Length} hosts, a bridge, a client and a shared disk{(onDatabase ? ", and a database for the cluster store" : "")}…");
         var disk = _disk = await Lab.AddSharedDiskAsync(Disk, DiskBytes);
         var hosts = new List<LabHost>();
         foreach (var name in names)
@@ -311,7 +311,7 @@ internal sealed class DemoSite : IAsyncDisposable
             foreach (var user in new[] { "nobody", "postgres" }) _declaration = _declaration.Replace($"        user: {user}\n", $"        user: {user}\n        environment: {{ {environment} }}\n", StringComparison.Ordinal);
         }
 
-        say("Declaring the roles echo and orders…");
+        say("Creating the roles echo and orders…");
         await Cluster.ApplyAsync(hosts[0], _declaration);
         Prober = new Prober(Lab.Client.Network, Echo);
         Client = new OrdersClient(Lab.Client.Network, Orders);
@@ -370,7 +370,7 @@ internal sealed class DemoSite : IAsyncDisposable
             Limit);
         if (result.ExitCode != 0)
         {
-            throw new InvalidOperationException($"The database cannot be made: {result.Output.Trim()}");
+            throw new InvalidOperationException($"The database cannot be created: {result.Output.Trim()}");
         }
 
         await host.PowerOffAsync();

@@ -2,15 +2,15 @@ using System.CommandLine;
 using Holdfast.Simulation.Campaigns;
 using Holdfast.Simulation.Mistakes;
 
-var seeds = new Option<long>("--seeds") { Description = "How many seeds to play.", DefaultValueFactory = _ => 200 };
+var seeds = new Option<long>("--seeds") { Description = "The number of seeds to run.", DefaultValueFactory = _ => 200 };
 seeds.Validators.Add(result =>
 {
     if (result.GetValueOrDefault<long>() < 1) result.AddError("--seeds must be at least 1");
 });
-var first = new Option<long>("--first") { Description = "The first seed; a failing seed plays the same again.", DefaultValueFactory = _ => 1 };
-var mistake = new Option<Mistake>("--mistake") { Description = "A rule of the lease protocol that is deliberately not kept: the simulation must then fail." };
+var first = new Option<long>("--first") { Description = "The first seed. A seed always replays identically.", DefaultValueFactory = _ => 1 };
+var mistake = new Option<Mistake>("--mistake") { Description = "A lease rule to break deliberately. The simulation must then fail." };
 var json = new Option<bool>("--json") { Description = "Print the result as one JSON object." };
-var command = new RootCommand("Plays clusters through storms of faults in virtual time, with the real planner, lease keeper, role runner and leash logic, and looks at every step for two owners of a role.")
+var command = new RootCommand("Simulates clusters under random faults in virtual time, using the real planner, lease, role and leash code, and checks at every step that no role has two owners.")
 {
     seeds, first, mistake, json,
 };

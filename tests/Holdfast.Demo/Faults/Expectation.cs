@@ -11,15 +11,15 @@ namespace Holdfast.Demo.Faults;
 internal sealed record Expectation(string Text, Func<Observed, string?> Judge)
 {
     /// <summary>Nothing beside what always must be true.</summary>
-    public static Expectation ComesBack { get; } = new("comes back by itself", _ => null);
+    public static Expectation ComesBack { get; } = new("recovers automatically", _ => null);
 
     /// <summary>No role was stopped or moved: what its owner held of it when the fault struck it held all the time.</summary>
-    public static Expectation NothingHappens { get; } = new("nothing happens: no role stops or moves", seen =>
+    public static Expectation NothingHappens { get; } = new("no role stops or moves", seen =>
         seen.Facts.FirstOrDefault(fact => fact.Kind != OwnershipKind.Process && (fact.From > seen.Struck || fact.To is not null)) is { } changed
-            ? $"{changed.Host} {(changed.From > seen.Struck ? "took" : "gave up")} {changed.Name} of {changed.Role}" : null);
+            ? $"{changed.Host} {(changed.From > seen.Struck ? "acquired" : "released")} {changed.Name} of {changed.Role}" : null);
 
     /// <summary>Every role stops before anybody could have been allowed to take it, and stays so until the fault is lifted.</summary>
-    public static Expectation StopsInTime { get; } = new("roles stop before lease and margin are over, and come back by themselves", seen =>
+    public static Expectation StopsInTime { get; } = new("roles stop within the lease and margin, then recover automatically", seen =>
         seen.LastStop is not { } stop ? "the roles did not stop"
         : stop > seen.LeaseAndMargin ? $"the roles stopped after {stop.TotalMilliseconds:0} ms, later than lease and margin ({seen.LeaseAndMargin.TotalMilliseconds:0} ms)" : null);
 
@@ -38,5 +38,5 @@ internal sealed record Expectation(string Text, Func<Observed, string?> Judge)
     public static Expectation SameOwner { get; } = new("roles stay on their owner", seen => seen.Facts.DistinctBy(fact => fact.Host).Count() > 1 ? "a role moved" : null);
 
     /// <summary>Something was told by the nodes, beside what always must be true.</summary>
-    public static Expectation Tells(string text, string code) => new(text, seen => seen.Codes.Contains(code) ? null : $"no node told of {code}");
+    public static Expectation Tells(string text, string code) => new(text, seen => seen.Codes.Contains(code) ? null : $"no node reported {code}");
 }

@@ -14,7 +14,7 @@ internal static partial class FaultCatalog
             new()
             {
                 Name = "database-away",
-                Summary = "the cable of the database's host is pulled for 15 s",
+                Summary = "the database host's cable is pulled for 15 s",
                 Expectation = Expectation.NothingHappens,
                 Strike = (site, _) => site.Database.Host.PullCableAsync(),
                 Hold = (_, _) => PassAsync(Lasting),
@@ -23,7 +23,7 @@ internal static partial class FaultCatalog
             new()
             {
                 Name = "database-unheard",
-                Summary = "every frame that the database's host sends is lost for 15 s: what it still heard is committed, and nobody is told",
+                Summary = "the database host's outgoing packets are dropped for 15 s, so commits are not acknowledged",
                 Expectation = Expectation.NothingHappens,
                 Strike = (site, _) => site.Database.Host.DropAsync(OneWay.Out),
                 Hold = (_, _) => PassAsync(Lasting),
@@ -32,7 +32,7 @@ internal static partial class FaultCatalog
             new()
             {
                 Name = "database-flapping",
-                Summary = "the cable of the database's host is pulled and put back again and again for 20 s, in the same way as in flapping-link",
+                Summary = "the database host's link flaps for 20 s, as in flapping-link",
                 Strike = (site, _) => site.Database.Host.PullCableAsync(),
                 Hold = (site, _) => FlapAsync(site.Database.Host),
                 Lift = (site, _) => site.Database.Host.HealAsync(),
@@ -40,7 +40,7 @@ internal static partial class FaultCatalog
             new()
             {
                 Name = "database-power-off",
-                Summary = "the database's host loses power, and what its disk had not been told to keep is gone; it returns after 15 s",
+                Summary = "the database host loses power for 15 s; unflushed writes are lost",
                 Expectation = Expectation.NothingHappens,
                 Strike = async (site, _) => (await site.Database.Host.PowerOffAsync()).LinkDown,
                 Hold = (_, _) => PassAsync(Lasting),
@@ -49,7 +49,7 @@ internal static partial class FaultCatalog
             new()
             {
                 Name = "database-restart",
-                Summary = "the database drops everything, as in a crash, and is started again at once",
+                Summary = "the database crashes and is restarted immediately",
                 Strike = async (site, _) =>
                 {
                     var begun = BootClock.Now;
@@ -61,7 +61,7 @@ internal static partial class FaultCatalog
             new()
             {
                 Name = "database-disk-full",
-                Summary = "the disk of the database is full until PostgreSQL has given up, and 15 s longer; then there is space, and it is started again",
+                Summary = "the database's disk fills up and PostgreSQL exits; 15 s later, space is freed and it is restarted",
                 Strike = async (site, _) =>
                 {
                     await FillAsync(site.Database.Host, State);
@@ -69,7 +69,7 @@ internal static partial class FaultCatalog
                 },
                 Hold = async (site, _) =>
                 {
-                    await Waiting.UntilAsync(async () => (await site.Database.TryQueryAsync("select pg_logical_emit_message(true, 'lab', repeat('x', 1000000))")).ExitCode != 0 && !site.Database.IsRunning, Limit, "PostgreSQL goes on although its disk is full", Look);
+                    await Waiting.UntilAsync(async () => (await site.Database.TryQueryAsync("select pg_logical_emit_message(true, 'lab', repeat('x', 1000000))")).ExitCode != 0 && !site.Database.IsRunning, Limit, "PostgreSQL keeps running although its disk is full", Look);
                     await PassAsync(Lasting);
                 },
                 Lift = async (site, _) =>
@@ -81,7 +81,7 @@ internal static partial class FaultCatalog
             new()
             {
                 Name = "standby-loss",
-                Summary = "the standby that every commit waits for loses power, and returns after 15 s",
+                Summary = "the synchronous standby loses power for 15 s",
                 Shape = ClusterShape.DatabaseWithStandby,
                 Expectation = Expectation.NothingHappens,
                 Strike = async (site, _) => (await site.Standby.Host.PowerOffAsync()).LinkDown,
@@ -91,7 +91,7 @@ internal static partial class FaultCatalog
             new()
             {
                 Name = "database-failover",
-                Summary = "the database's host cannot be reached any more; its power is cut (the fence), then the standby is promoted. The host returns as the new one's standby",
+                Summary = "the primary becomes unreachable and is fenced; the standby is promoted, and the old primary rejoins as its standby",
                 Shape = ClusterShape.DatabaseWithStandby,
                 Strike = async (site, _) =>
                 {
@@ -108,7 +108,7 @@ internal static partial class FaultCatalog
                 },
             },
         ];
-        return faults.Select(fault => fault with { Only = (StoreChoice.Postgres, "the nodes keep the store themselves: there is no database to lose") });
+        return faults.Select(fault => fault with { Only = (StoreChoice.Postgres, "an etcd store has no external database") });
     }
 
     private static async Task ReturnAsync(LabDatabase database)

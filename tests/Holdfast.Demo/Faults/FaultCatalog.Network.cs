@@ -12,21 +12,21 @@ internal static partial class FaultCatalog
         new Fault
         {
             Name = "unheard",
-            Summary = "every frame that the active node sends is lost; it still hears everybody",
+            Summary = "all outgoing packets of the active node are dropped",
             Strike = (_, owner) => owner.DropAsync(OneWay.Out),
             Mend = (_, owner) => owner.HealAsync(),
         },
         new Fault
         {
             Name = "deaf",
-            Summary = "every frame to the active node is lost; it is still heard",
+            Summary = "all incoming packets of the active node are dropped",
             Strike = (_, owner) => owner.DropAsync(OneWay.In),
             Mend = (_, owner) => owner.HealAsync(),
         },
         new Fault
         {
             Name = "flapping-link",
-            Summary = "the active node's cable is pulled and put back again and again for 20 s, each time for 50 ms to 1.5 s (the same times in every run)",
+            Summary = "the active node's link flaps for 20 s, at seeded intervals of 50 ms to 1.5 s",
             Strike = (_, owner) => owner.PullCableAsync(),
             Hold = (_, owner) => FlapAsync(owner),
             Lift = (_, owner) => owner.HealAsync(),

@@ -12,18 +12,18 @@ internal static partial class FaultCatalog
     private static IEnumerable<Fault> OfNodes() =>
     [
         // Stopped: its processes are gone. Released: its disk is unmounted, the last it gives up. Taken: the target has mounted it.
-        KilledMove("move-killed-stopped", "the old owner loses power when the processes of orders have ended there and its disk is still mounted", hitsTarget: false,
+        KilledMove("move-killed-stopped", "the old owner loses power after stopping the database, before unmounting its disk", hitsTarget: false,
             (site, owner, target) => !Holds(site, owner, OwnershipKind.Process) || Holds(site, target, OwnershipKind.Mount)),
-        KilledMove("move-killed-released", "the old owner loses power when it has given up everything of orders", hitsTarget: false,
+        KilledMove("move-killed-released", "the old owner loses power after releasing all resources of orders", hitsTarget: false,
             (site, owner, _) => Enum.GetValues<OwnershipKind>().All(kind => !Holds(site, owner, kind))),
-        KilledMove("move-killed-taken", "the new owner loses power when it has mounted the disk of orders and its database is starting", hitsTarget: true,
+        KilledMove("move-killed-taken", "the new owner loses power after mounting the disk, while the database starts", hitsTarget: true,
             (site, _, target) => Holds(site, target, OwnershipKind.Mount)),
         .. Enumerable.Range(1, RandomMoves).Select(seed =>
         {
             const int Longest = 600;
             var after = TimeSpan.FromMilliseconds(new Random(seed).Next(Longest));
             var begun = TimeSpan.MaxValue;
-            return KilledMove($"move-killed-{seed}", $"the {(seed % 2 == 0 ? "new" : "old")} owner loses power {after.TotalMilliseconds:0} ms after the move of orders was asked for (drawn at random)", hitsTarget: seed % 2 == 0, (site, _, _) =>
+            return KilledMove($"move-killed-{seed}", $"the {(seed % 2 == 0 ? "new" : "old")} owner loses power {after.TotalMilliseconds:0} ms after the request (a random delay)", hitsTarget: seed % 2 == 0, (site, _, _) =>
             {
                 if (begun > BootClock.Now) begun = BootClock.Now;
                 return BootClock.Now >= begun + after;
@@ -32,7 +32,7 @@ internal static partial class FaultCatalog
         new Fault
         {
             Name = "two-of-five",
-            Summary = "the active node, a voter, and a node that does not vote lose power in the same moment",
+            Summary = "the active node (a voter) and a non-voting node lose power simultaneously",
             Only = NeedsVotes,
             Shape = ClusterShape.FiveMembers,
             OnPreferred = true,
@@ -42,7 +42,7 @@ internal static partial class FaultCatalog
         new Fault
         {
             Name = "two-voters-of-five",
-            Summary = "the active node and another of the three voters lose power in the same moment, and with them the quorum; after 10 s one returns",
+            Summary = "the active node and a second voter lose power, so quorum is lost; one returns after 10 s",
             Only = NeedsVotes,
             Shape = ClusterShape.FiveMembers,
             OnPreferred = true,
@@ -52,14 +52,14 @@ internal static partial class FaultCatalog
             Lift = (site, _) => site.Lab.Hosts[1].PowerOnAsync(),
             Mend = (site, _) => ReturnAllAsync(site),
         },
-        OldImage(StoreChoice.Etcd, Expectation.Tells("its old copy of the store is discarded, and it joins again as a new incarnation", "node.copy-discarded")),
+        OldImage(StoreChoice.Etcd, Expectation.Tells("its stale copy of the store is discarded, and it rejoins", "node.copy-discarded")),
         OldImage(StoreChoice.Postgres, Expectation.ComesBack), // It has no copy of the store.
     ];
 
     private static Fault OldImage(StoreChoice store, Expectation expectation) => new()
     {
         Name = "old-disk-image",
-        Summary = "the active node's disk is copied while it runs; 10 s of writes later it loses power and comes back with the copy",
+        Summary = "the active node loses power and boots from a 10 s old image of its disk",
         Only = (store, ""),
         Prepare = async (_, owner) =>
         {

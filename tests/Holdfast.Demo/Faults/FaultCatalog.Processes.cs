@@ -14,7 +14,7 @@ internal static partial class FaultCatalog
         new Fault
         {
             Name = "agent-pause",
-            Summary = "the agent of the active node is stopped (SIGSTOP) for three leases, then goes on",
+            Summary = "the active node's agent is paused (SIGSTOP) for three lease durations",
             Strike = (_, owner) => Task.FromResult(owner.Send(owner.Find(ProductProcess.Agent)[0], Signal.Stop)),
             Hold = (site, _) => PassAsync(site.LeaseAndMargin * AgentLeasesPaused),
             Lift = (_, owner) => ContinueAsync(owner, ProductProcess.Agent),
@@ -22,13 +22,13 @@ internal static partial class FaultCatalog
         new Fault
         {
             Name = "agent-hang",
-            Summary = "the agent of the active node is stopped (SIGSTOP) and never goes on; its leash ends the roles, and lets another agent take its place",
+            Summary = "the active node's agent hangs (SIGSTOP) until its leash replaces it",
             Strike = (_, owner) => Task.FromResult(owner.Send(owner.Find(ProductProcess.Agent)[0], Signal.Stop)),
         },
         new Fault
         {
             Name = "leash-pause",
-            Summary = "the leash of the active node is stopped (SIGSTOP) for five leases, then goes on; its agent is the second killer",
+            Summary = "the active node's leash is paused (SIGSTOP) for five lease durations; the agent kills the roles",
             Strike = (_, owner) => Task.FromResult(owner.Send(owner.Find(ProductProcess.Leash)[0], Signal.Stop)),
             Hold = (site, _) => PassAsync(site.LeaseAndMargin * LeasesPaused),
             Lift = (_, owner) => ContinueAsync(owner, ProductProcess.Leash),
@@ -40,7 +40,7 @@ internal static partial class FaultCatalog
     private static Fault ClockJump(string name, string offset, string words) => new()
     {
         Name = name,
-        Summary = $"the wall clock of the active node jumps {words} for 15 s and returns: of leash, agent, PostgreSQL and every other program that asks the C library, by libfaketime; not of etcd, which asks the kernel itself. Boot and monotonic clocks are left alone",
+        Summary = $"the wall clock of the active node jumps {words} for 15 s (libfaketime; etcd and the monotonic clocks are not affected)",
         Shape = ClusterShape.OwnWallClocks,
         LeavesRoles = true,
         Expectation = Expectation.NothingHappens,
@@ -64,7 +64,7 @@ internal static partial class FaultCatalog
     {
         var token = await site.Cluster.QueryAsync(host, "cluster", "token", "--lifetime", "1h");
         var seen = token.GetProperty("expires").GetDateTimeOffset() - TimeSpan.FromHours(1) - TimeProvider.System.GetUtcNow();
-        if (Math.Abs(seen.TotalHours) < 5) throw new InvalidOperationException($"the wall clock of {host.Name} did not jump by {offset}: to its agent it is {seen.TotalSeconds:0} s off");
+        if (Math.Abs(seen.TotalHours) < 5) throw new InvalidOperationException($"the wall clock of {host.Name} did not jump by {offset}: its agent's clock is {seen.TotalSeconds:0} s off");
     }
 
     private static Task ContinueAsync(LabHost host, ProductProcess process)

@@ -52,7 +52,7 @@ internal static partial class FaultCatalog
             new Fault
             {
                 Name = "carrier-loss",
-                Summary = "the switch of the service network gives no node a carrier for 3 s",
+                Summary = "all nodes lose their carrier on the service network for 3 s",
                 Shape = ClusterShape.TwoNetworks,
                 LeavesRoles = true,
                 Strike = (site, _) => SetServiceCarrierAsync(site, on: false),

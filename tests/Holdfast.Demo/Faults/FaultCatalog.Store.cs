@@ -14,8 +14,8 @@ internal static partial class FaultCatalog
         new Fault
         {
             Name = "etcd-member-loss",
-            Only = (StoreChoice.Etcd, "a shared database has no members; what it loses as a whole is database-away"),
-            Summary = "the member of etcd that leads is killed and cannot start again for 15 s",
+            Only = (StoreChoice.Etcd, "a PostgreSQL store has no etcd members; see database-away"),
+            Summary = "the etcd leader is killed and stays down for 15 s",
             Strike = async (site, _) => await LoseEtcdAsync([site.Host(await site.StoreLeaderAsync())]),
             Hold = (site, _) => LackEtcdAsync(site, 1),
             Lift = (site, _) => ReturnEtcdAsync(site),
@@ -23,8 +23,8 @@ internal static partial class FaultCatalog
         new Fault
         {
             Name = "etcd-quorum-loss",
-            Only = (StoreChoice.Etcd, "a shared database has no quorum to lose; what is like it is database-away"),
-            Summary = "the members of etcd on the two nodes that own nothing are killed and cannot start again for 15 s",
+            Only = (StoreChoice.Etcd, "a PostgreSQL store has no quorum; see database-away"),
+            Summary = "the etcd members on both standby nodes are killed and stay down for 15 s",
             Strike = (site, owner) => LoseEtcdAsync([.. site.Cluster.Hosts.Where(host => host != owner)]),
             Hold = (site, _) => LackEtcdAsync(site, site.Cluster.Hosts.Count),
             Lift = (site, _) => ReturnEtcdAsync(site),
@@ -33,8 +33,8 @@ internal static partial class FaultCatalog
         new Fault
         {
             Name = "disk-full-etcd",
-            Only = (StoreChoice.Etcd, "no node has etcd; what is like it is database-disk-full"),
-            Summary = "the file system under the active node's etcd is full for 15 s, while the store is written to until etcd there fails",
+            Only = (StoreChoice.Etcd, "no node has etcd; see database-disk-full"),
+            Summary = "the active node's etcd disk is full for 15 s, and writes make its etcd member fail",
             Prepare = (site, owner) => GiveEtcdItsOwnDiskAsync(site, owner),
             Strike = async (_, owner) =>
             {
@@ -49,7 +49,7 @@ internal static partial class FaultCatalog
         {
             Name = "disk-full-state",
             Only = (StoreChoice.Etcd, ""),
-            Summary = "the active node's state folder is full for 15 s: etcd's data, the journal and the node's records are there; the store is written to until etcd there fails",
+            Summary = "the active node's state directory is full for 15 s, and writes make its etcd member fail",
             Strike = async (_, owner) =>
             {
                 await FillAsync(owner, State);
@@ -62,7 +62,7 @@ internal static partial class FaultCatalog
         {
             Name = "disk-full-state",
             Only = (StoreChoice.Postgres, ""),
-            Summary = "the active node's state folder is full for 15 s: the journal and the node's records are there",
+            Summary = "the active node's state directory is full for 15 s",
             Strike = async (_, owner) =>
             {
                 await FillAsync(owner, State);
@@ -86,7 +86,7 @@ internal static partial class FaultCatalog
     {
         await PassAsync(Lasting);
         var answers = await Task.WhenAll(site.Cluster.Hosts.Select(DemoSite.StoreAnswersAsync));
-        if (answers.Count(answer => !answer) != silent) throw new InvalidOperationException($"{answers.Count(answer => !answer)} members of etcd are silent, and not {silent}");
+        if (answers.Count(answer => !answer) != silent) throw new InvalidOperationException($"{answers.Count(answer => !answer)} etcd members do not respond; expected {silent}");
     }
 
     private static async Task ReturnEtcdAsync(DemoSite site)

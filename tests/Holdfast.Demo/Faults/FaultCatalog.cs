@@ -6,7 +6,7 @@ namespace Holdfast.Demo.Faults;
 /// <summary>Every fault there is: those that the demo shows by itself, then those that only <c>--faults</c> names.</summary>
 internal static partial class FaultCatalog
 {
-    private static readonly (StoreChoice, string) NeedsVotes = (StoreChoice.Etcd, "nodes that share a database have no votes to lose");
+    private static readonly (StoreChoice, string) NeedsVotes = (StoreChoice.Etcd, "a PostgreSQL store has no voters");
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
 
@@ -16,14 +16,14 @@ internal static partial class FaultCatalog
         new Fault
         {
             Name = "power-off",
-            Summary = "the active node loses power: no goodbye, and what its disks had not been told to keep is gone",
+            Summary = "the active node loses power; unflushed writes are lost",
             Strike = async (_, owner) => (await owner.PowerOffAsync()).LinkDown,
             Mend = (_, owner) => owner.PowerOnAsync(),
         },
         new Fault
         {
             Name = "failback",
-            Summary = "the preferred node returns, and the roles go back to it",
+            Summary = "the preferred node returns, and the roles fail back",
             OnPreferred = true,
             IsWaitedFor = true,
             Prepare = async (site, owner) =>
@@ -38,7 +38,7 @@ internal static partial class FaultCatalog
                 await owner.PowerOnAsync();
                 return begun;
             },
-            Await = (site, _) => Waiting.UntilAsync(async () => (await OwnersAsync(site)).All(name => name == site.Lab.Hosts[0].Name), Limit, "the roles do not go back", Look),
+            Await = (site, _) => Waiting.UntilAsync(async () => (await OwnersAsync(site)).All(name => name == site.Lab.Hosts[0].Name), Limit, "the roles do not fail back", Look),
             Mend = (site, _) => site.SetFailbackAsync("never"),
         },
         new Fault
@@ -75,35 +75,35 @@ internal static partial class FaultCatalog
             Name = "agent-kill",
             LeavesRoles = true,
             Expectation = Expectation.NothingHappens,
-            Summary = "the agent of the active node is killed; the one that waits goes on, the roles under the leash notice nothing",
-            Prepare = (_, owner) => Waiting.UntilAsync(() => owner.Find(ProductProcess.StandbyAgent).Count > 0, Limit, "no agent stands by"),
+            Summary = "the active node's agent is killed; the standby agent takes over",
+            Prepare = (_, owner) => Waiting.UntilAsync(() => owner.Find(ProductProcess.StandbyAgent).Count > 0, Limit, "there is no standby agent"),
             Strike = (_, owner) => Task.FromResult(owner.Send(owner.Find(ProductProcess.Agent)[0], Signal.Kill)),
 
             // Only after the old lease would have run out is it certain that the new agent came in time.
             Await = async (site, owner) =>
             {
                 var deadline = BootClock.Now + site.LeaseAndMargin;
-                await Waiting.UntilAsync(() => BootClock.Now > deadline, Limit, "the lease's time");
-                await Waiting.UntilAsync(async () => (await site.Cluster.TryCommandAsync(owner, "cluster", "status")).ExitCode == 0, Limit, "the agent does not come back", Look);
+                await Waiting.UntilAsync(() => BootClock.Now > deadline, Limit, "lease expiry");
+                await Waiting.UntilAsync(async () => (await site.Cluster.TryCommandAsync(owner, "cluster", "status")).ExitCode == 0, Limit, "the agent does not restart", Look);
             },
         },
         new Fault
         {
             Name = "leash-kill",
-            Summary = "the leash of the active node is killed, and with it everything that it holds",
+            Summary = "the active node's leash is killed, and its resources with it",
             Strike = (_, owner) => Task.FromResult(owner.Send(owner.Find(ProductProcess.Leash)[0], Signal.Kill)),
         },
         new Fault
         {
             Name = "cable-pull",
-            Summary = "the active node's cable is pulled; it must be silent before another node speaks",
+            Summary = "the active node's cable is pulled; it must stop its roles before they fail over",
             Strike = (_, owner) => owner.PullCableAsync(),
             Mend = (_, owner) => owner.PlugCableAsync(),
         },
         new Fault
         {
             Name = "two-nodes-and-witness",
-            Summary = "power-off of the active one of two members; a witness keeps the majority",
+            Summary = "the active one of two members loses power; a witness keeps quorum",
             Only = NeedsVotes,
             Shape = ClusterShape.TwoMembersAndWitness,
             Strike = async (_, owner) => (await owner.PowerOffAsync()).LinkDown,

@@ -67,7 +67,7 @@ internal sealed class OrdersClient : IDisposable
     public async Task<string?> FindDamageAsync()
     {
         List<string>? found = null;
-        await Waiting.UntilAsync(() => (found = TryExamine()) is not null, ExamineLimit, "the database cannot be examined");
+        await Waiting.UntilAsync(() => (found = TryExamine()) is not null, ExamineLimit, "the database cannot be checked");
         return found!.FirstOrDefault();
     }
 

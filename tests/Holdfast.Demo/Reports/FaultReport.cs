@@ -27,7 +27,7 @@ internal sealed record FaultReport
     {
         var (lost, owners) = (results.Max(result => result.AcknowledgedLost), results.Sum(result => result.DoubleActive));
         var failure = lost > 0 ? $"{lost} acknowledged writes were lost"
-            : owners > 0 ? $"in {owners} moments two nodes owned a role"
+            : owners > 0 ? $"a role had two owners {owners} times"
             : results[0].Resets > 0 ? "a host reset itself"
             : damage is not null ? damage
             : acknowledged == 0 ? "no write was acknowledged, so none could be lost" : fault.Expectation.Judge(seen);

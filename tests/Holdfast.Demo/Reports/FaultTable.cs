@@ -14,7 +14,7 @@ internal static class FaultTable
     /// <exception cref="InvalidOperationException">There is none, or it has no place for the table.</exception>
     public static void Require(string path, StoreChoice store)
     {
-        if (!File.Exists(path) || Split(File.ReadAllText(path), store) is null) throw new InvalidOperationException($"{path} has no place for the table: the lines '{Begin(store)}' and '{End}'.");
+        if (!File.Exists(path) || Split(File.ReadAllText(path), store) is null) throw new InvalidOperationException($"{path} needs the marker lines '{Begin(store)}' and '{End}'.");
     }
 
     /// <summary>Writes the results.</summary>
@@ -27,12 +27,12 @@ internal static class FaultTable
         var version = typeof(FaultTable).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+');
         var commit = version.Length > 1 ? $", commit {version[1][..Math.Min(10, version[1].Length)]}" : "";
         var text = new StringBuilder(before).AppendLine(Begin(options.Store))
-            .AppendLine(CultureInfo.InvariantCulture, $"Made {TimeProvider.System.GetUtcNow():yyyy-MM-dd HH:mm} UTC with version {version[0]}{commit}, on {Environment.ProcessorCount} cores (load {load} before it began): {reports.Count} faults, {reports.Count(report => report.Failure is not null)} of them otherwise than expected.")
+            .AppendLine(CultureInfo.InvariantCulture, $"Measured {TimeProvider.System.GetUtcNow():yyyy-MM-dd HH:mm} UTC with version {version[0]}{commit}, on {Environment.ProcessorCount} cores (load {load} at the start): {reports.Count} faults, {reports.Count(report => report.Failure is not null)} with an unexpected result.")
             .AppendLine()
-            .AppendLine("| fault | what was done | profile | restarts / resets | echo: worst gap | orders: worst gap | acknowledged / lost | two owners | redundant after | expected | verdict |")
+            .AppendLine("| fault | description | profile | restarts / resets | echo: worst gap | orders: worst gap | acknowledged / lost | two owners | redundant after | expected | verdict |")
             .AppendLine("| --- | --- | --- | --: | --: | --: | --: | --: | --: | --- | --- |");
         foreach (var report in reports) text.AppendLine(Row(report));
-        text.AppendLine().AppendLine("Without a meaning with this store, and so not made:").AppendLine();
+        text.AppendLine().AppendLine("Not applicable to this store:").AppendLine();
         foreach (var name in FaultCatalog.Names)
         {
             if (FaultCatalog.WhyNot(name, options.Store) is { } why) text.AppendLine(CultureInfo.InvariantCulture, $"- {name}: {why}.");
@@ -55,7 +55,7 @@ internal static class FaultTable
         var expected = report.Fault.Expectation.Text + (report.Fault.Expectation == Expectation.StopsInTime && report.LastStop is { } stop ? $" (all stopped after {Milliseconds(stop)})" : "");
         var measured = report.Results.Count == 0 ? "| - | - | - | - | - | - | -"
             : $"| {report.Results[0].Profile} | {report.Results.Sum(result => result.Restarts)} / {report.Results[0].Resets} | {Gap("echo")} | {Gap("orders")} | {report.Acknowledged} / {report.Results.Max(result => result.AcknowledgedLost)} | {report.Results.Sum(result => result.DoubleActive)} | {Seconds(report.Redundancy!.Value)}";
-        return $"| {report.Fault.Name} | {Cell(report.Fault.Summary)} {measured} | {expected} | {(report.Failure is { } failure ? $"**otherwise**: {Cell(failure)}" : "as expected")} |";
+        return $"| {report.Fault.Name} | {Cell(report.Fault.Summary)} {measured} | {expected} | {(report.Failure is { } failure ? $"**unexpected**: {Cell(failure)}" : "as expected")} |";
 
         string Gap(string role) => Milliseconds(TimeSpan.FromMilliseconds(report.Results.First(result => result.Role == role).OutageMs));
     }

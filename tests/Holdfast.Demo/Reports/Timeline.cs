@@ -25,20 +25,20 @@ internal sealed class Timeline(TimeSpan fault)
             };
             if (held.Min(fact => fact.From) is var from && from >= fault)
             {
-                Add(from, held.Key.Host, $"{what}: there");
+                Add(from, held.Key.Host, $"{what}: present");
             }
 
             if (held.All(fact => fact.To is not null) && held.Max(fact => fact.To!.Value) is var to && to >= fault)
             {
-                Add(to, held.Key.Host, $"{what}: gone");
+                Add(to, held.Key.Host, $"{what}: removed");
             }
         }
     }
 
     public void AddOutage(string role, Outage outage)
     {
-        Add(outage.LastGood.EndedAt, "client", $"last good answer of {role}");
-        Add(outage.FirstGood.EndedAt, "client", $"{role} answers again");
+        Add(outage.LastGood.EndedAt, "client", $"last response from {role}");
+        Add(outage.FirstGood.EndedAt, "client", $"{role} responds again");
     }
 
     public void Print(IAnsiConsole console)
