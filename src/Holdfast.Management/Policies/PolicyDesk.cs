@@ -114,6 +114,14 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         return [.. missing.Select(job => job.Name)];
     }
 
+    /// <summary>Deletes the jobs of <see cref="PolicyPlan.SurplusLogJobs"/>, and returns them. Their snapshots stay.</summary>
+    public async Task<ImmutableArray<string>> DeleteSurplusLogJobsAsync(Policy policy, IReadOnlyList<RoleSpec> roles, CancellationToken cancellationToken)
+    {
+        var surplus = PolicyPlan.SurplusLogJobs(Compile(policy), roles);
+        foreach (var job in surplus) await agent.ActAsync(HttpMethod.Delete, $"v1/roles/{job}", null, cancellationToken);
+        return surplus;
+    }
+
     /// <summary>The policy and the thing that a job is for; null for one that somebody wrote by hand.</summary>
     public JobOrigin? OriginOf(string job) => Edition.Origins.GetValueOrDefault(job);
 

@@ -4,17 +4,18 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Policies;
 
-/// <summary>Gives new things the jobs that policies want for them: a volume that was mounted, a machine that joined. It never takes a job away; nobody asked for that.</summary>
+/// <summary>Gives new things the jobs that policies want for them: a volume that was mounted, a machine that joined. The only jobs it deletes are log jobs that would split a WAL archive.</summary>
 internal sealed partial class PolicyKeeper(PolicyDesk policies, TimeProvider time, ILogger<PolicyKeeper> logger)
 {
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(2);
 
     /// <summary>Keeps until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        for (var delay = FirstDelay; ; delay = Interval)
         {
-            await Task.Delay(Interval, time, cancellationToken);
+            await Task.Delay(delay, time, cancellationToken);
             if (policies.All is not { IsEmpty: false } all) continue;
             try
             {
@@ -33,6 +34,7 @@ internal sealed partial class PolicyKeeper(PolicyDesk policies, TimeProvider tim
         try
         {
             if (await policies.GrowAsync(policy, roles, cancellationToken) is { IsEmpty: false } jobs) Log.Grown(logger, policy.Name, string.Join(", ", jobs));
+            if (await policies.DeleteSurplusLogJobsAsync(policy, roles, cancellationToken) is { IsEmpty: false } deleted) Log.LogJobsDeleted(logger, policy.Name, string.Join(", ", deleted), policy.Vaults[0]);
         }
         catch (HoldfastException notNow)
         {
@@ -50,5 +52,8 @@ internal sealed partial class PolicyKeeper(PolicyDesk policies, TimeProvider tim
 
         [LoggerMessage(6322, LogLevel.Warning, "Cannot reconcile policies: {Reason}")]
         public static partial void NotLooked(ILogger logger, string reason);
+
+        [LoggerMessage(6323, LogLevel.Warning, "Policy {Policy} deleted log jobs {Jobs}, which split WAL between vaults; WAL now goes only to {Vault}. Take a new base backup")]
+        public static partial void LogJobsDeleted(ILogger logger, string policy, string jobs, string vault);
     }
 }

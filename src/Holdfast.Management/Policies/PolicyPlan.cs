@@ -64,6 +64,18 @@ public static class PolicyPlan
     public static ImmutableArray<PolicyJobChange> ByItself(CompiledPolicy compiled, IReadOnlyCollection<RoleSpec> existing) =>
         Preview(compiled, existing) is { Problems.IsEmpty: true } preview ? [.. preview.Jobs.Where(job => job.Action == "create" && !IsUntold(compiled, job.Thing))] : [];
 
+    /// <summary>
+    /// The policy's log jobs that compete with the one it wants for a database. The first release made one per vault; each empties the spool, so every vault gets WAL with gaps.
+    /// </summary>
+    public static ImmutableArray<string> SurplusLogJobs(CompiledPolicy compiled, IReadOnlyCollection<RoleSpec> existing)
+    {
+        // Only beside a job that exists: the spool must never be left without one.
+        var served = compiled.Jobs.Where(job => job.Purpose == "log" && existing.Any(role => role.Name.Value == job.Name && !role.Deleting)).Select(job => job.Thing).ToHashSet();
+        return compiled.Problems.IsEmpty
+            ? [.. Left(compiled.Policy, [.. compiled.Jobs.Select(job => job.Name)], existing).Where(role => JobOf(role)?.Text("type") == "log" && served.Contains(ThingOf(role))).Select(role => role.Name.Value)]
+            : [];
+    }
+
     private static bool IsUntold(CompiledPolicy compiled, string? thing) => thing is not null && compiled.Untold.Any(untold => untold.Covers(thing));
 
     private static IEnumerable<RoleSpec> Left(string policy, HashSet<string> wanted, IReadOnlyCollection<RoleSpec> existing) =>

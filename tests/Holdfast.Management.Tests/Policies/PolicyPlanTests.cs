@@ -65,6 +65,22 @@ public sealed class PolicyPlanTests
     }
 
     [Fact]
+    public void A_second_log_job_of_a_database_is_surplus_only_while_the_wanted_one_exists()
+    {
+        var database = new PolicyThing { Kind = ThingKind.Database, Name = "orders", With = "db", Server = new() { Data = "/srv/pg", Spool = "/srv/wal" } };
+        var policy = PolicySamples.Gold with { Things = [database], Vaults = ["office", "far"], Retention = new() };
+        var compiled = PolicySamples.Compile(policy);
+        var far = PolicySamples.Compile(policy with { Vaults = ["far"] }).Jobs;
+        var second = far.Single(job => job.Purpose == "log");
+
+        Assert.Equal([second.Name], PolicyPlan.SurplusLogJobs(compiled, [.. PolicySamples.Applied(policy), second.Role]).ToArray());
+        Assert.Empty(PolicyPlan.SurplusLogJobs(compiled, [second.Role]));
+        // Other jobs of a vault that the policy no longer names are left to an administrator.
+        var alone = policy with { Vaults = ["office"] };
+        Assert.Equal([second.Name], PolicyPlan.SurplusLogJobs(PolicySamples.Compile(alone), [.. PolicySamples.Applied(alone), .. far.Select(job => job.Role)]).ToArray());
+    }
+
+    [Fact]
     public void What_a_machine_no_longer_tells_retires_nothing_by_itself()
     {
         var policy = PolicySamples.Gold with { Things = [new() { Kind = ThingKind.Node, Name = "*" }] };
