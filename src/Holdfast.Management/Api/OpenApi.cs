@@ -42,7 +42,7 @@ internal static partial class OpenApi
                     ["token"] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer" },
                     ["session"] = new JsonObject { ["type"] = "apiKey", ["in"] = "cookie", ["name"] = ApiRoutes.SessionCookie, ["description"] = $"Set by POST {ApiRoutes.Base}/session. State-changing requests must send its csrf value in the {ApiRoutes.CsrfHeader} header." },
                 },
-                ["schemas"] = new JsonObject(shapes.Select(shape => KeyValuePair.Create<string, JsonNode?>(shape.Key, SchemaOf(shape.Value)))),
+                ["schemas"] = new JsonObject(shapes.Select(shape => KeyValuePair.Create<string, JsonNode?>(shape.Key, SchemaOf(shape.Key, shape.Value)))),
             },
         };
         return document.ToJsonString(Indented) + "\n";
@@ -59,6 +59,7 @@ internal static partial class OpenApi
         if (answer is not null) ok["content"] = answer;
         var described = new JsonObject
         {
+            ["operationId"] = OperationId(operation),
             ["summary"] = operation.Summary,
             ["tags"] = new JsonArray(operation.Areas[0]),
             ["x-areas"] = new JsonArray([.. operation.Areas.Select(area => (JsonNode)area)]),
@@ -83,6 +84,10 @@ internal static partial class OpenApi
         return described;
     }
 
+    // Derived from the route, so it is as stable as the route: POST /roles/{role}/move is postRolesByRoleMove.
+    private static string OperationId(Operation operation) => operation.Method.ToLowerInvariant()
+        + string.Concat(Parameters().Replace(operation.Path, "by-$1").Split(['/', '-'], StringSplitOptions.RemoveEmptyEntries).Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
+
     private static JsonObject Text() => new() { ["type"] = "string" };
 
     private static JsonObject Content(string media, JsonNode schema) => new() { [media] = new JsonObject { ["schema"] = schema } };
@@ -101,11 +106,18 @@ internal static partial class OpenApi
 
     private static string NameOf(Type type) => type.IsGenericType ? type.Name[..type.Name.IndexOf('`', StringComparison.Ordinal)] + string.Concat(type.GetGenericArguments().Select(NameOf)) : type.Name;
 
-    private static JsonNode SchemaOf(JsonTypeInfo type) => type.GetJsonSchemaAsNode(new JsonSchemaExporterOptions
+    private static JsonNode SchemaOf(string name, JsonTypeInfo type) => type.GetJsonSchemaAsNode(new JsonSchemaExporterOptions
     {
         TreatNullObliviousAsNonNullable = true,
-        TransformSchemaNode = (context, node) => context.TypeInfo.Type == typeof(PolicySchedule) ? ScheduleWords.Schema() : node, // It has a converter of its own, which cannot say.
+        TransformSchemaNode = (context, node) => context.TypeInfo.Type == typeof(PolicySchedule) ? ScheduleWords.Schema() : Rebase(node, name), // It has a converter of its own, which cannot say.
     });
+
+    // The exporter refers to a repeated type from the root of its own schema; OpenAPI resolves references from the root of the document.
+    private static JsonNode Rebase(JsonNode node, string name)
+    {
+        if (node is JsonObject schema && (string?)schema["$ref"] is ['#', .. var pointer]) schema["$ref"] = $"#/components/schemas/{name}{pointer}";
+        return node;
+    }
 
     [GeneratedRegex(@"\{\**([a-z]+)\}", RegexOptions.IgnoreCase)]
     private static partial Regex Parameters();

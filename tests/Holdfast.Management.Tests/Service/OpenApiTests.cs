@@ -1,0 +1,55 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+
+namespace Holdfast.Management.Tests.Service;
+
+[Collection(DevCollection.Name)]
+public sealed class OpenApiTests(DevService dev)
+{
+    [Fact]
+    public async Task Every_reference_resolves_to_a_schema()
+    {
+        var document = await DocumentAsync();
+
+        var references = References(document).ToList();
+
+        Assert.NotEmpty(references);
+        Assert.All(references, reference => Assert.IsType<JsonObject>(Resolve(document, reference)));
+    }
+
+    [Fact]
+    public async Task Every_operation_has_a_unique_id()
+    {
+        var paths = (await DocumentAsync())["paths"]!.AsObject();
+
+        var ids = paths
+            .SelectMany(path => path.Value!.AsObject())
+            .Select(operation => (string?)operation.Value!["operationId"])
+            .ToList();
+
+        Assert.Contains("postRolesByRoleMove", ids);
+        Assert.All(ids, id => Assert.Matches("^[a-z][A-Za-z0-9]+$", id));
+        Assert.Distinct(ids, StringComparer.OrdinalIgnoreCase);
+    }
+
+    private async Task<JsonNode> DocumentAsync() =>
+        JsonNode.Parse(await dev.Admin.Http.GetStringAsync("openapi/v1.json"))!;
+
+    private static IEnumerable<string> References(JsonNode? node) =>
+        node switch
+        {
+            JsonObject members => members.SelectMany(member =>
+                member.Key == "$ref" ? [(string)member.Value!] : References(member.Value)
+            ),
+            JsonArray items => items.SelectMany(References),
+            _ => [],
+        };
+
+    private static JsonNode? Resolve(JsonNode document, string reference) =>
+        reference
+            .Split('/')
+            .Skip(1)
+            .Aggregate<string, JsonNode?>(document, (node, step) =>
+                node is JsonArray ? node[int.Parse(step, CultureInfo.InvariantCulture)] : node?[step]
+            );
+}
