@@ -3,6 +3,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Store.Memory;
 using Holdfast.Store.Registry;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Store.Tests.Registry;
 
@@ -23,7 +24,7 @@ public sealed class ClusterFeedTests : IAsyncLifetime
 
     public ClusterFeedTests()
     {
-        _feed = new ClusterFeed(_store, new StillClock(), new StillTime());
+        _feed = new ClusterFeed(_store, new StillClock(), new FakeTimeProvider()); // The watch never times out: that would read everything again.
         _following = _feed.RunAsync(_over.Token);
     }
 
@@ -104,14 +105,5 @@ public sealed class ClusterFeedTests : IAsyncLifetime
     private sealed class StillClock : INodeClock
     {
         public ClockReading Now => default;
-    }
-
-    /// <summary>The watch is never late: who has waited too long for it reads everything, and that is news.</summary>
-    private sealed class StillTime : TimeProvider
-    {
-        public override long GetTimestamp() => 0;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 }

@@ -60,7 +60,7 @@ public sealed class LimitedBackendTests
         Assert.True(saving.IsCompletedSuccessfully);
         Assert.Equal(content, await backend.LoadAsync(file, Never));
         Assert.All(packs, pack => Assert.False(pack.IsCompleted));
-        clock.Pass(TimeSpan.FromHours(1));
+        clock.Advance(TimeSpan.FromHours(1));
         await Task.WhenAll(packs);
     }
 

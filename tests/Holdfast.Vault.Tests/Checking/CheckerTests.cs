@@ -159,7 +159,7 @@ public sealed class CheckerTests : IAsyncLifetime
         await ReplaceAsync(pack, content);
 
         var second = await CheckAsync(Remembering(scratch));
-        _clock.Pass(TimeSpan.FromDays(31));
+        _clock.Advance(TimeSpan.FromDays(31));
         var third = await CheckAsync(Remembering(scratch));
 
         Assert.Equal((1, 3), (second.PacksRead, second.PacksTrusted));

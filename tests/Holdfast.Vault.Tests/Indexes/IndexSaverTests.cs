@@ -16,11 +16,11 @@ public sealed class IndexSaverTests
     {
         using var saver = new IndexSaver(SaveAsync, Interval, _time);
         await saver.AddAsync(Pack(3), default);
-        _time.Pass(Interval - TimeSpan.FromSeconds(1));
+        _time.Advance(Interval - TimeSpan.FromSeconds(1));
         await saver.AddAsync(Pack(4), default);
         Assert.Empty(_files);
 
-        _time.Pass(TimeSpan.FromSeconds(1));
+        _time.Advance(TimeSpan.FromSeconds(1));
         await saver.AddAsync(Pack(5), default);
 
         Assert.Equal([12], _files);

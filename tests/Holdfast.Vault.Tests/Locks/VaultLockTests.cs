@@ -108,7 +108,7 @@ public sealed class VaultLockTests : IAsyncLifetime
         await using var held = await VaultLock.ShareAsync(_vault, _clock, default);
         var first = Assert.Single(await TestVault.FilesAsync(_backend, VaultFileKind.Lock));
 
-        _clock.Pass(TimeSpan.FromMinutes(5));
+        _clock.Advance(TimeSpan.FromMinutes(5));
         await held.EnsureHeldAsync(default); // Waits for the refresh that is under way.
 
         await UntilAsync(async () => await TestVault.FilesAsync(_backend, VaultFileKind.Lock) is [var file] && file != first);
@@ -122,7 +122,7 @@ public sealed class VaultLockTests : IAsyncLifetime
         await using var held = await VaultLock.ShareAsync(_vault, _clock, default);
         await VaultLock.UnlockAsync(_vault, all: true, _clock, default);
 
-        _clock.Pass(TimeSpan.FromMinutes(5));
+        _clock.Advance(TimeSpan.FromMinutes(5));
 
         await UntilAsync(() => Task.FromResult(held.Lost.IsCancellationRequested));
         Assert.Equal("lock.lost", (await Assert.ThrowsAsync<HoldfastException>(() => held.EnsureHeldAsync(default))).Code);
@@ -140,7 +140,7 @@ public sealed class VaultLockTests : IAsyncLifetime
         var work = held.WhileHeldAsync(going => Task.Delay(Timeout.InfiniteTimeSpan, _clock, going), default);
 
         await VaultLock.UnlockAsync(_vault, all: true, _clock, default);
-        _clock.Pass(TimeSpan.FromMinutes(5));
+        _clock.Advance(TimeSpan.FromMinutes(5));
 
         Assert.Equal("lock.lost", (await Assert.ThrowsAsync<HoldfastException>(() => work)).Code);
     }
@@ -150,7 +150,7 @@ public sealed class VaultLockTests : IAsyncLifetime
     {
         await using var held = await VaultLock.ShareAsync(_vault, _clock, default);
 
-        _clock.Pass(TimeSpan.FromMinutes(21));
+        _clock.Advance(TimeSpan.FromMinutes(21));
 
         Assert.Equal("lock.lost", (await Assert.ThrowsAsync<HoldfastException>(() => held.EnsureHeldAsync(default))).Code);
     }
