@@ -25,6 +25,7 @@ internal sealed class MetricsText(ClusterFollower follower, AlertService alerts,
         Family(text, "holdfast_alerts", "Alerts that are not closed.", alerts.State.Alerts.Values.Where(alert => alert.Status != AlertStatus.Closed).GroupBy(alert => (Severity: alert.Severity.ToString().ToLowerInvariant(), State: alert.Status.ToString().ToLowerInvariant()))
             .Select(group => ($"severity=\"{group.Key.Severity}\",state=\"{group.Key.State}\"", (double)group.Count())));
         Family(text, "holdfast_alert_rules_undeliverable", "Enabled alert rules without a working channel.", [("", alerts.Report().UndeliverableRules.Length)]);
+        Family(text, "holdfast_alerts_dropped", "Alerts and notifications discarded so far: over a limit, or undeliverable.", [("", alerts.State.Dropped)]);
         Family(text, "holdfast_thing_rpo_met", "Whether the RPO of a protected item is met; absent if unknown.", compliance.Things.Where(thing => thing.State != ComplianceState.Unknown).Select(thing => (LabelsOf(thing), thing.State == ComplianceState.Met ? 1d : 0)));
         Family(text, "holdfast_thing_age_seconds", "Age of the newest recovery point of a protected item.", compliance.Things.Where(thing => thing.AgeSeconds is not null).Select(thing => (LabelsOf(thing), thing.AgeSeconds!.Value)));
         return text.ToString();

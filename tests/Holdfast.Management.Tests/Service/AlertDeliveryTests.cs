@@ -69,6 +69,26 @@ public sealed class AlertDeliveryTests(DevService dev) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_notification_that_its_receiver_rejects_is_counted_as_dropped()
+    {
+        await SaveAsync("ops", "/wrong");
+        await SaveAsync("pager", "/wrong");
+        var before = await DroppedAsync();
+
+        await dev.Admin.RefusedAsync(HttpMethod.Post, "channels/pager/test"); // Raises an alert for ops.
+
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (await DroppedAsync() == before)
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, timeout.Token);
+        Assert.NotEqual("holdfast_alerts_dropped 0", await DroppedAsync());
+
+        async Task<string> DroppedAsync() =>
+            (await dev.Admin.Http.GetStringAsync("metrics"))
+                .Split('\n')
+                .Single(line => line.StartsWith("holdfast_alerts_dropped ", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Read_only_fields_can_be_sent_back_and_are_not_stored()
     {
         await SaveAsync("ops", "/wrong");
