@@ -31,12 +31,12 @@ internal static class LiveStatus
     {
         var parts = new List<IRenderable>
         {
-            new Markup($"[bold]{Markup.Escape(status.Name)}[/]  store {State(status.Store)}  profile {Markup.Escape(status.Profile)}  [dim]revision {status.Revision}, reported by {Markup.Escape(status.AnsweredBy)}; Ctrl-C to quit[/]"),
+            new Markup($"[bold]{SpectreConsole.Text(status.Name)}[/]  store {State(status.Store)}  profile {SpectreConsole.Text(status.Profile)}  [dim]revision {status.Revision}, reported by {SpectreConsole.Text(status.AnsweredBy)}; Ctrl-C to quit[/]"),
             Nodes(status.Nodes),
             Roles(status.Roles),
         };
-        parts.AddRange(status.Warnings.Select(warning => new Markup($"[yellow]![/] {Markup.Escape(warning)}")));
-        parts.AddRange(changes.Select(change => new Markup($"[dim]{Markup.Escape(change)}[/]")));
+        parts.AddRange(status.Warnings.Select(warning => new Markup($"[yellow]![/] {SpectreConsole.Text(warning)}")));
+        parts.AddRange(changes.Select(change => new Markup($"[dim]{SpectreConsole.Text(change)}[/]")));
         return new Rows(parts);
     }
 
@@ -45,7 +45,7 @@ internal static class LiveStatus
         var table = Plain("NODE", "STATE", "STORE", "RENEWED", "ROLES");
         foreach (var node in nodes)
         {
-            table.AddRow(Markup.Escape(Phrases.NameOf(node)), State(Phrases.StateOf(node)), Phrases.VoteOf(node), Phrases.Milliseconds(node.LeaseAgeMs), Markup.Escape(Phrases.OrNothing(string.Join(", ", node.Roles))));
+            table.AddRow(SpectreConsole.Text(Phrases.NameOf(node)), State(Phrases.StateOf(node)), Phrases.VoteOf(node), Phrases.Milliseconds(node.LeaseAgeMs), SpectreConsole.Text(Phrases.OrNothing(string.Join(", ", node.Roles))));
         }
         return table;
     }
@@ -55,7 +55,7 @@ internal static class LiveStatus
         var table = Plain("ROLE", "STATE", "OWNER", "EPOCH", "REASON");
         foreach (var role in roles)
         {
-            table.AddRow(Markup.Escape(role.Name), State(role.State), Markup.Escape(Phrases.OrNothing(role.Owner)), role.Epoch, Markup.Escape(role.Reason));
+            table.AddRow(SpectreConsole.Text(role.Name), State(role.State), SpectreConsole.Text(Phrases.OrNothing(role.Owner)), role.Epoch, SpectreConsole.Text(role.Reason));
         }
         return table;
     }
@@ -69,9 +69,9 @@ internal static class LiveStatus
 
     private static string State(string word) => Palette.MeaningOf(word) switch
     {
-        Meaning.Good => $"[green]{Markup.Escape(word)}[/]",
-        Meaning.Bad => $"[red]{Markup.Escape(word)}[/]",
-        Meaning.Changing => $"[yellow]{Markup.Escape(word)}[/]",
-        _ => Markup.Escape(word),
+        Meaning.Good => $"[green]{SpectreConsole.Text(word)}[/]",
+        Meaning.Bad => $"[red]{SpectreConsole.Text(word)}[/]",
+        Meaning.Changing => $"[yellow]{SpectreConsole.Text(word)}[/]",
+        _ => SpectreConsole.Text(word),
     };
 }

@@ -12,6 +12,7 @@ using Holdfast.Cli.Events;
 using Holdfast.Cli.Jobs;
 using Holdfast.Cli.Machine;
 using Holdfast.Cli.Nodes;
+using Holdfast.Cli.Output;
 using Holdfast.Cli.Policies;
 using Holdfast.Cli.Resources;
 using Holdfast.Cli.Roles;
@@ -92,6 +93,8 @@ internal static class HoldfastCommandLine
 
     public static async Task<int> RunAsync(string[] arguments, Surroundings surroundings)
     {
+        // Standard error is always escaped, because it is meant for people even when it is redirected.
+        surroundings = surroundings with { Out = surroundings.OutIsTerminal ? new TerminalWriter(surroundings.Out, surroundings.Colour) : surroundings.Out, Error = new TerminalWriter(surroundings.Error, styles: false) };
         using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(surroundings.Interrupted);
         using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var onTerminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);

@@ -25,15 +25,15 @@ internal sealed class Palette(bool enabled)
     /// <summary>The meaning of a state; of several ("up, draining") that of the last.</summary>
     public static Meaning MeaningOf(string state) => Meanings.GetValueOrDefault(state.Split(',')[^1].Trim());
 
-    public string Bold(string text) => Paint("1", text);
+    public string Bold(string text) => Paint(TerminalWriter.Bold, text);
 
-    public string Faint(string text) => Paint("2", text);
+    public string Faint(string text) => Paint(TerminalWriter.Faint, text);
 
-    public string Added(string text) => Paint("32", text);
+    public string Added(string text) => Paint(TerminalWriter.Green, text);
 
-    public string Removed(string text) => Paint("31", text);
+    public string Removed(string text) => Paint(TerminalWriter.Red, text);
 
-    public string Changed(string text) => Paint("33", text);
+    public string Changed(string text) => Paint(TerminalWriter.Yellow, text);
 
     /// <summary>Colours a word that is a state, and leaves any other.</summary>
     public string State(string word) => MeaningOf(word) switch
@@ -44,5 +44,5 @@ internal sealed class Palette(bool enabled)
         _ => word,
     };
 
-    private string Paint(string code, string text) => Enabled ? $"\e[{code}m{text}\e[0m" : text;
+    private string Paint(char style, string text) => Enabled ? $"{style}{text}{TerminalWriter.Reset}" : text;
 }

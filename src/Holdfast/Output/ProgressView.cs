@@ -41,6 +41,6 @@ internal static class ProgressView
     private static Task SpinAsync(Report report, string title, Func<Action<string>, Task> work)
     {
         var console = SpectreConsole.For(report);
-        return console.Status().Spinner(Spinner.Known.Dots).StartAsync(Markup.Escape(title), _ => work(step => console.MarkupLine($"  [green]✓[/] {Markup.Escape(step)}")));
+        return console.Status().Spinner(Spinner.Known.Dots).StartAsync(SpectreConsole.Text(title), _ => work(step => console.MarkupLine($"  [green]✓[/] {SpectreConsole.Text(step)}")));
     }
 }

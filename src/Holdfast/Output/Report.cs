@@ -21,6 +21,9 @@ internal sealed class Report(Surroundings surroundings, bool json)
 
     public TextWriter Out => surroundings.Out;
 
+    /// <summary>Gets the output without escaping, for cursor movement. Whoever writes here escapes the text that it shows.</summary>
+    public TextWriter Screen => Out is TerminalWriter terminal ? terminal.Raw : Out;
+
     /// <summary>Prints one result: the document, or what <paramref name="draw"/> writes for a person.</summary>
     public void Result<T>(T result, JsonTypeInfo<T> type, Action<T> draw)
     {

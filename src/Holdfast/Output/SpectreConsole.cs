@@ -12,9 +12,12 @@ internal static class SpectreConsole
             Ansi = report.Live ? AnsiSupport.Yes : AnsiSupport.No,
             ColorSystem = report.Palette.Enabled ? ColorSystemSupport.Standard : ColorSystemSupport.NoColors,
             Interactive = report.Live ? InteractionSupport.Yes : InteractionSupport.No,
-            Out = new AnsiConsoleOutput(report.Out),
+            Out = new AnsiConsoleOutput(report.Screen),
         });
         console.Profile.Width = report.Width;
         return console;
     }
+
+    /// <summary>Text as markup, with its brackets and control characters escaped.</summary>
+    public static string Text(string text) => Markup.Escape(TerminalWriter.EscapeLine(text));
 }

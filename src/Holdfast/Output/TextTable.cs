@@ -19,6 +19,12 @@ internal sealed class TextTable(params string[] headings)
 
     public void Write(TextWriter output, Palette palette, int width)
     {
+        // Before the columns are measured, and so that a line break in a cell cannot pass for another row.
+        foreach (var row in output is TerminalWriter ? _rows : [])
+        {
+            for (var column = 0; column < row.Length; column++) row[column] = TerminalWriter.EscapeLine(row[column]);
+        }
+
         foreach (var line in Lines(palette, width)) output.WriteLine(line);
     }
 

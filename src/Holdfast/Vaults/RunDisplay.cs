@@ -115,7 +115,7 @@ internal sealed class RunDisplay(Invocation run, string things = "files")
 
     private void Write(string text)
     {
-        run.Report.Out.Write("\r" + text + "\u001b[K");
+        run.Report.Screen.Write("\r" + TerminalWriter.EscapeLine(text) + "\u001b[K");
         run.Report.Out.Flush();
         _isShown = true;
     }
@@ -123,7 +123,7 @@ internal sealed class RunDisplay(Invocation run, string things = "files")
     private void Clear()
     {
         if (!_isShown) return;
-        run.Report.Out.Write("\r\u001b[K");
+        run.Report.Screen.Write("\r\u001b[K");
         _isShown = false;
     }
 }
