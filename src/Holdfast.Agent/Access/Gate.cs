@@ -112,7 +112,7 @@ internal sealed class Gate(AgentHost host, TimeProvider time)
 
         http.Features.Set(caller);
         // What nodes say to each other follows from what somebody asked of one of them, which is on record there.
-        if (needed == AccessLevel.Viewer || http.Request.Path.StartsWithSegments(BetweenNodes) || !AccessRules.IsRecorded(route, http.Request.Query["dryRun"] == "true")) await next(http);
+        if (needed == AccessLevel.Viewer || http.Request.Path.StartsWithSegments(BetweenNodes) || !AccessRules.IsRecorded(route, Booleans.Parse(http.Request.Query["dryRun"]) is true)) await next(http);
         else await new AuditTrail(host, time).FollowAsync(http, next, caller);
     }
 

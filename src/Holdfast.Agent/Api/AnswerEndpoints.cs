@@ -26,7 +26,7 @@ internal sealed class AnswerEndpoints(AgentHost host)
         app.MapGet("/v1/failures", http => AnswerAsync(http, ApiJson.Default.IReadOnlyListFailureOutlook, async () =>
         {
             var operations = host.RequireRuntime().Operations;
-            if (http.Request.Query["pairs"] == "false") return await host.SingleFailures.LookAsync(operations.Situation, http.RequestAborted);
+            if (Booleans.Parse(http.Request.Query["pairs"]) is false) return await host.SingleFailures.LookAsync(operations.Situation, http.RequestAborted);
             var (view, seen) = operations.Situation();
             return Outlooks.Failures(view, seen, pairs: true);
         }));

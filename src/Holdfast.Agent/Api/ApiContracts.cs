@@ -134,7 +134,8 @@ public sealed record MaintenanceRequest(double Seconds, string? Reason);
 /// <param name="Changes">What changes (dry run) or was changed; empty when nothing does.</param>
 /// <param name="Calendars">The same of calendars; null when the declaration has none.</param>
 /// <param name="Policies">The same of policies, which the management service takes; null when the declaration has none.</param>
-public sealed record ApplyResponse(IReadOnlyList<RoleChange> Changes, IReadOnlyList<CalendarChange>? Calendars = null, IReadOnlyList<PolicyChange>? Policies = null);
+/// <param name="Warnings">What is valid, but probably not meant; null when there is nothing.</param>
+public sealed record ApplyResponse(IReadOnlyList<RoleChange> Changes, IReadOnlyList<CalendarChange>? Calendars = null, IReadOnlyList<PolicyChange>? Policies = null, IReadOnlyList<string>? Warnings = null);
 
 /// <summary>One policy's change.</summary>
 /// <param name="Action">create, update or unchanged.</param>

@@ -79,7 +79,7 @@ internal sealed class ClusterEndpoints(AgentHost host, TimeProvider time)
         app.MapGet("/v1/roles/{role}/standby", http => AnswerAsync(http, ApiJson.Default.IReadOnlyListStandby, () => Task.FromResult(Standbys(Role(http)))));
 
         app.MapPost("/v1/apply", http => AnswerAsync(http, ApiJson.Default.ApplyResponse, async () =>
-            await Runtime.Declaring.ApplyAsync(await TextAsync(http), http.Request.Query["dryRun"] == "true", http.RequestAborted)));
+            await Runtime.Declaring.ApplyAsync(await TextAsync(http), Booleans.Parse(http.Request.Query["dryRun"]) is true, http.RequestAborted)));
         app.MapPost("/v1/roles/{role}/resources", http => DoneAsync(http, async () =>
             await Runtime.Declaring.AddResourceAsync(Role(http), await TextAsync(http), http.RequestAborted)));
         app.MapPost("/v1/roles/{role}/resources/{resource}/use-network-name", http => DoneAsync(http, () => Runtime.Declaring.UseNetworkNameAsync(Role(http), new ResourceName(Part(http, "resource")), http.RequestAborted)));
@@ -192,7 +192,7 @@ internal sealed class ClusterEndpoints(AgentHost host, TimeProvider time)
         // What is asked about may be older than the last events of everything else.
         var looked = role is null && node is null ? limit : MostEvents;
         bool Wanted(ClusterEvent item) => (role is null || item.Role == role || item.Role?.StartsWith($"{role}@", StringComparison.Ordinal) == true) && (node is null || item.Node == node);
-        if (http.Request.Query["follow"] == "true")
+        if (Booleans.Parse(http.Request.Query["follow"]) is true)
         {
             await StreamAsync(http, ApiJson.Default.ClusterEvent, host.Journal.FollowAsync(http.RequestAborted).Where(Wanted));
             return;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
 using Holdfast.Cluster;
@@ -132,7 +133,8 @@ internal static class NodeApi
         }
         catch (JsonException exception)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"The request cannot be read: {exception.Message}", "Use the same version of Holdfast on every node.", exception);
+            var hint = http.Request.Path.StartsWithSegments("/v1/peer") ? "Use the same version of Holdfast on every node." : "Nothing was changed.";
+            throw new HoldfastException(ErrorKind.Invalid, "request.invalid", JsonErrors.Describe(exception, type), hint, exception);
         }
     }
 
@@ -144,7 +146,7 @@ internal static class NodeApi
     /// <summary>Reads a text body.</summary>
     public static async Task<string> TextAsync(HttpContext http)
     {
-        using var reader = new StreamReader(http.Request.Body);
+        using var reader = new StreamReader(http.Request.Body, ConfigurationText.Encoding);
         return await reader.ReadToEndAsync(http.RequestAborted);
     }
 

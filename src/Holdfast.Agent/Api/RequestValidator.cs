@@ -14,9 +14,6 @@ internal static class RequestValidator
 {
     private static readonly string[] BooleanParameters = ["dryRun", "finish"];
 
-    // Handlers compare with "true" and read anything else as false, which is right only for these spellings.
-    private static readonly string[] BooleanValues = ["true", "false", "False", "FALSE", "0"];
-
     /// <summary>Rejects unknown and repeated query parameters, and boolean values that would be misread.</summary>
     public static void ValidateQuery(IQueryCollection query, IReadOnlyCollection<string> known)
     {
@@ -28,7 +25,7 @@ internal static class RequestValidator
                 throw Invalid($"Unknown query parameter '{name}'. {Suggest(name, known)}");
             if (values.Count > 1)
                 throw Invalid($"Query parameter '{name}' is given more than once.");
-            if (BooleanParameters.Contains(name, names) && !BooleanValues.Contains(values.ToString()))
+            if (BooleanParameters.Contains(name, names) && Booleans.Parse(values) is null)
                 throw Invalid($"Query parameter '{name}' is '{values}'; it must be true or false.");
         }
     }
@@ -48,7 +45,7 @@ internal static class RequestValidator
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
-            throw Invalid($"The request body is not valid JSON: {exception.Message}");
+            throw Invalid(JsonErrors.DescribeSyntax(exception));
         }
         finally
         {

@@ -25,7 +25,7 @@ internal sealed class UpgradeEndpoints(AgentHost host, TimeProvider time)
         app.MapPost("/v1/upgrade", http => ProgressAsync(http, async tell =>
         {
             var only = (string?)http.Request.Query["node"] is { Length: > 0 } node ? new NodeName(node) : (NodeName?)null;
-            var result = await Upgrade.RunAsync(only, http.Request.Query["finish"] == "true", tell, http.RequestAborted);
+            var result = await Upgrade.RunAsync(only, Booleans.Parse(http.Request.Query["finish"]) is true, tell, http.RequestAborted);
             if (result is null) RestartAfter(http);
             return result;
         }));

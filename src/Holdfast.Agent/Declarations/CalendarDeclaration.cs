@@ -16,7 +16,7 @@ internal static class CalendarDeclaration
         fields.Take("kind");
         var calendar = new NamedCalendar
         {
-            Name = fields.TakeText("name") ?? "", Days = [.. fields.TakeList("days").Select(item => item.Text)], Except = [.. fields.TakeList("except").Select(item => item.Text)],
+            Name = fields.TakeText("name") ?? "", Days = [.. fields.TakeList("days").Select(item => TimeWindow.Normalize(item.Text))], Except = [.. fields.TakeList("except").Select(item => TimeWindow.Normalize(item.Text))],
         };
         fields.RefuseRest("calendar");
         var problems = calendar.Problems().ToList();

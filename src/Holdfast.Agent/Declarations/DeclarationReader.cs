@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Holdfast.Agent.Jobs;
+using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
@@ -12,11 +14,20 @@ namespace Holdfast.Agent.Declarations;
 /// </summary>
 public static class DeclarationReader
 {
+    // Of roles in a file and of resources in a role. Finding cycles among them is recursive and quadratic.
+    private const int MostEntries = 10_000;
+
     /// <summary>Reads a declaration.</summary>
     /// <param name="yaml">The text.</param>
     /// <param name="fileName">The name that problems are reported under.</param>
     /// <param name="nodes">The nodes that can own roles; null when they are not known here.</param>
-    public static DeclarationResult Read(string yaml, string fileName, IReadOnlyCollection<NodeName>? nodes)
+    public static DeclarationResult Read(string yaml, string fileName, IReadOnlyCollection<NodeName>? nodes) => Read(yaml, fileName, nodes, _ => []);
+
+    /// <summary>Reads a declaration, and adds those checks of <c>apply</c> that need no cluster.</summary>
+    public static DeclarationResult Check(string yaml, string fileName, JobJudge judge) =>
+        Read(yaml, fileName, null, roles => SpecRelations.ValidateAmong(roles).Concat(roles.SelectMany(role => JobChecks.Problems(role, judge))));
+
+    private static DeclarationResult Read(string yaml, string fileName, IReadOnlyCollection<NodeName>? nodes, Func<IReadOnlyCollection<RoleSpec>, IEnumerable<SpecProblem>> checkValid)
     {
         var reading = new YamlReading(fileName);
         var roles = ImmutableArray.CreateBuilder<RoleSpec>();
@@ -31,16 +42,22 @@ public static class DeclarationReader
 
         foreach (var twin in roles.GroupBy(role => role.Name).Where(group => group.Count() > 1))
             reading.Report($"roles.{twin.Key}", "is declared more than once.", null);
+        if (roles.Count > MostEntries) reading.Report("", $"defines {roles.Count} roles and jobs; the limit is {MostEntries}. Split the file.", null);
         if (roles.Count == 0 && calendars.Count == 0 && reading.Problems.Count == 0) reading.Report("", "defines no roles, jobs or calendars.", null);
 
         // What could not be read was reported, and is not missing or wrong a second time.
         var wrong = roles.SelectMany(role => SpecValidator.Validate(role, nodes)).Where(problem => !reading.IsReported(problem.Path)).ToArray();
         foreach (var problem in wrong) reading.Report(problem.Path, problem.Message, null);
+        foreach (var problem in reading.Problems.Count == 0 ? checkValid(roles) : []) reading.Report(problem.Path, problem.Message, null);
 
         return new DeclarationResult(
             [.. roles],
             [.. reading.Problems.OrderBy(problem => problem.Line).ThenBy(problem => problem.Column)],
-            reading.GivenPaths) { Calendars = calendars.ToImmutable() };
+            reading.GivenPaths)
+        {
+            Calendars = calendars.ToImmutable(),
+            Warnings = [.. roles.SelectMany(JobChecks.Warnings).Select(warning => reading.Locate(warning.Path, warning.Message, null))],
+        };
     }
 
     private static void ReadDocument(YamlNode root, YamlReading reading, ImmutableArray<RoleSpec>.Builder roles)
@@ -152,8 +169,15 @@ public static class DeclarationReader
     {
         if (role.Take("resources") is not { } node || YamlFields.Of(node, role.PathOf("resources"), reading) is not { } entries) return [];
 
+        var declared = entries.TakeRest();
+        if (declared.Count > MostEntries)
+        {
+            reading.Report(entries.Path, $"has {declared.Count} resources; the limit is {MostEntries}.", null);
+            return [];
+        }
+
         var resources = ImmutableArray.CreateBuilder<ResourceSpec>();
-        foreach (var (name, body) in entries.TakeRest())
+        foreach (var (name, body) in declared)
         {
             var path = entries.PathOf(name);
             if (!EntityName.IsValid(name)) reading.Report(path, InvalidName("resource", name), null);

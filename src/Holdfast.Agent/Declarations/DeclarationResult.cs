@@ -14,6 +14,9 @@ public sealed record DeclarationResult(ImmutableArray<RoleSpec> Roles, Immutable
     /// <summary>Gets the calendars, in the order of the file.</summary>
     public ImmutableArray<NamedCalendar> Calendars { get; init; } = [];
 
+    /// <summary>Gets what is valid, but probably not meant.</summary>
+    public ImmutableArray<DeclarationProblem> Warnings { get; init; } = [];
+
     /// <summary>Throws when there are problems.</summary>
     /// <exception cref="HoldfastException">Code <c>declaration.invalid</c>, with every problem on its own line.</exception>
     public void ThrowIfInvalid()

@@ -45,7 +45,7 @@ internal static class JobDeclaration
             Priority = fields.TakeNumber("priority", usual.Priority),
             Desired = fields.TakeParsed("desired", usual.Desired, DeclarationReader.ReadDesired),
         };
-        if (reading.IsGiven("desired")) reading.Give($"{path}.desired", root);
+        if (((YamlMappingNode)root).Children.ContainsKey(new YamlScalarNode("desired"))) reading.Give($"{path}.desired", root);
         var resource = new ResourceSpec { Name = Resource, Type = JobResourceType.TypeName };
         resource = resource with { StopTimeout = fields.TakeDuration("stop-timeout", resource.StopTimeout) };
         var properties = ImmutableSortedDictionary.CreateBuilder<string, PropertyValue>(StringComparer.Ordinal);

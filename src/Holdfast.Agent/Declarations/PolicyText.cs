@@ -1,19 +1,19 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
+using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Agent.Declarations;
 
 /// <summary>The short texts that policies have in declarations and on the command line.</summary>
-public static partial class PolicyText
+public static class PolicyText
 {
     private const string UntilStarted = "until-started";
 
     /// <summary>Reads <c>never</c>, <c>at-once</c>, <c>when-idle</c>, <c>ask</c> or <c>window 02:00-04:00</c> (UTC); the complaint is null when it could.</summary>
     public static (Failback? Failback, string? Complaint) ReadFailback(string text)
     {
-        var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var words = text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         return words switch
         {
             ["never"] => (Failback.Never, null),
@@ -22,9 +22,10 @@ public static partial class PolicyText
             ["ask" or "manual"] => (new Failback(FailbackPolicy.Ask), null),
             ["never" or "at-once" or "immediate" or "when-idle" or "ask" or "manual", ..] => (null, $"'{text}' has extra text after {words[0]}; only window takes times."),
             ["window"] => (null, "the window has no times; use the form window 02:00-04:00 (UTC)."),
-            ["window", var times] when Window().Match(times) is { Success: true } match
-                && TryReadTime(match.Groups[1].Value, out var from) && TryReadTime(match.Groups[2].Value, out var to) =>
-                from == to ? (null, "the window is empty: its start and end are equal.") : (new Failback(FailbackPolicy.Window, from, to), null),
+            ["window", .. var times] when TimeWindow.Normalize(string.Join(' ', times)).Split('-') is [var first, var second]
+                && TimeWindow.Time(first) is { } from && TimeWindow.Time(second) is { } to =>
+                TimeOnly.MinValue.Add(from) == TimeOnly.MinValue.Add(to) ? (null, "the window is empty: its start and end are equal.")
+                    : (new Failback(FailbackPolicy.Window, TimeOnly.MinValue.Add(from), TimeOnly.MinValue.Add(to)), null),
             ["window", ..] => (null, $"'{text}' is not a valid window; use the form window 02:00-04:00 (UTC)."),
             _ => (null, $"'{text}' is not a failback policy; use never, at-once, when-idle, ask or window 02:00-04:00 (UTC)."),
         };
@@ -50,10 +51,11 @@ public static partial class PolicyText
     /// <summary>Reads <c>3 in 15m</c>; the complaint is null when it could.</summary>
     public static (Budget? Budget, string? Complaint) ReadBudget(string text)
     {
-        var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        if (words is not [var count, "in", var period] || !int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        var words = text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        if (words is not [var count, "in", .. { Length: > 0 } rest] || !int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
             return (null, $"'{text}' is not a valid limit; use a count and a period, such as 3 in 15m.");
 
+        var period = string.Join(' ', rest);
         return Durations.TryParse(period, out var duration) ? (new Budget(number, duration), null) : (null, Durations.Complaint(period));
     }
 
@@ -63,7 +65,7 @@ public static partial class PolicyText
     /// <summary>Reads <c>db</c> or <c>prefer db</c>; the complaint is null when it could.</summary>
     public static (Affinity? Affinity, string? Complaint) ReadAffinity(string text)
     {
-        var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var words = text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         return words switch
         {
             [var role] when EntityName.IsValid(role) => (new Affinity(new RoleName(role)), null),
@@ -86,9 +88,4 @@ public static partial class PolicyText
 
     /// <summary>Writes <c>online</c> or <c>offline</c>.</summary>
     public static string Format(DesiredState state) => state == DesiredState.Online ? "online" : "offline";
-
-    private static bool TryReadTime(string text, out TimeOnly time) => TimeOnly.TryParseExact(text, "HH:mm", CultureInfo.InvariantCulture, DateTimeStyles.None, out time);
-
-    [GeneratedRegex("^(\\d\\d:\\d\\d)-(\\d\\d:\\d\\d)$", RegexOptions.CultureInvariant)]
-    private static partial Regex Window();
 }

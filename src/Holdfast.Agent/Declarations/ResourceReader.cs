@@ -24,7 +24,7 @@ internal static class ResourceReader
             StartTimeout = fields.TakeDuration("start-timeout", usual.StartTimeout),
             StopTimeout = fields.TakeDuration("stop-timeout", usual.StopTimeout),
             Desired = fields.TakeParsed("desired", usual.Desired, DeclarationReader.ReadDesired),
-            NonCritical = !fields.TakeParsed("critical", !usual.NonCritical, ReadTruth),
+            NonCritical = !fields.TakeBoolean("critical", !usual.NonCritical),
             Idle = fields.Take("idle") is { } idle && YamlFields.Of(idle, fields.PathOf("idle"), reading) is { } probe ? ReadProbe(probe, idle, reading) : null,
             Probes = ReadProbes(fields, reading),
         };
@@ -38,13 +38,6 @@ internal static class ResourceReader
 
         return resource with { Properties = properties.ToImmutable() };
     }
-
-    private static (bool Value, string? Complaint) ReadTruth(string text) => text switch
-    {
-        "true" => (true, null),
-        "false" => (false, null),
-        _ => (default, $"is '{text}'; it must be true or false."),
-    };
 
     private static ImmutableArray<ResourceName> ReadDependencies(YamlFields fields, YamlReading reading)
     {

@@ -38,6 +38,8 @@ public static class SpecCompiler
             // A command line given as one text; a list has one form only, so that equal declarations are equal.
             if (rule.Shape == PropertyShape.List && properties.TryGetValue(rule.Name, out var value) && value.Text is not null)
                 properties = properties.SetItem(rule.Name, PropertyValue.Of(resource.List(rule.Name)));
+            else if (properties.TryGetValue(rule.Name, out value))
+                properties = properties.SetItem(rule.Name, StoredSpelling.Of(rule.Name, value));
         }
 
         return resource with { Properties = properties };

@@ -10,14 +10,19 @@ public static class SpecRelations
     /// <summary>Returns the mistakes of some roles among all that there will be.</summary>
     /// <param name="declared">The roles to judge.</param>
     /// <param name="all">Every role, the declared ones as they are to become.</param>
-    public static IReadOnlyList<SpecProblem> Validate(IEnumerable<RoleSpec> declared, IReadOnlyCollection<RoleSpec> all)
+    public static IReadOnlyList<SpecProblem> Validate(IEnumerable<RoleSpec> declared, IReadOnlyCollection<RoleSpec> all) => Validate(declared, all, isComplete: true);
+
+    /// <summary>Returns the mistakes among the roles of one file. Any other role that they name may exist in the cluster.</summary>
+    public static IReadOnlyList<SpecProblem> ValidateAmong(IReadOnlyCollection<RoleSpec> roles) => Validate(roles, roles, isComplete: false);
+
+    private static List<SpecProblem> Validate(IEnumerable<RoleSpec> declared, IReadOnlyCollection<RoleSpec> all, bool isComplete)
     {
         var byName = all.ToDictionary(role => role.Name);
         var problems = new List<SpecProblem>();
         foreach (var role in declared)
         {
-            CheckNames(role, "affinity", role.Affinity, byName, problems);
-            CheckNames(role, "anti-affinity", role.AntiAffinity, byName, problems);
+            CheckNames(role, "affinity", role.Affinity.Where(IsJudged), byName, problems);
+            CheckNames(role, "anti-affinity", role.AntiAffinity.Where(IsJudged), byName, problems);
             if (Circle(role, byName) is { } circle)
             {
                 problems.Add(new($"roles.{role.Name}.affinity", $"the affinity rules form a cycle: {string.Join(" → ", circle)}; remove one of them."));
@@ -29,6 +34,8 @@ public static class SpecRelations
         }
 
         return problems;
+
+        bool IsJudged(Affinity other) => isComplete || byName.ContainsKey(other.Role);
     }
 
     private static void CheckNames(RoleSpec role, string key, IEnumerable<Affinity> others, Dictionary<RoleName, RoleSpec> all, List<SpecProblem> problems)

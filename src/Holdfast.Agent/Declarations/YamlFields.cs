@@ -75,6 +75,9 @@ internal sealed class YamlFields
     public TimeSpan TakeDuration(string key, TimeSpan otherwise) =>
         TakeParsed(key, otherwise, text => Durations.TryParse(text, out var duration) ? (duration, null) : (default, Durations.Complaint(text)));
 
+    public bool TakeBoolean(string key, bool otherwise) =>
+        TakeParsed(key, otherwise, text => Booleans.Parse(text) is { } value ? (value, null) : (default, $"is '{text}'; it must be true or false."));
+
     public int TakeNumber(string key, int otherwise) =>
         TakeParsed(key, otherwise, text => int.TryParse(text, System.Globalization.NumberStyles.AllowLeadingSign, System.Globalization.CultureInfo.InvariantCulture, out var number)
             ? (number, null) : (default, $"'{text}' is not a whole number."));

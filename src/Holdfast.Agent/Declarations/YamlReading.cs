@@ -1,5 +1,4 @@
 using YamlDotNet.Core;
-using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Agent.Declarations;
@@ -7,53 +6,55 @@ namespace Holdfast.Agent.Declarations;
 /// <summary>One file being read: its mistakes so far, and where each path stands in it.</summary>
 internal sealed class YamlReading(string fileName)
 {
-    private const int MaxLength = 1024 * 1024;
-    private const int MaxDepth = 20;
-    private const int MaxNodes = 100_000;
-
     private readonly Dictionary<string, Mark> _places = [];
+    private readonly List<DeclarationProblem> _problems = [];
+    private readonly HashSet<string> _reported = [];
 
-    public List<DeclarationProblem> Problems { get; } = [];
+    public IReadOnlyList<DeclarationProblem> Problems => _problems;
 
     /// <summary>Gets the paths that have a value in the file.</summary>
     public IReadOnlySet<string> GivenPaths => _places.Keys.ToHashSet();
 
-    /// <summary>Parses the text; an unreadable one is one problem. Hostile nesting is refused before anything recursive sees it.</summary>
+    /// <summary>Parses the text; an unreadable one is one problem. Top-level keys that begin with <c>x-</c> only hold anchors, and are dropped.</summary>
     public IReadOnlyList<YamlDocument> Load(string yaml)
     {
-        if (yaml.Length > MaxLength)
-        {
-            Report("", "exceeds the size limit of 1 MiB.", null);
-            return [];
-        }
-
         try
         {
-            if (!IsHarmless(yaml)) return [];
+            var documents = YamlLoader.Load(yaml);
+            foreach (var root in documents.Select(document => document.RootNode).OfType<YamlMappingNode>())
+            {
+                if (!root.Children.Keys.Any(IsExtension)) continue;
+                var kept = root.Children.Where(entry => !IsExtension(entry.Key)).ToList();
+                root.Children.Clear();
+                foreach (var (key, value) in kept) root.Add(key, value);
+            }
 
-            var stream = new YamlStream();
-            stream.Load(new StringReader(yaml));
-            return [.. stream.Documents];
+            return documents;
         }
-        catch (YamlException error)
+        catch (YamlLoadException error)
         {
-            Problems.Add(new DeclarationProblem("", $"is not valid YAML: {error.InnerException?.Message ?? error.Message}", fileName, (int)error.Start.Line, (int)error.Start.Column));
+            Add(new DeclarationProblem("", error.Message, fileName, error.Line, error.Column));
             return [];
         }
+
+        static bool IsExtension(YamlNode key) => key is YamlScalarNode { Value: ['x', '-', ..] };
     }
 
     public bool IsGiven(string path) => _places.ContainsKey(path);
 
     public void Give(string path, YamlNode node) => _places.TryAdd(path, node.Start);
 
-    public void Report(string path, string message, YamlNode? node)
+    public void Report(string path, string message, YamlNode? node) => Add(Locate(path, message, node));
+
+    /// <summary>A message with its place in the file.</summary>
+    public DeclarationProblem Locate(string path, string message, YamlNode? node)
     {
         var place = node?.Start ?? PlaceOf(path);
-        Problems.Add(new DeclarationProblem(path, message, fileName, (int)(place?.Line ?? 0), (int)(place?.Column ?? 0)));
+        return new DeclarationProblem(path, message, fileName, (int)(place?.Line ?? 0), (int)(place?.Column ?? 0));
     }
 
     /// <summary>Whether a problem at this path, or at something inside it, was reported already.</summary>
-    public bool IsReported(string path) => Problems.Any(problem => problem.Path == path || problem.Path.StartsWith($"{path}.", StringComparison.Ordinal));
+    public bool IsReported(string path) => _reported.Contains(path);
 
     public static bool IsEmpty(YamlNode node) => node is YamlScalarNode { Style: ScalarStyle.Plain, Value: null or "" or "~" or "null" };
 
@@ -98,21 +99,10 @@ internal sealed class YamlReading(string fileName)
         return null;
     }
 
-    private bool IsHarmless(string yaml)
+    private void Add(DeclarationProblem problem)
     {
-        var parser = new Parser(new StringReader(yaml));
-        var (depth, nodes) = (0, 0);
-        while (parser.MoveNext())
-        {
-            depth += parser.Current!.NestingIncrease;
-            nodes++;
-            var complaint = depth > MaxDepth ? "is nested too deeply." : nodes > MaxNodes ? "has too many values." : null;
-            if (complaint is null) continue;
-
-            Problems.Add(new DeclarationProblem("", complaint, fileName, (int)parser.Current.Start.Line, (int)parser.Current.Start.Column));
-            return false;
-        }
-
-        return true;
+        _problems.Add(problem);
+        var path = problem.Path;
+        while (_reported.Add(path) && path.LastIndexOf('.') is >= 0 and var dot) path = path[..dot];
     }
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Text.RegularExpressions;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Calendars;
@@ -11,7 +10,7 @@ using Holdfast.Cluster.Roles;
 namespace Holdfast.Agent.Jobs;
 
 /// <summary>Reads a job from the properties of its resource.</summary>
-internal static partial class JobReading
+internal static class JobReading
 {
     private static readonly TimeSpan LeastInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MostInterval = TimeSpan.FromDays(366);
@@ -67,12 +66,7 @@ internal static partial class JobReading
     }
 
     /// <summary>Reads <c>10MiB</c>; null when it is no such size, or less than 1 KiB.</summary>
-    public static long? BytesOf(string text)
-    {
-        if (SizeShape().Match(text) is not { Success: true } match || !long.TryParse(match.Groups[1].Value, NumberStyles.None, CultureInfo.InvariantCulture, out var number)) return null;
-        var shift = match.Groups[2].Value switch { "KiB" => 10, "MiB" => 20, "GiB" => 30, _ => 0 };
-        return number > long.MaxValue >> shift || number << shift < 1024 ? null : number << shift;
-    }
+    public static long? BytesOf(string text) => ByteSize.TryParseRate(text, out var bytes) && bytes >= 1024 ? bytes : null;
 
     private static IEnumerable<(string Property, string Why)> Needed(JobKind kind, ResourceSpec resource) => kind switch
     {
@@ -97,9 +91,9 @@ internal static partial class JobReading
         {
             case ["on-demand"]: return new JobSchedule.OnDemand();
             case ["continuous"]: return new JobSchedule.Continuous(UsualPause);
-            case ["continuous", var pause]: return new JobSchedule.Continuous(Span(pause, UsualPause, "schedule", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), wrong));
-            case ["every", var interval]: return new JobSchedule.Every(Span(interval, LeastInterval, "schedule", LeastInterval, MostInterval, wrong));
-            case ["every", var interval, "from", "end"]: return new JobSchedule.Every(Span(interval, LeastInterval, "schedule", LeastInterval, MostInterval, wrong), FromEnd: true);
+            case ["continuous", .. var pause]: return new JobSchedule.Continuous(Span(string.Join(' ', pause), UsualPause, "schedule", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), wrong));
+            case ["every", .. var interval, "from", "end"]: return new JobSchedule.Every(Span(string.Join(' ', interval), LeastInterval, "schedule", LeastInterval, MostInterval, wrong), FromEnd: true);
+            case ["every", .. { Length: > 0 } interval]: return new JobSchedule.Every(Span(string.Join(' ', interval), LeastInterval, "schedule", LeastInterval, MostInterval, wrong));
         }
 
         try
@@ -196,7 +190,4 @@ internal static partial class JobReading
         wrong.Add((property, $"is '{text}'; it must be {string.Join(" or ", choices.Select(choice => choice.Word))}."));
         return choices[0].Value;
     }
-
-    [GeneratedRegex("^([0-9]{1,18})(B|KiB|MiB|GiB)?\\z", RegexOptions.CultureInvariant)]
-    private static partial Regex SizeShape();
 }

@@ -157,7 +157,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     /// <summary>Writes declarations as one: all or none.</summary>
     /// <param name="roles">Each with the revision that it was compared with; 0 for a new one.</param>
     /// <exception cref="HoldfastException">Code <c>store.conflict</c>: somebody changed one of them meanwhile.</exception>
-    public async Task DeclareAsync(IReadOnlyList<(RoleSpec Spec, long Revision)> roles, CancellationToken cancellationToken, IReadOnlyList<(NamedCalendar Calendar, long Revision)>? calendars = null)
+    public async Task DeclareAsync(IReadOnlyList<(RoleSpec Spec, long Revision)> roles, CancellationToken cancellationToken, IReadOnlyList<(NamedCalendar Calendar, long Revision)>? calendars = null, bool dryRun = false)
     {
         var view = Situation().View;
         foreach (var (spec, _) in roles) RecordFormat.Require(spec, Format, $"Role {spec.Name}");
@@ -182,6 +182,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         var declaration = new StoreTransaction(conditions.ToImmutable(), writes.ToImmutable());
         if (TransactionRules.IsTooLarge(declaration))
             throw new HoldfastException(ErrorKind.Invalid, "declaration.too-large", $"Changes to {roles.Count} roles exceed the size limit of one transaction. Nothing was changed.", "Split the file and apply each part separately. About a thousand small roles fit in one transaction.");
+        if (dryRun) return;
         var outcome = await registry.Store.CommitAsync(declaration, cancellationToken);
         switch (outcome)
         {

@@ -51,14 +51,17 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         foreach (var role in roles) after[role.After.Name] = role.After;
         if (SpecRelations.Validate(changed.Select(role => role.After), after.Values) is { Count: > 0 } problems) throw DeclarationErrors.Of(problems);
         if (ClientOwners.Validate(changed.Select(role => role.After), view).ToList() is { Count: > 0 } misplaced) throw DeclarationErrors.Of(misplaced);
-        if (changed.SelectMany(role => JobProblems(role.After)).ToList() is { Count: > 0 } unfit) throw DeclarationErrors.Of(unfit);
+        if (judge is not null && changed.SelectMany(role => JobChecks.Problems(role.After, judge)).ToList() is { Count: > 0 } unfit) throw DeclarationErrors.Of(unfit);
         foreach (var role in changed) RecordFormat.Require(role.After, operations.Format, $"Role {role.After.Name}"); // Also when it is only asked what would change; and before nodes of an older build are asked, to whom it would be a mistake.
         foreach (var role in changed) RecordFormat.Require(EmptySourceSetting.Of(role.After), operations.Format, $"Job {role.After.Name}");
-        if (changed.Count > 0) await CheckOnNodesAsync(yaml, view, [.. changed.Select(role => role.After)], cancellationToken);
-        if (!dryRun && changed.Count + changedCalendars.Count > 0) await operations.DeclareAsync([.. changed.Select(role => (role.After, role.Revision))], cancellationToken, changedCalendars);
+        List<(RoleSpec, long)> writes = [.. changed.Select(role => (role.After, role.Revision))];
+        await operations.DeclareAsync(writes, cancellationToken, changedCalendars, dryRun: true); // Refuses what exceeds one transaction, before any node is asked.
+        if (changed.Count > 0) await CheckOnNodesAsync(view, [.. changed.Select(role => role.After)], cancellationToken);
+        if (!dryRun && changed.Count + changedCalendars.Count > 0) await operations.DeclareAsync(writes, cancellationToken, changedCalendars);
         return new ApplyResponse(
             [.. roles.Select(role => Describe(role.Before, role.After))],
-            calendars.Count == 0 ? null : [.. calendars.Select(calendar => new CalendarChange(calendar.After.Name, calendar.Known is null ? "create" : calendar.Known.Value.Value == calendar.After ? "unchanged" : "update"))]);
+            calendars.Count == 0 ? null : [.. calendars.Select(calendar => new CalendarChange(calendar.After.Name, calendar.Known is null ? "create" : calendar.Known.Value.Value == calendar.After ? "unchanged" : "update"))],
+            Warnings: declared.Warnings.IsEmpty ? null : [.. declared.Warnings.Select(warning => warning.ToString())]);
     }
 
     private static void RequireCalendars(IEnumerable<RoleSpec> roles, IReadOnlySet<string> calendars)
@@ -121,8 +124,9 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         return problems;
     }
 
-    private async Task CheckOnNodesAsync(string yaml, ClusterView view, ImmutableArray<RoleSpec> roles, CancellationToken cancellationToken)
+    private async Task CheckOnNodesAsync(ClusterView view, ImmutableArray<RoleSpec> roles, CancellationToken cancellationToken)
     {
+        var yaml = DeclarationWriter.Write(roles); // As stored, not as typed: a node of an older build would skip what it cannot parse.
         var asked = view.Nodes.Values.Select(node => node.Value)
             .Where(node => node.Intent != NodeIntent.Evicted && roles.Any(role => MayOwn(role, node.Name, view)))
             .Select(async node => (node.Name, Problems: node.Name == self ? await CheckHereAsync(roles, view, cancellationToken) : nodes is null ? null : await nodes.CheckAsync(node, yaml, cancellationToken)));
@@ -133,15 +137,6 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
     private static bool MayOwn(RoleSpec role, NodeName node, ClusterView view) =>
         role.PossibleOwners.IsEmpty ? view.Nodes.TryGetValue(node, out var record) && record.Value.Kind == NodeKind.Member : role.PossibleOwners.Contains(node);
 
-    private IEnumerable<SpecProblem> JobProblems(RoleSpec role)
-    {
-        foreach (var resource in role.Resources.Where(resource => resource.Type == JobResourceType.TypeName))
-        {
-            if (judge is null || JobReading.KindOf(resource) is not { } kind) continue;
-            foreach (var (property, message) in judge(kind, resource.Properties)) yield return new SpecProblem(ResourceProperties.PathOf(role, resource, property), message);
-        }
-    }
-
     private static RoleChange Describe(RoleSpec? before, RoleSpec after) => new(
         after.Name.Value, before is null ? "create" : before == after ? "unchanged" : "update",
         [.. SpecDiff.Between(before, after).Select(change => new FieldChange(change.Path, change.Before, change.After))],
@@ -150,18 +145,19 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
     /// <summary>Puts the resource into the role's own declaration, so that it is read and checked like any other.</summary>
     private static string Merge(string declaration, RoleName role, string addition, out string merged)
     {
-        var (whole, added) = (new YamlStream(), new YamlStream());
+        var whole = new YamlStream();
         whole.Load(new StringReader(declaration));
+        IReadOnlyList<YamlDocument> added;
         try
         {
-            added.Load(new StringReader(addition));
+            added = YamlLoader.Load(addition);
         }
-        catch (YamlDotNet.Core.YamlException exception)
+        catch (YamlLoadException error)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "declaration.invalid", $"The resource cannot be read: {exception.Message}", "Use the form 'name: {type: process, command: […]}'.", exception);
+            throw new HoldfastException(ErrorKind.Invalid, "declaration.invalid", new DeclarationProblem("", error.Message, "resource", error.Line, error.Column).ToString(), "Use the form 'name: {type: process, command: […]}'.", error);
         }
 
-        if (added.Documents is not [{ RootNode: YamlMappingNode { Children.Count: 1 } root }] || root.Children[0].Key is not YamlScalarNode { Value: { } name })
+        if (added is not [{ RootNode: YamlMappingNode { Children.Count: 1 } root }] || root.Children[0].Key is not YamlScalarNode { Value: { } name })
             throw new HoldfastException(ErrorKind.Invalid, "declaration.invalid", "Expected exactly one resource: a name followed by its properties.", "Use the form 'name: {type: process, command: […]}'.");
         var roles = (YamlMappingNode)((YamlMappingNode)whole.Documents[0].RootNode).Children[new YamlScalarNode("roles")];
         var declared = (YamlMappingNode)roles.Children[new YamlScalarNode(role.Value)];

@@ -51,5 +51,5 @@ internal sealed class RequestSpans(string server, Func<string?> node, bool begin
         if (http.Response.StatusCode >= 500) span.Fail($"HTTP status {http.Response.StatusCode}.");
     }
 
-    private static bool IsStream(HttpRequest request) => request.Path.Value is { } path && (path.EndsWith("/stream", StringComparison.Ordinal) || path.EndsWith("/watch", StringComparison.Ordinal)) || request.Query["follow"] == "true";
+    private static bool IsStream(HttpRequest request) => request.Path.Value is { } path && (path.EndsWith("/stream", StringComparison.Ordinal) || path.EndsWith("/watch", StringComparison.Ordinal)) || Booleans.Parse(request.Query["follow"]) is true;
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace Holdfast.Cluster.Calendars;
 
@@ -6,9 +7,12 @@ namespace Holdfast.Cluster.Calendars;
 /// <param name="Day">The days on which it begins; null for every day.</param>
 /// <param name="From">Its start, from midnight on the clock on the wall.</param>
 /// <param name="To">Its end, at most 48 hours after that midnight: one of the next day means over midnight.</param>
-public sealed record TimeWindow(DayRule? Day, TimeSpan From, TimeSpan To)
+public sealed partial record TimeWindow(DayRule? Day, TimeSpan From, TimeSpan To)
 {
     private static readonly TimeSpan OneDay = TimeSpan.FromDays(1);
+
+    /// <summary>Rewrites a typed window or day rule, such as <c>sat, sun 6:00 - 9:00</c>, as <see cref="Parse"/> reads it. Valid text is unchanged.</summary>
+    public static string Normalize(string text) => OneDigitHour().Replace(Separator().Replace(text.Replace('–', '-'), "$1"), "0$0");
 
     /// <summary>Reads one.</summary>
     /// <exception cref="FormatException">It is none; the message says why, without a full stop.</exception>
@@ -23,6 +27,13 @@ public sealed record TimeWindow(DayRule? Day, TimeSpan From, TimeSpan To)
         return new(at < 0 ? null : DayRule.Parse(trimmed[..at]), from, to > from ? to : to + OneDay);
     }
 
-    private static TimeSpan? Time(string text) => text == "24:00" ? OneDay
+    /// <summary>Reads a time of day, from <c>00:00</c> to <c>24:00</c>; null when it is none.</summary>
+    public static TimeSpan? Time(string text) => text == "24:00" ? OneDay
         : TimeOnly.TryParseExact(text, "HH:mm", CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time.ToTimeSpan() : null;
+
+    [GeneratedRegex(@"(?:(?<!\s)\s+)?(,|-|\.\.)\s*")]
+    private static partial Regex Separator();
+
+    [GeneratedRegex(@"(?<=^|[\s-])[0-9]:")]
+    private static partial Regex OneDigitHour();
 }

@@ -33,6 +33,20 @@ public sealed class CronExpression : IEquatable<CronExpression>
     /// <summary>Gets the expression as it was written.</summary>
     public string Text { get; }
 
+    /// <summary>Gets whether any date matches; none does for 30 February.</summary>
+    public bool IsEverDue => Next(DateTimeOffset.UnixEpoch, TimeZoneInfo.Utc) is not null;
+
+    /// <summary>Rewrites full names (<c>monday</c>) and wrapping ranges (<c>sat-sun</c>, <c>nov-feb</c>) as <see cref="Parse"/> reads them. Valid text is unchanged.</summary>
+    public static string Normalize(string text)
+    {
+        var fields = text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        if (fields is [['@', ..]]) return text.ToLowerInvariant();
+        if (fields.Length != 5) return text;
+
+        string[] normal = [.. fields[..3], CronField.NormalizeMonths(fields[3]), CronField.NormalizeWeekdays(fields[4])];
+        return normal.SequenceEqual(fields) ? text : string.Join(' ', normal);
+    }
+
     /// <summary>Reads an expression.</summary>
     /// <exception cref="FormatException">It is none; the message says which field is wrong, without a full stop.</exception>
     public static CronExpression Parse(string text)

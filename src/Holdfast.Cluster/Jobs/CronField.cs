@@ -48,6 +48,19 @@ internal readonly record struct CronField(ulong Bits, bool IsAny)
         return new CronField(bits, text.StartsWith('*'));
     }
 
+    public static string NormalizeMonths(string text) => Normalize(text, Months, DateTimeFormatInfo.InvariantInfo.MonthNames);
+
+    public static string NormalizeWeekdays(string text) => Normalize(text, Weekdays, DateTimeFormatInfo.InvariantInfo.DayNames);
+
+    private static string Normalize(string text, string[] names, string[] fullNames)
+    {
+        foreach (var (name, full) in names.Zip(fullNames).Where(pair => pair.Second.Length > pair.First.Length)) text = text.Replace(full, name, StringComparison.OrdinalIgnoreCase);
+        return string.Join(',', text.Split(',').Select(part =>
+            part.Split('-').Select(name => Array.IndexOf(names, name.ToLowerInvariant())).ToArray() is [var from, >= 0 and var to] && from > to
+                ? string.Join(',', names[from..].Concat(names[..(to + 1)]))
+                : part));
+    }
+
     private static int Number(string text, string name, int least, int most)
     {
         if (Named(text, name) is { } named) return named;

@@ -29,7 +29,7 @@ internal sealed class PolicyOperations(PolicyDesk desk, ComplianceWatch complian
             NodeApi.AnswerAsync(http, ApiJson.Default.ApplyResponse, async () =>
             {
                 var yaml = await NodeApi.TextAsync(http);
-                return http.Request.Query["dryRun"] == "true" ? await desk.WouldApplyAsync(yaml, by.Caller, http.RequestAborted) : await desk.ApplyAsync(yaml, by, http.RequestAborted);
+                return Booleans.Parse(http.Request.Query["dryRun"]) is true ? await desk.WouldApplyAsync(yaml, by.Caller, http.RequestAborted) : await desk.ApplyAsync(yaml, by, http.RequestAborted);
             }))
             { TextBody = "application/yaml", Answer = ApiJson.Default.ApplyResponse, Query = new Dictionary<string, string> { ["dryRun"] = "Set to true to preview the changes without applying them." } },
         Get("/things", AccessLevel.Viewer, "Lists protected items and their RPO, RTO and verification status.", ComplianceJson.Default.ImmutableArrayThingCompliance, (http, _) => Task.FromResult<ImmutableArray<ThingCompliance>>(

@@ -63,8 +63,8 @@ internal sealed class ActJudge(PolicyDesk policies, PeopleDesk people, SettingsD
         if (!SettingsRules.Shortened(now.History, asked.History).IsEmpty) yield return DestructiveActs.HistoryShorten;
     }
 
-    // As the agent reads it: nothing but this word changes nothing.
-    private static bool IsDryRun(AskedRequest request) => QueryHelpers.ParseQuery(request.Query).TryGetValue("dryRun", out var said) && said == "true";
+    // Must agree with the handler, or a real change would skip approval.
+    private static bool IsDryRun(AskedRequest request) => QueryHelpers.ParseQuery(request.Query).TryGetValue("dryRun", out var said) && Booleans.Parse(said) is true;
 
     private async Task<(string What, ImmutableArray<DestructiveAct> Acts)> JudgeDeclarationAsync(string yaml, CancellationToken cancellationToken)
     {

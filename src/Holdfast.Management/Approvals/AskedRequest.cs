@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Microsoft.AspNetCore.Http;
 
@@ -53,7 +54,7 @@ internal sealed record AskedRequest(string Method, string Route, string Path, st
         }
         catch (JsonException exception)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"Invalid request: {exception.Message}", "Nothing was changed.", exception);
+            throw new HoldfastException(ErrorKind.Invalid, "request.invalid", JsonErrors.Describe(exception, type), "Nothing was changed.", exception);
         }
     }
 }

@@ -32,7 +32,7 @@ public static class PolicyCompiler
         var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
         foreach (var vault in policy.Vaults.Distinct().Select(name => vaults.First(vault => vault.Name == name)))
         {
-            foreach (var (purpose, thing, text) in JobsOf(policy, things, vault)) Add(new Draft(purpose, thing, vault.Name, text), nodes, jobs, problems);
+            foreach (var (purpose, thing, text) in JobsOf(policy, things, vault)) Add(new Draft(purpose, thing, vault.Name, text), nodes, jobs, problems, warnings);
         }
 
         if (problems.Count == 0) warnings.AddRange(PolicyAdvice.Of(policy, jobs.Values));
@@ -40,6 +40,23 @@ public static class PolicyCompiler
         {
             Untold = untold, OtherVaults = [.. vaults.Where(vault => !policy.Vaults.Contains(vault.Name)).Select(vault => vault.Location).Except(vaults.Where(vault => policy.Vaults.Contains(vault.Name)).Select(vault => vault.Location))],
         };
+    }
+
+    /// <summary>Compiles a valid policy with stand-ins for its vaults and for the inventory, to find the mistakes that need no cluster.</summary>
+    public static CompiledPolicy CompileSample(Policy policy, JobJudge judge)
+    {
+        List<PolicyProblem> problems = [], warnings = [];
+        ImmutableArray<ProtectedThing> things = [.. policy.Things.Select(StandIn).DistinctBy(thing => thing.Key)];
+        CheckKeepOfDatabases(policy, things, problems);
+        var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
+        var vault = new PolicyVault(policy.Vaults[0], "/vault", "/password");
+        foreach (var (purpose, thing, text) in JobsOf(policy, things, vault)) Add(new Draft(purpose, thing, vault.Name, text), null, jobs, problems, warnings);
+        problems.AddRange(jobs.Values.SelectMany(job => JobChecks.Problems(job.Role, judge).Select(problem => new PolicyProblem(JobFields.Of(job.Purpose, problem.Path), problem.Message))));
+        return new(policy.Name, [.. problems.Distinct()], [.. warnings.Distinct()], things, [.. jobs.Values]);
+
+        static ProtectedThing StandIn(PolicyThing thing) => new(
+            thing.Kind, thing.Name, thing.Node is not null || thing.Kind is ThingKind.Volume or ThingKind.Node ? "node" : null,
+            thing.With ?? (thing.Kind is ThingKind.SharedVolume or ThingKind.Database ? "role" : null), ["/"], thing.Exclude, thing.Server);
     }
 
     private static IEnumerable<(string Purpose, ProtectedThing? Thing, JobText Text)> JobsOf(Policy policy, ImmutableArray<ProtectedThing> things, PolicyVault vault)
@@ -99,13 +116,14 @@ public static class PolicyCompiler
         new JobText(name, run).Add("policy", policy.Name).Add("thing", thing?.Key).Add("vault", vault?.Location).Add("password-file", vault?.PasswordFile)
             .Add("user", policy.User).Add("desired", policy.Suspended ? "offline" : "online");
 
-    private static void Add(Draft draft, IReadOnlyCollection<NodeName> nodes, SortedDictionary<string, PolicyJob> jobs, List<PolicyProblem> problems)
+    private static void Add(Draft draft, IReadOnlyCollection<NodeName>? nodes, SortedDictionary<string, PolicyJob> jobs, List<PolicyProblem> problems, List<PolicyProblem> warnings)
     {
         var (name, text) = (draft.Text.Name, draft.Text.ToString());
         var read = DeclarationReader.Read(text, name, nodes);
         // That no job can run on the node that has a thing is told already, of the thing.
         foreach (var problem in read.Problems.Where(problem => draft.Thing?.Node is null || !problem.Path.EndsWith(".possible-owners", StringComparison.Ordinal))) problems.Add(new(JobFields.Of(draft.Purpose, problem.Path), problem.Message));
         if (!read.Problems.IsEmpty) return;
+        warnings.AddRange(read.Warnings.Select(warning => new PolicyProblem(JobFields.Of(draft.Purpose, warning.Path), warning.Message)));
         if (!jobs.TryAdd(name, new PolicyJob(name, draft.Purpose, draft.Thing?.Key, draft.Vault, text, read.Roles.Single())))
             problems.Add(new("things", $"the job for {draft.Thing?.Key ?? draft.Vault} would have the duplicate name {name}; rename the policy.")); // One in four thousand million.
     }

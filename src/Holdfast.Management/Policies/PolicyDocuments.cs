@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Holdfast.Agent.Declarations;
 
 namespace Holdfast.Management.Policies;
@@ -5,7 +6,7 @@ namespace Holdfast.Management.Policies;
 /// <summary>A declaration taken apart: its policies, which the management service takes, and everything else, which any node takes. In both, every line is where it was.</summary>
 /// <param name="Policies">The policies; empty when there is none.</param>
 /// <param name="Others">Roles, jobs and calendars; empty when there are none.</param>
-public sealed record PolicyDocuments(string Policies, string Others)
+public sealed partial record PolicyDocuments(string Policies, string Others)
 {
     private const string Separator = "---";
 
@@ -15,7 +16,7 @@ public sealed record PolicyDocuments(string Policies, string Others)
     /// <summary>Takes a declaration apart.</summary>
     public static PolicyDocuments Of(string yaml)
     {
-        var lines = yaml.Split('\n');
+        var lines = AfterLineBreak().Split(yaml);
         var isPolicy = new bool[lines.Length];
         var others = 0;
         foreach (var root in new YamlReading("declaration").Load(yaml).Select(document => document.RootNode))
@@ -34,8 +35,15 @@ public sealed record PolicyDocuments(string Policies, string Others)
         if (!isPolicy.Contains(true)) return new PolicyDocuments("", yaml);
         return new PolicyDocuments(Only(true), others == 0 ? "" : Only(false));
 
-        string Only(bool policies) => string.Join('\n', lines.Select((line, index) => isPolicy[index] == policies ? line : line.StartsWith(Separator, StringComparison.Ordinal) ? Separator : ""));
+        string Only(bool policies) => string.Concat(lines.Select((line, index) =>
+            isPolicy[index] == policies ? line : (line.StartsWith(Separator, StringComparison.Ordinal) ? Separator : "") + LineBreakOf(line)));
     }
+
+    private static string LineBreakOf(string line) => line[line.AsSpan().TrimEnd("\r\n\u0085\u2028\u2029").Length..];
+
+    // Every line break that the YAML parser counts.
+    [GeneratedRegex(@"(?<=[\n\u0085\u2028\u2029])|(?<=\r)(?!\n)")]
+    private static partial Regex AfterLineBreak();
 
     private static bool IsEnd(string line) => line.StartsWith(Separator, StringComparison.Ordinal) || line.StartsWith("...", StringComparison.Ordinal);
 }

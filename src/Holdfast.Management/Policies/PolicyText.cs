@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Declarations;
+using Holdfast.Agent.Jobs;
 using Holdfast.Cluster.Roles;
 using YamlDotNet.RepresentationModel;
 
@@ -35,7 +36,22 @@ public static class PolicyText
     };
 
     /// <summary>Reads every policy of a text; documents that are something else are refused.</summary>
-    public static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems) Read(string yaml, string fileName)
+    public static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems) Read(string yaml, string fileName) => Read(yaml, fileName, (_, _) => []);
+
+    /// <summary>Reads policies, and adds those checks of <c>apply</c> that need no cluster.</summary>
+    public static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems, ImmutableArray<DeclarationProblem> Warnings) Check(string yaml, string fileName, JobJudge judge)
+    {
+        List<DeclarationProblem> warnings = [];
+        var (policies, problems) = Read(yaml, fileName, (policy, locate) =>
+        {
+            var compiled = PolicyCompiler.CompileSample(policy, judge);
+            warnings.AddRange(compiled.Warnings.Select(locate));
+            return compiled.Problems;
+        });
+        return (policies, problems, [.. warnings]);
+    }
+
+    private static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems) Read(string yaml, string fileName, Func<Policy, Func<PolicyProblem, DeclarationProblem>, ImmutableArray<PolicyProblem>> checkValid)
     {
         var reading = new YamlReading(fileName);
         var policies = ImmutableArray.CreateBuilder<Policy>();
@@ -49,7 +65,9 @@ public static class PolicyText
 
             var before = reading.Problems.Count;
             if (ReadOne(root, reading) is not { } policy || reading.Problems.Count > before) continue;
-            foreach (var problem in PolicyValidator.Validate(policy)) reading.Report($"policies.{policy.Name}.{AsTyped(KeyOf(problem.Field), root)}", problem.Message, root);
+            DeclarationProblem Locate(PolicyProblem problem) => reading.Locate($"policies.{policy.Name}.{AsTyped(KeyOf(problem.Field), root)}", problem.Message, root);
+            var problems = PolicyValidator.Validate(policy) is { IsEmpty: false } invalid ? invalid : checkValid(policy, Locate);
+            foreach (var problem in problems.Select(Locate)) reading.Report(problem.Path, problem.Message, root);
             policies.Add(policy);
         }
 
@@ -57,7 +75,7 @@ public static class PolicyText
         return (policies.ToImmutable(), [.. reading.Problems]);
     }
 
-    /// <summary>Writes a policy as <see cref="Read"/> reads it; defaults are left out.</summary>
+    /// <summary>Writes a policy as <see cref="Read(string, string)"/> reads it; defaults are left out.</summary>
     public static string Write(Policy policy)
     {
         var root = new YamlBuilder().Add("kind", "Policy").Add("name", policy.Name).Add("description", policy.Description).Add("suspended", policy.Suspended ? "true" : null).Add("user", policy.User);
@@ -92,7 +110,7 @@ public static class PolicyText
         var policy = new Policy
         {
             Name = name ?? "", Description = fields.TakeText("description"), User = fields.TakeText("user"),
-            Suspended = fields.TakeParsed("suspended", false, text => text switch { "true" => (true, null), "false" => (false, null), _ => (false, $"is '{text}'; it must be true or false.") }),
+            Suspended = fields.TakeBoolean("suspended", false),
             Things = ReadThings(fields, reading), Vaults = Texts(fields, "vaults"), Schedule = ReadSchedule(fields, root, reading),
             Retention = Within(fields, "retention", reading) is { } retention ? ReadRetention(retention, reading) : new(),
             Verification = Within(fields, "verification", reading) is { } verification ? ReadVerification(verification) : new(),
@@ -177,7 +195,7 @@ public static class PolicyText
         var thing = new PolicyThing
         {
             Kind = kind ?? default, Name = name ?? "", Node = node, With = fields.TakeText("with"), Exclude = Texts(fields, "exclude"), FileSystems = Texts(fields, "file-systems"),
-            AllowEmpty = fields.TakeParsed("allow-empty", false, text => text switch { "on" or "true" => (true, null), "off" or "false" => (false, null), _ => (false, $"is '{text}'; it must be on or off.") }),
+            AllowEmpty = fields.TakeBoolean("allow-empty", false),
             Server = Within(fields, "server", reading) is { } server ? ReadServer(server) : null,
         };
         fields.RefuseRest("protected item");

@@ -87,12 +87,12 @@ public static partial class PolicyValidator
         {
             var field = $"retention.keep.{rule}";
             if (!KeepRules.Contains(rule)) wrong(field, NearestName.Sentence("keep rule", rule, KeepRules));
-            else if (rule.StartsWith("within", StringComparison.Ordinal) ? !Span().IsMatch(text) : rule != "tag" && text != "unlimited" && !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _))
+            else if (rule.StartsWith("within", StringComparison.Ordinal) ? string.IsNullOrWhiteSpace(text) || !KeepSpan.TryParse(text, out _) : rule != "tag" && text != "unlimited" && !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _))
                 wrong(field, $"is '{text}'; it must be {(rule.StartsWith("within", StringComparison.Ordinal) ? "a duration such as 2y5m7d3h" : "a number, or unlimited")}.");
         }
 
         // A rule set that keeps nothing would be taken for "keep nothing".
-        if (!retention.Keep.IsEmpty && retention.Keep.All(rule => rule.Value is "0" or "" || ZeroSpan().IsMatch(rule.Value))) wrong("retention.keep", "would keep no snapshots; omit it to keep all.");
+        if (!retention.Keep.IsEmpty && retention.Keep.All(rule => rule.Value is "0" or "" || (rule.Value is not null && KeepSpan.TryParse(rule.Value, out var span) && span.IsZero))) wrong("retention.keep", "would keep no snapshots; omit it to keep all.");
         if (retention.Keep.IsEmpty && retention.When is not null) wrong("retention.when", "requires a keep rule; without one, all snapshots are kept.");
         if (retention.Delay is { } delay && !Durations.TryParse(delay, out _)) wrong("retention.delay", Durations.Complaint(delay));
     }
@@ -100,10 +100,10 @@ public static partial class PolicyValidator
     private static void CheckVerification(PolicyVerification verification, Action<string, string> wrong)
     {
         if (verification is { CheckRead: not null, CheckWhen: null }) wrong("verification.checkWhen", "is required when an amount to read is set.");
-        if (verification.CheckRead is { } read && !ReadShape().IsMatch(read)) wrong("verification.checkRead", $"is '{read}'; it must be a fraction such as 10% or 1/7, or a size such as 50G.");
+        if (verification.CheckRead is { } read && !Fraction().IsMatch(read) && !ByteSize.TryParse(read, out _)) wrong("verification.checkRead", $"is '{read}'; it must be a fraction such as 10% or 1/7, or a size such as 50G.");
         if (verification is { ProofWhen: not null, Scratch: null }) wrong("verification.scratch", "is required: a directory with enough space for test restores.");
         if (verification.Scratch is { } scratch && !IsCleanPath(scratch)) wrong("verification.scratch", "must be an absolute path.");
-        if (verification.Sample is { } sample && !SizeShape().IsMatch(sample)) wrong("verification.sample", $"is '{sample}'; it must be a size such as 500M.");
+        if (verification.Sample is { } sample && !ByteSize.TryParse(sample, out _)) wrong("verification.sample", $"is '{sample}'; it must be a size such as 500M.");
         if (verification is { MaxAge: not null, ProofWhen: null }) wrong("verification.proofWhen", "is required when a maximum verification age is set.");
         CheckSpan(verification.MaxAge, "verification.maxAgeSeconds", TimeSpan.FromHours(1), wrong);
     }
@@ -124,15 +124,6 @@ public static partial class PolicyValidator
     private static bool IsCleanPath(string path) =>
         path == "/" || (path.StartsWith('/') && !path.EndsWith('/') && !path.Contains("//", StringComparison.Ordinal) && !path.Split('/').Contains("..") && !path.Any(char.IsControl));
 
-    [GeneratedRegex("^([0-9]{1,6}[ymdh]){1,4}\\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Span();
-
-    [GeneratedRegex("^(0+[ymdh])+\\z", RegexOptions.CultureInvariant)]
-    private static partial Regex ZeroSpan();
-
-    [GeneratedRegex("^([0-9]+(\\.[0-9]+)?%|[0-9]+/[0-9]+|[0-9]+[KMGT]?)\\z", RegexOptions.CultureInvariant)]
-    private static partial Regex ReadShape();
-
-    [GeneratedRegex("^[0-9]+[KMGT]?\\z", RegexOptions.CultureInvariant)]
-    private static partial Regex SizeShape();
+    [GeneratedRegex("^([0-9]+(\\.[0-9]+)?%|[0-9]+/[0-9]+)\\z", RegexOptions.CultureInvariant)]
+    private static partial Regex Fraction();
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Holdfast.Vault.Blobs;
-using Holdfast.Vault.Pruning;
 
 namespace Holdfast.Vault.Checking;
 

@@ -14,4 +14,7 @@ internal sealed record CheckResult(string File, bool Valid, IReadOnlyList<string
     public IReadOnlyList<string> Jobs { get; init; } = [];
 
     public IReadOnlyList<string> Calendars { get; init; } = [];
+
+    /// <summary>Gets what is valid, but probably not meant.</summary>
+    public IReadOnlyList<DeclarationProblem> Warnings { get; init; } = [];
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Agent.Api;
 using Holdfast.Agent.Logins;
+using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
 
 namespace Holdfast.Cli.CommandLine;
@@ -53,9 +54,12 @@ internal sealed record Surroundings
     {
         var terminal = !Console.IsOutputRedirected;
         var logins = LoginInput.Take(Console.OpenStandardInput); // Before anybody reads on.
+        // The loggers of servers that run in the foreground write to the console themselves.
+        if (terminal) Console.SetOut(new TerminalWriter(Console.Out, styles: false));
+        if (!Console.IsErrorRedirected) Console.SetError(new TerminalWriter(Console.Error, styles: false));
         return new Surroundings
         {
-            In = Console.In,
+            In = Console.IsInputRedirected ? new LimitedLineReader(Console.In) : Console.In,
             OpenOutput = static () => new StandardStream(1, mustArrive: true),
             Out = WriterOf(new StandardStream(1, mustArrive: true)),
             Error = WriterOf(new StandardStream(2, mustArrive: false)),

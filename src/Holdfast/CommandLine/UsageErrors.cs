@@ -1,10 +1,11 @@
 using System.CommandLine;
+using System.Text.RegularExpressions;
 using Holdfast.Agent.Declarations;
 
 namespace Holdfast.Cli.CommandLine;
 
 /// <summary>Turns what the parser disliked into one line that says what to type instead.</summary>
-internal static class UsageErrors
+internal static partial class UsageErrors
 {
     public static UsageException? Of(ParseResult parsed)
     {
@@ -40,7 +41,7 @@ internal static class UsageErrors
             return new UsageException("option-missing", $"'{path}' needs {needed.Name} {needed.HelpName}.", ExampleOf(command, path));
         }
 
-        return new UsageException("invalid", Sentence(parsed.Errors[0].Message), $"Try '{path} --help'.");
+        return new UsageException("invalid", Sentence(WithoutTypeName(parsed.Errors[0].Message)), $"Try '{path} --help'.");
     }
 
     /// <summary>The command as typed, without options: <c>holdfast role list</c>.</summary>
@@ -87,6 +88,17 @@ internal static class UsageErrors
 
     private static string ExampleOf(Command command, string path) =>
         HelpWithExamples.ExamplesOf(command) is [var example, ..] ? $"For example: {example}." : $"Try '{path} --help'.";
+
+    private static string WithoutTypeName(string message) => ExpectedType().Replace(message, match =>
+    {
+        var type = match.Groups["type"].Value;
+        var expected = type.Contains("UInt", StringComparison.Ordinal) ? "a non-negative whole number" : type.Contains("Int", StringComparison.Ordinal) ? "a whole number"
+            : type.Contains("Boolean", StringComparison.Ordinal) ? "true or false" : "a valid value";
+        return $"{match.Groups["name"]}: {match.Groups["value"]} is not {expected}";
+    });
+
+    [GeneratedRegex("^Cannot parse argument (?<value>'.*') for \\w+ '(?<name>[^']*)' as expected type '(?<type>[^']*)'", RegexOptions.Singleline)]
+    private static partial Regex ExpectedType();
 
     // The parser's own messages may list choices on lines of their own.
     private static string Sentence(string message) => string.Join(' ', message.Split((char[])['\n', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)).TrimEnd('.', ' ') + ".";

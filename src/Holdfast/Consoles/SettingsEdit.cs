@@ -31,7 +31,7 @@ internal static class SettingsEdit
     private static JsonNode? Read(string name, JsonNode? present, string value) => present?.GetValueKind() switch
     {
         JsonValueKind.Number => long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : throw new UsageException("setting", $"{name} must be a number, not '{value}'."),
-        JsonValueKind.True or JsonValueKind.False => bool.TryParse(value, out var yes) ? yes : throw new UsageException("setting", $"{name} must be true or false, not '{value}'."),
+        JsonValueKind.True or JsonValueKind.False => Booleans.Parse(value) is { } yes ? yes : throw new UsageException("setting", $"{name} must be true or false, not '{value}'."),
         JsonValueKind.Array => new JsonArray([.. value == Nothing ? [] : value.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(item => (JsonNode?)item)]),
         _ => value == Nothing ? null : value,
     };

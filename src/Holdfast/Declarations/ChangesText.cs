@@ -10,6 +10,7 @@ internal static class ChangesText
 
     public static void WritePlanned(ApplyResponse plan, Report report)
     {
+        foreach (var warning in plan.Warnings ?? []) report.Warn(warning);
         var changes = plan.Changes.Where(change => change.Action != Unchanged).ToArray();
         var (calendars, policies) = (Changed(plan), ChangedPolicies(plan));
         if (changes.Length + calendars.Length + policies.Length == 0) report.Line("No changes.");
@@ -20,6 +21,7 @@ internal static class ChangesText
 
     public static void WriteDone(ApplyResponse applied, Report report)
     {
+        foreach (var warning in applied.Warnings ?? []) report.Warn(warning);
         var (calendars, policies) = (Changed(applied), ChangedPolicies(applied));
         if (calendars.Length + policies.Length == 0 && applied.Changes.All(change => change.Action == Unchanged)) report.Line("No changes.");
         foreach (var policy in policies) report.Line($"Policy {policy.Policy}: {Past(policy.Action)}.");

@@ -35,11 +35,14 @@ internal static class ConfigCommands
             .Does(async (run, cancellationToken) =>
             {
                 var name = run.Get(file) ?? run.Get(option) ?? throw new UsageException("argument-missing", "'holdfast config check' needs FILE.", "For example: holdfast config check roles.yaml.");
-                var result = DeclarationCheck.Read(await DeclarationFile.ReadAsync(run, name, cancellationToken));
+                var result = DeclarationCheck.Check(await DeclarationFile.ReadAsync(run, name, cancellationToken));
                 if (!result.Valid) throw DeclarationCheck.Refusal(result);
 
                 run.Report.Result(result, NodeApiJson.Printed.CheckResult, r =>
-                    run.Report.Line($"{r.File} is valid: {Contents(r)}."));
+                {
+                    foreach (var warning in r.Warnings) run.Report.Warn(warning.ToString());
+                    run.Report.Line($"{r.File} is valid: {Contents(r)}.");
+                });
             });
     }
 }

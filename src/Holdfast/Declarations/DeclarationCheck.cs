@@ -1,8 +1,10 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Client;
+using Holdfast.Cli.Workers;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Management.Policies;
+using Holdfast.Store;
 using PolicyText = Holdfast.Management.Policies.PolicyText;
 
 namespace Holdfast.Cli.Declarations;
@@ -10,11 +12,33 @@ namespace Holdfast.Cli.Declarations;
 /// <summary>What can be said of a declaration without an agent: everything but what only nodes know.</summary>
 internal static class DeclarationCheck
 {
+    // A new role takes two operations: its record and its placement.
+    private const int MostNewRoles = StoreTransaction.MaxOperations / 2;
+
+    /// <summary>Reads a file and runs every check of <c>apply</c> that needs no cluster.</summary>
+    public static CheckResult Check(DeclarationFile file)
+    {
+        var documents = PolicyDocuments.Of(file.Text);
+        var (policies, mistakes, doubts) = PolicyText.Check(documents.Policies, file.Name, JobWords.Judge);
+        var others = HasOthers(documents) ? DeclarationReader.Check(documents.Others, file.Name, JobWords.Judge) : null;
+        List<DeclarationProblem> warnings = [.. others?.Warnings ?? [], .. doubts];
+        if (others?.Roles.Length > MostNewRoles)
+            warnings.Add(new("", $"defines {others.Roles.Length} roles and jobs, but one apply can create or change only about 1,000. Apply new ones in parts.", file.Name, 0, 0));
+        return Result(file, others, policies, mistakes) with { Warnings = warnings };
+    }
+
+    /// <summary>Only reads a file, for commands that need the names in it.</summary>
     public static CheckResult Read(DeclarationFile file)
     {
         var documents = PolicyDocuments.Of(file.Text);
-        var (policies, mistakes) = documents.Policies.Length == 0 ? ([], []) : PolicyText.Read(documents.Policies, file.Name);
-        var others = documents is { Policies.Length: > 0, Others.Length: 0 } ? null : DeclarationReader.Read(documents.Others, file.Name, nodes: null);
+        var (policies, mistakes) = PolicyText.Read(documents.Policies, file.Name);
+        return Result(file, HasOthers(documents) ? DeclarationReader.Read(documents.Others, file.Name, nodes: null) : null, policies, mistakes);
+    }
+
+    private static bool HasOthers(PolicyDocuments documents) => documents is not { Policies.Length: > 0, Others.Length: 0 };
+
+    private static CheckResult Result(DeclarationFile file, DeclarationResult? others, IEnumerable<Policy> policies, IEnumerable<DeclarationProblem> mistakes)
+    {
         DeclarationProblem[] problems = [.. others?.Problems ?? [], .. mistakes];
         return new CheckResult(file.Name, problems.Length == 0, [.. others?.Roles.Select(role => role.Name.Value) ?? []], problems, [.. policies.Select(policy => policy.Name)])
         {

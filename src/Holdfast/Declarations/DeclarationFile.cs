@@ -1,3 +1,4 @@
+using Holdfast.Agent.Declarations;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
 
@@ -8,20 +9,20 @@ namespace Holdfast.Cli.Declarations;
 /// <param name="Text">The YAML.</param>
 internal sealed record DeclarationFile(string Name, string Text)
 {
-    // Far above any real cluster's; a wrong file name must not read a disk into memory.
-    private const long LargestBytes = 4 << 20;
-
     /// <exception cref="HoldfastException">Code <c>file.*</c>.</exception>
     public static async Task<DeclarationFile> ReadAsync(Invocation run, string path, CancellationToken cancellationToken)
     {
-        if (path == "-") return new DeclarationFile("standard input", await run.Surroundings.In.ReadToEndAsync(cancellationToken));
-
         try
         {
-            if (Directory.Exists(path)) throw new HoldfastException(ErrorKind.Invalid, "file.is-folder", $"'{path}' is a directory.", "Give the path of a file.");
-            var file = new FileInfo(path);
-            if (file.Exists && file.Length > LargestBytes) throw new HoldfastException(ErrorKind.Invalid, "file.too-large", $"'{path}' is larger than {LargestBytes >> 20} MiB.", "Check that it is a configuration file.");
-            return new DeclarationFile(path, await File.ReadAllTextAsync(path, cancellationToken));
+            var name = path == "-" ? "standard input" : path;
+            if (path != "-" && Directory.Exists(path)) throw new HoldfastException(ErrorKind.Invalid, "file.is-folder", $"'{path}' is a directory.", "Give the path of a file.");
+            await using var input = path == "-" ? run.Surroundings.OpenInput() : File.OpenRead(path);
+            // Pipes and devices have no length, so the limit applies to what is read. Ctrl-C does not interrupt such a read.
+            var bytes = GC.AllocateUninitializedArray<byte>(ConfigurationText.MaxBytes + 1);
+            var length = await input.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken).AsTask().WaitAsync(cancellationToken);
+            if (length > ConfigurationText.MaxBytes) throw new HoldfastException(ErrorKind.Invalid, "file.too-large", $"'{name}' is larger than {ConfigurationText.MaxBytes >> 20} MiB.", "Check that it is a configuration file.");
+            using var reader = new StreamReader(new MemoryStream(bytes, 0, length), ConfigurationText.Encoding);
+            return new DeclarationFile(name, await reader.ReadToEndAsync(cancellationToken));
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {

@@ -3,7 +3,6 @@ using Holdfast.Agent.Declarations;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Consoles;
 using Holdfast.Cluster.Nodes;
-using Holdfast.Vault.Pruning;
 
 namespace Holdfast.Cli.Nodes;
 
@@ -39,7 +38,6 @@ internal static class NodeSettingsEdit
     private static int? Number(string name, string? text) => text is null ? null
         : int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : throw new UsageException("setting", $"{name} must be a number, not '{text}'.");
 
-    // Jobs write 10MiB, the options of vaults 10M.
     private static long? Size(string name, string? text) => text is null ? null
-        : ByteSize.TryParse(text.EndsWith("iB", StringComparison.Ordinal) ? text[..^2] : text, out var bytes) ? bytes : throw new UsageException("setting", $"{name} must be a size, not '{text}'.", "Use a value such as 500K, 10M or 1G.");
+        : ByteSize.TryParseRate(text, out var bytes) ? bytes : throw new UsageException("setting", $"{name} must be a size, not '{text}'.", "Use a value such as 500K, 10M or 1G.");
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Vault.Pruning;
 
 namespace Holdfast.Cli.Output;
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.CommandLine.Parsing;
 using Holdfast.Agent.Api;
 using Holdfast.Cli.CommandLine;
@@ -14,8 +15,8 @@ internal sealed class ConnectionOptions
     private const int BytesPerUnit = 1024;
 
     private readonly Option<string?> _authority = Arguments.Text("--cacert", "PEM file with the server's certificate authority. Default: $HOLDFAST_CACERT.", "FILE");
-    private readonly Option<int?> _upload = Limit("--limit-upload", "Upload bandwidth limit in KiB/s.");
-    private readonly Option<int?> _download = Limit("--limit-download", "Download bandwidth limit in KiB/s.");
+    private readonly Option<long?> _upload = Limit("--limit-upload", "Upload bandwidth limit per second: a number of KiB, or a size such as 10M.");
+    private readonly Option<long?> _download = Limit("--limit-download", "Download bandwidth limit per second: a number of KiB, or a size such as 10M.");
     private readonly DurationOption _giveUpAfter = new("--give-up-after", "How long to retry an unreachable vault server.", new RetryOptions().GiveUpAfter);
     private readonly Option<string?> _cacheFolder = Arguments.Text("--cache-dir", "Metadata cache for remote vaults. Default: $XDG_CACHE_HOME/holdfast or ~/.cache/holdfast.", "DIR");
     private readonly Option<bool> _noCache = new("--no-cache") { Description = "Disable the metadata cache and the key cache in the kernel keyring." };
@@ -35,8 +36,8 @@ internal sealed class ConnectionOptions
         var backend = VaultBackends.Open(place, new()
         {
             CertificateAuthorityFile = run.Get(_authority),
-            UploadBytesPerSecond = run.Get(_upload) * (long)BytesPerUnit,
-            DownloadBytesPerSecond = run.Get(_download) * (long)BytesPerUnit,
+            UploadBytesPerSecond = run.Get(_upload),
+            DownloadBytesPerSecond = run.Get(_download),
             Time = run.Surroundings.Time,
             Environment = VaultLogin.EnvironmentOf(run.Surroundings.Logins, url, run.Surroundings.Environment),
             Retry = new() { GiveUpAfter = run.Get(_giveUpAfter) },
@@ -71,13 +72,19 @@ internal sealed class ConnectionOptions
         return run.Surroundings.Environment("HOME") is { Length: > 0 } home ? VaultCache.FolderIn(Path.Join(home, ".cache")) : null;
     }
 
-    private static Option<int?> Limit(string name, string help)
+    // A bare number is KiB, as in restic.
+    private static Option<long?> Limit(string name, string help) => new(name)
     {
-        var limit = new Option<int?>(name) { Description = help, HelpName = "KIB" };
-        limit.Validators.Add(result =>
+        Description = help,
+        HelpName = "KIB",
+        CustomParser = result =>
         {
-            if (result.GetValueOrDefault<int?>() is <= 0) result.AddError($"{name} must be more than 0");
-        });
-        return limit;
-    }
+            var text = result.Tokens[0].Value;
+            var bytes = int.TryParse(text, CultureInfo.InvariantCulture, out var count) ? count * (long)BytesPerUnit
+                : text.Any(char.IsAsciiLetter) && ByteSize.TryParseRate(text, out var size) ? size : (long?)null;
+            if (bytes is null) result.AddError($"{name}: '{text}' is not a number of KiB or a size such as 10M");
+            else if (bytes < BytesPerUnit) result.AddError(bytes <= 0 ? $"{name} must be more than 0" : $"{name} must be at least 1KiB");
+            return bytes;
+        },
+    };
 }

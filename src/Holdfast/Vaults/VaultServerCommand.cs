@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Net;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Serving;
 
 namespace Holdfast.Cli.Vaults;

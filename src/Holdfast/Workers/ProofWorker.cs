@@ -8,7 +8,6 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Proofs;
-using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Workers;

@@ -172,8 +172,8 @@ public sealed class DeclarationReaderTests
     public void Hostile_nesting_and_size_are_one_problem_and_no_crash()
     {
         Assert.Contains("nested too deeply", Assert.Single(DeclarationReader.Read(new string('[', 500_000), "f", null).Problems).Message, StringComparison.Ordinal);
-        Assert.Contains("1 MiB", Assert.Single(DeclarationReader.Read(new string(' ', 2_000_000), "f", null).Problems).Message, StringComparison.Ordinal);
-        Assert.Contains("too many values", Assert.Single(DeclarationReader.Read($"[{string.Concat(Enumerable.Repeat("a,", 200_000))}]", "f", null).Problems).Message, StringComparison.Ordinal);
+        Assert.Contains("4 MiB", Assert.Single(DeclarationReader.Read(new string(' ', 5_000_000), "f", null).Problems).Message, StringComparison.Ordinal);
+        Assert.Contains("too many values", Assert.Single(DeclarationReader.Read($"[{string.Concat(Enumerable.Repeat("a,", 600_000))}]", "f", null).Problems).Message, StringComparison.Ordinal);
         Assert.NotEmpty(DeclarationReader.Read("roles: &a { x: *a }", "f", null).Problems);
     }
 

@@ -11,6 +11,13 @@ public sealed class DurationsTests
     [InlineData("1h", 3_600_000)]
     [InlineData("2d", 172_800_000)]
     [InlineData("0s", 0)]
+    [InlineData(".5s", 500)]
+    [InlineData("1 s", 1000)]
+    [InlineData("1h30m", 5_400_000)]
+    [InlineData("1 Hour 30 minutes", 5_400_000)]
+    [InlineData("2min", 120_000)]
+    [InlineData("1w", 604_800_000)]
+    [InlineData("12d1ms", 1_036_800_001)]
     public void A_number_with_a_unit_is_a_duration(string text, double milliseconds)
     {
         Assert.True(Durations.TryParse(text, out var duration));
@@ -23,8 +30,13 @@ public sealed class DurationsTests
     [InlineData("30")]
     [InlineData("s")]
     [InlineData("-1s")]
-    [InlineData("1 s")]
-    [InlineData("1w")]
+    [InlineData("")]
+    [InlineData("1M")] // A month or a minute.
+    [InlineData("1 month")]
+    [InlineData("2m5d")] // A retention period.
+    [InlineData("1h1h")]
+    [InlineData("1h30")]
+    [InlineData("1,5h")]
     [InlineData("1.2.3s")]
     [InlineData("99999999999999999999d")]
     [InlineData("9999d")]

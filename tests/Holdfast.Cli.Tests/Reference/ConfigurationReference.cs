@@ -22,7 +22,7 @@ internal static class ConfigurationReference
                 or has a `kind` (`Job`, `Calendar` or `Policy`) and a `name`. Unknown keys are refused.
                 `holdfast config check FILE` validates a file without a cluster.
 
-                A duration is a number and a unit: `250ms`, `30s`, `5m`, `1h`, `2d`.
+                [Values](values.md) lists the forms of sizes, durations, booleans, times and schedules.
                 """
             )
             .Add(Role(role))

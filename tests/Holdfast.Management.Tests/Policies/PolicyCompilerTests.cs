@@ -75,7 +75,7 @@ public sealed class PolicyCompilerTests
         var wrong = new Policy
         {
             Name = "Gold!", Things = [new() { Kind = ThingKind.Tree, Name = "srv/" }, new() { Kind = ThingKind.Volume, Name = "/x", With = "files" }, new() { Kind = ThingKind.SharedVolume, Name = "v", Node = "a" }],
-            Vaults = ["office", "offic"], Schedule = new() { When = " " }, Retention = new() { Keep = PolicySamples.Map(("dayly", "7"), ("daily", "x"), ("within", "2w")), Delay = "soon" },
+            Vaults = ["office", "offic"], Schedule = new() { When = " " }, Retention = new() { Keep = PolicySamples.Map(("dayly", "7"), ("daily", "x"), ("within", "2min")), Delay = "soon" },
             Verification = new() { ProofWhen = "0 5 * * 6", CheckRead = "10%", Sample = "half" }, Rpo = TimeSpan.FromSeconds(1), Rto = TimeSpan.FromDays(1000),
         };
 

@@ -54,8 +54,7 @@ public sealed class StrictRequestTests(DevService dev)
     [Theory]
     [InlineData("dry_run=true")]
     [InlineData("dryRun")]
-    [InlineData("dryRun=1")]
-    [InlineData("dryRun=True")]
+    [InlineData("dryRun=ture")]
     [InlineData("dryRun=true&dryRun=true")]
     public async Task A_mistyped_dry_run_applies_nothing_on_either_API(string query)
     {
@@ -66,6 +65,65 @@ public sealed class StrictRequestTests(DevService dev)
         await AssertRejectedAsync(agent, "POST", $"v1/apply?{query}", Job, "dryRun");
 
         Assert.Equal(HttpStatusCode.NotFound, (await client.RefusedAsync(HttpMethod.Get, "jobs/strict")).Status);
+    }
+
+    [Theory]
+    [InlineData("True")]
+    [InlineData("yes")]
+    [InlineData("1")]
+    public async Task Every_spelling_of_a_dry_run_applies_nothing_on_either_API(string value)
+    {
+        using var client = await dev.WithTokenAsync("admin");
+        using var agent = dev.OnSocket("agent.sock");
+
+        foreach (var (http, path) in new[] { (client.Http, "api/v1"), (agent, "v1") })
+        {
+            using var body = new StringContent(Job);
+            using var response = await http.PostAsync(new Uri($"{path}/apply?dryRun={value}", UriKind.Relative), body);
+            Assert.Contains("\"create\"", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        }
+
+        Assert.Equal(HttpStatusCode.NotFound, (await client.RefusedAsync(HttpMethod.Get, "jobs/strict")).Status);
+    }
+
+    [Theory]
+    [InlineData("channels/c", """{"name":"c","mail":{"to":"a@example.test"}}""", "Field 'mail.to' must be a list.")]
+    [InlineData("policies/p", """{"name":"p","suspended":"no"}""", "Field 'suspended' must be true or false.")]
+    [InlineData("policies/p", """{"name":"p"}""", "The request body is missing 'schedule'.")]
+    [InlineData("policies/p", """{"things":[{"kind":"box"}]}""", "Field 'things[0].kind' must be one of")]
+    [InlineData("policies/p", "{\n  \"name\": p }", "not valid JSON at line 2, column 11")]
+    public async Task An_unreadable_body_is_explained_by_its_field(string path, string body, string message)
+    {
+        using var client = await dev.WithTokenAsync("admin");
+
+        await AssertRejectedAsync(client.Http, "PUT", $"api/v1/{path}", body, message);
+    }
+
+    [Theory]
+    [InlineData("v1/apply?dryRun=true", "a: &a [*a]\n? *a\n: 1\n", "declaration:2:3: has a key that is not a string")]
+    [InlineData("v1/roles/management/resources", "a: &a [*a]\n? *a\n: 1\n", "resource:2:3: has a key that is not")]
+    [InlineData("v1/roles/management/resources", "a: &a { b: *a }", "refers to itself")]
+    public async Task The_agent_refuses_an_alias_cycle(string path, string yaml, string message)
+    {
+        using var agent = dev.OnSocket("agent.sock");
+        using var body = new StringContent(yaml);
+
+        using var response = await agent.PostAsync(new Uri(path, UriKind.Relative), body);
+
+        Assert.Contains(message, await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_dry_run_refuses_more_changes_than_one_transaction_holds()
+    {
+        using var agent = dev.OnSocket("agent.sock");
+        using var body = new StringContent(
+            string.Join("\n---\n", Enumerable.Range(0, 1100).Select(n => $"name: r{n}"))
+        );
+
+        using var response = await agent.PostAsync(new Uri("v1/apply?dryRun=true", UriKind.Relative), body);
+
+        Assert.Contains("declaration.too-large", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     [Theory]

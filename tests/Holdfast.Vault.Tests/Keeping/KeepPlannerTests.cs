@@ -85,6 +85,8 @@ public class KeepPlannerTests
 
     [Theory]
     [InlineData("1m", "2026-03-03T12:00:00")] // 31 February runs over into March, as in restic.
+    [InlineData("1w2d", "2026-03-22T12:00:00")]
+    [InlineData("1 year 1 day", "2025-03-30T12:00:00")]
     [InlineData("1y", "2025-03-31T12:00:00")]
     [InlineData("2y1m1d1h", "2024-03-01T11:00:00")]
     [InlineData("13m", "2025-03-03T12:00:00")]
@@ -97,7 +99,8 @@ public class KeepPlannerTests
 
     [Theory]
     [InlineData("5")]
-    [InlineData("5w")]
+    [InlineData("5min")]
+    [InlineData("1.5d")]
     [InlineData("d")]
     [InlineData("-")]
     [InlineData("-1d")]

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Globalization;
 using System.Xml;
 using System.Xml.Linq;
 
@@ -79,7 +78,7 @@ internal sealed record OcfMetadata(IReadOnlyDictionary<string, OcfParameter> Par
         {
             if ((string?)parameter.Attribute("name") is not { Length: > 0 } name) continue;
             var content = parameter.Element("content");
-            parameters[name] = new(name, (string?)parameter.Attribute("required") is "1" or "true" or "yes", (string?)content?.Attribute("type") ?? "string", (string?)content?.Attribute("default"),
+            parameters[name] = new(name, Booleans.Parse((string?)parameter.Attribute("required")) is true, (string?)content?.Attribute("type") ?? "string", (string?)content?.Attribute("default"),
                 string.Join(' ', ((string?)parameter.Element("shortdesc") ?? "").Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)));
         }
 
@@ -94,20 +93,7 @@ internal sealed record OcfMetadata(IReadOnlyDictionary<string, OcfParameter> Par
     }
 
     /// <summary>As Pacemaker writes them: <c>20</c>, <c>20s</c>, <c>500ms</c>, <c>2min</c>; a bare number is seconds.</summary>
-    private static TimeSpan Duration(string? text)
-    {
-        var trimmed = (text ?? "").Trim();
-        var digits = trimmed.Length - trimmed.AsSpan().TrimStart("0123456789").Length;
-        if (!long.TryParse(trimmed.AsSpan(0, digits), NumberStyles.None, CultureInfo.InvariantCulture, out var number) || number > 1_000_000) return TimeSpan.Zero;
-        return trimmed[digits..].Trim() switch
-        {
-            "" or "s" or "sec" => TimeSpan.FromSeconds(number),
-            "ms" or "msec" => TimeSpan.FromMilliseconds(number),
-            "m" or "min" => TimeSpan.FromMinutes(number),
-            "h" or "hr" => TimeSpan.FromHours(number),
-            _ => TimeSpan.Zero,
-        };
-    }
+    private static TimeSpan Duration(string? text) => Durations.TryParse(text ?? "", out var duration) || Durations.TryParse($"{text}s", out duration) ? duration : TimeSpan.Zero;
 }
 
 /// <summary>A parameter of an agent.</summary>

@@ -69,7 +69,7 @@ internal sealed partial class ScriptResource(ResourceContext context, string tag
     }
 
     private static string? Complaint(RunResult result, string property, TimeSpan limit) =>
-        result.TimedOut ? $"the {property} command timed out after {Declarations.Durations.Format(limit)}"
+        result.TimedOut ? $"the {property} command timed out after {Durations.Format(limit)}"
         : result.ExitCode != 0 ? $"the {property} command exited with {result.ExitCode}: {ResourceFailure.LastLine(result.Output)}"
         : null;
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Names;
@@ -15,7 +14,6 @@ internal sealed class VaultServerType : IResourceType
 {
     public const string TypeName = "vault-server";
     private const int DefaultPort = 8000;
-    private const string Units = "KMGT";
 
     public string Name => TypeName;
 
@@ -44,7 +42,7 @@ internal sealed class VaultServerType : IResourceType
 
         if (resource.Text("path") is not { } path) yield return new(At("path"), "is empty; give the directory for the vaults.");
         else if (path.StartsWith('/') && RoleDisks.Find(role, resource, path) is null) yield return new(At("path"), $"{path} is not on a disk in depends-on, so it would be missing after a failover.");
-        if (resource.Text("quota") is { } quota && !IsSize(quota)) yield return new(At("quota"), $"'{quota}' is not a size such as 500G.");
+        if (resource.Text("quota") is { } quota && !(ByteSize.TryParse(quota, out var bytes) && bytes > 0)) yield return new(At("quota"), $"'{quota}' is not a size such as 500G.");
         if (resource.Text("tls-key") is not null && resource.Text("tls-cert") is null) yield return new(At("tls-key"), "requires tls-cert.");
         if (NetworkNameType.AddressesOf(role, resource).Count == 0) yield return new(At("depends-on"), "names no ip-address of this role; a vault server needs an address to listen on.");
     }
@@ -87,13 +85,5 @@ internal sealed class VaultServerType : IResourceType
             .. Option("--tls-key", resource.Text("tls-key")),
             .. Option("--users", resource.Text("users")),
         ];
-    }
-
-    // As --quota reads it.
-    private static bool IsSize(string text)
-    {
-        var number = text is [.., 'b' or 'B'] ? text[..^1] : text;
-        var unit = number.Length == 0 ? -1 : Units.IndexOf(char.ToUpperInvariant(number[^1]), StringComparison.Ordinal);
-        return long.TryParse(unit < 0 ? number : number[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count > 0 && count <= long.MaxValue >> (10 * (unit + 1));
     }
 }

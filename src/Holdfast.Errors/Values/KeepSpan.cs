@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Holdfast.Vault.Keeping;
+namespace Holdfast;
 
 /// <summary>A span of the calendar as restic writes it: <c>2y5m7d3h</c>. A month is not a number of days.</summary>
 public readonly record struct KeepSpan(int Years, int Months, int Days, int Hours)
@@ -11,30 +11,46 @@ public readonly record struct KeepSpan(int Years, int Months, int Days, int Hour
     /// <summary>Gets whether it is no span at all.</summary>
     public bool IsZero => this == default;
 
-    /// <summary>Reads <c>6y5m234d37h</c>, in any order; negative numbers are refused. A unit given twice counts as it was given last.</summary>
+    /// <summary>Reads <c>6y5m234d37h</c> or <c>2 weeks</c>, in any order; negative numbers are refused. A unit given twice counts as it was given last.</summary>
     public static bool TryParse(string text, out KeepSpan span)
     {
         span = default;
-        var rest = text.AsSpan().Trim();
-        while (rest.Length > 0)
+        if (string.IsNullOrWhiteSpace(text))
+            return true;
+        if (TimeTerms.Split(text) is not { } terms)
+            return false;
+
+        var weeks = 0;
+        foreach (var (count, unit) in terms)
         {
-            var digits = 0;
-            while (digits < rest.Length && char.IsAsciiDigit(rest[digits])) digits++;
-            if (digits == rest.Length || !int.TryParse(rest[..digits], NumberStyles.None, CultureInfo.InvariantCulture, out var number) || number > Greatest) return false;
+            if (count > Greatest || count.Scale > 0)
+                return false;
 
-            switch (rest[digits])
+            var number = (int)count;
+            switch (unit)
             {
-                case 'y': span = span with { Years = number }; break;
-                case 'm': span = span with { Months = number }; break;
-                case 'd': span = span with { Days = number }; break;
-                case 'h': span = span with { Hours = number }; break;
-                default: return false;
+                case "y":
+                    span = span with { Years = number };
+                    break;
+                case "m" or "M" or "mo":
+                    span = span with { Months = number };
+                    break;
+                case "w":
+                    weeks = number;
+                    break;
+                case "d":
+                    span = span with { Days = number };
+                    break;
+                case "h":
+                    span = span with { Hours = number };
+                    break;
+                default:
+                    return false;
             }
-
-            rest = rest[(digits + 1)..];
         }
 
-        return true;
+        span = span with { Days = span.Days + (7 * weeks) };
+        return span.Days <= Greatest;
     }
 
     /// <summary>The time this long before another. A day that a month does not have runs over into the next month (31 March less a month is 3 March), as restic counts.</summary>
@@ -70,9 +86,12 @@ public readonly record struct KeepSpan(int Years, int Months, int Days, int Hour
     public override string ToString()
     {
         var text = new StringBuilder();
-        foreach (var (number, unit) in (ReadOnlySpan<(int, char)>)[(Years, 'y'), (Months, 'm'), (Days, 'd'), (Hours, 'h')])
+        foreach (
+            var (number, unit) in (ReadOnlySpan<(int, char)>)[(Years, 'y'), (Months, 'm'), (Days, 'd'), (Hours, 'h')]
+        )
         {
-            if (number != 0) text.Append(CultureInfo.InvariantCulture, $"{number}{unit}");
+            if (number != 0)
+                text.Append(CultureInfo.InvariantCulture, $"{number}{unit}");
         }
 
         return text.ToString();
