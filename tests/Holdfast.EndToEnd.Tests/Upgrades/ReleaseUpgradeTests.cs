@@ -27,7 +27,13 @@ public sealed class ReleaseUpgradeTests : IAsyncLifetime
         await Cluster.ApplyAsync(a, Declarations.Beating("beat", "10.77.0.181", 7181));
         await _lab.OnlineAsync("ledger");
         await _lab.OnlineAsync("beat");
-        var writer = _lab.Lab.Client.Start(["perl", "/opt/services/writer.pl", "10.77.0.180", "7180", "/opt/beats/acknowledged"]);
+        var writer = _lab.Lab.Client.Start([
+            "perl",
+            "/opt/services/writer.pl",
+            "10.77.0.180",
+            "7180",
+            "/opt/beats/acknowledged",
+        ]);
 
         foreach (var build in (int[])[2, 1, 2])
         {
@@ -36,9 +42,8 @@ public sealed class ReleaseUpgradeTests : IAsyncLifetime
             await WalkAsync(a, "cluster", "upgrade");
             var status = await Cluster.QueryAsync(a, "cluster", "upgrade", "--check");
             Assert.Equal(1, status.Number("format"));
-            Assert.All(
-                status.GetProperty("nodes").EnumerateArray(),
-                node => Assert.Equal(build == 1, node.Text("agent").EndsWith("+fe3fad6b", StringComparison.Ordinal))
+            Assert.All(status.GetProperty("nodes").EnumerateArray(), node =>
+                Assert.Equal(build == 1, node.Text("agent").EndsWith("+fe3fad6b", StringComparison.Ordinal))
             );
         }
 
@@ -55,7 +60,9 @@ public sealed class ReleaseUpgradeTests : IAsyncLifetime
         foreach (var role in (string[])["ledger", "beat"])
         {
             var history = (await Cluster.QueryAsync(a, "role", "show", role)).GetProperty("history");
-            Assert.Empty(history.EnumerateArray().Select(entry => entry.Text("kind")).Except(["firstStart", "drain", "failback"]));
+            Assert.Empty(
+                history.EnumerateArray().Select(entry => entry.Text("kind")).Except(["firstStart", "drain", "failback"])
+            );
         }
     }
 
