@@ -6,7 +6,7 @@ namespace Holdfast.Agent.Tests.Rehearsals;
 /// <summary>With a real ext4 file system; needs root.</summary>
 public sealed class ReadOnlyViewTests
 {
-    [Fact]
+    [RootFact]
     public async Task What_its_owner_holds_still_is_read_through_it_and_does_not_change_by_a_bit()
     {
         await using var disk = await DiskImage.CreateAsync();

@@ -11,7 +11,7 @@ public sealed class AddressTests
 {
     private static readonly TimeSpan Generous = TimeSpan.FromSeconds(3);
 
-    [Theory]
+    [RootTheory]
     [InlineData("10.77.0.2/24")]
     [InlineData("fd77::2/64")]
     public async Task An_address_that_another_machine_has_is_found_with_its_hardware_address(string address)
@@ -25,7 +25,7 @@ public sealed class AddressTests
         Assert.Equal(string.Join(':', there.HardwareAddress.Select(part => part.ToString("x2", null))), holder);
     }
 
-    [Theory]
+    [RootTheory]
     [InlineData("10.77.0.9/24")]
     [InlineData("fd77::9/64")]
     [InlineData("10.77.0.1/24")] // Our own: nobody else's.
@@ -42,7 +42,7 @@ public sealed class AddressTests
         Assert.InRange(Stopwatch.GetElapsedTime(started), listen * 0.9, TimeSpan.FromSeconds(10));
     }
 
-    [Fact]
+    [RootFact]
     public async Task A_probe_changes_nobodys_cache()
     {
         await using var network = await NetworkPair.CreateAsync();
@@ -53,7 +53,7 @@ public sealed class AddressTests
         Assert.Equal("", (await DiskImage.RequireAsync("ip", "-n", network.There, "neigh", "show", "10.77.0.1")).Trim());
     }
 
-    [Theory]
+    [RootTheory]
     [InlineData("10.77.0.100/24", "", "cable0")]
     [InlineData("fd77::100/64", "", "cable0")]
     [InlineData("10.78.0.100/24", "", null)]
@@ -70,7 +70,7 @@ public sealed class AddressTests
         if (nic is not null) Assert.True(nic.IsUp);
     }
 
-    [Fact]
+    [RootFact]
     public async Task An_interface_without_its_cable_is_down()
     {
         await using var network = await NetworkPair.CreateAsync();
@@ -81,7 +81,7 @@ public sealed class AddressTests
         Assert.False(nic.IsUp);
     }
 
-    [Fact]
+    [RootFact]
     public async Task An_address_is_added_by_the_leash_on_the_interface_found_and_checked_where_it_is()
     {
         await using var network = await NetworkPair.CreateAsync();
@@ -100,7 +100,7 @@ public sealed class AddressTests
         Assert.Equal("interface cable0 is down", await NetworkPair.InsideAsync(network.Here, () => resource.CheckAsync(CancellationToken.None)).Unwrap());
     }
 
-    [Fact]
+    [RootFact]
     public async Task A_stranger_with_the_address_is_found_before_the_declaration_is_accepted_but_our_own_owner_is_not_one()
     {
         await using var network = await NetworkPair.CreateAsync();
@@ -116,7 +116,7 @@ public sealed class AddressTests
         Assert.Contains("no interface of node a has an address in the subnet", Assert.Single(nowhere).Message, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [RootTheory]
     [InlineData("10.0.0.1", "is not an address with its prefix length")]
     [InlineData("10.1/24", "is not an address")]
     [InlineData("10.0.0.1/33", "is not an address")]
@@ -135,7 +135,7 @@ public sealed class AddressTests
         Assert.Contains(sentence, Assert.Single(result.Problems).Message, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [RootTheory]
     [InlineData("10.0.0.1/20", "10.0.15.200", true)]
     [InlineData("10.0.0.1/20", "10.0.16.1", false)]
     [InlineData("10.0.0.1/32", "10.0.0.1", true)]

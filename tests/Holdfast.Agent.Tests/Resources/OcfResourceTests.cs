@@ -99,11 +99,10 @@ public sealed class OcfResourceTests
     public void A_disk_that_an_agent_mounts_waits_for_an_operators_word_like_any_disk(string type, string more, bool needs) =>
         Assert.Equal(needs, TestRole.Of($"{{ type: ocf, agent: 'ocf:heartbeat:Filesystem', parameters: {{ directory: /srv/x, device: d, {type} }}{more} }}").NeedsConfirmedEnd);
 
-    [Fact]
+    [ResourceAgentsFact]
     public async Task Actions_run_in_order_with_what_the_leash_takes_back_listed_before_the_first()
     {
         await using var leash = new FakeLeash { OnRun = run => new RunResult(run.Command[^1] == "monitor" ? 7 : 0, false, "") };
-        if (!File.Exists(OcfAgent.TryParse("ocf:heartbeat:IPaddr2")!.Path)) return; // Its meta-data is the agent's own.
 
         await TestRole.Create(TestRole.Context(TestRole.Of(Address), leash)).OnlineAsync(CancellationToken.None);
 
@@ -113,22 +112,20 @@ public sealed class OcfResourceTests
         Assert.Equal([null, null, false], leash.Runs.Select(run => run.Tag?.Length == 0 ? true : run.Tag is null ? null : (bool?)false));
     }
 
-    [Fact]
+    [ResourceAgentsFact]
     public async Task What_runs_before_its_start_is_stopped_first()
     {
         await using var leash = new FakeLeash();
-        if (!File.Exists(OcfAgent.TryParse("ocf:heartbeat:IPaddr2")!.Path)) return;
 
         await TestRole.Create(TestRole.Context(TestRole.Of(Address), leash)).OnlineAsync(CancellationToken.None);
 
         Assert.Equal(["validate-all", "monitor", "stop", "start"], leash.Runs.Select(run => run.Command[^1]));
     }
 
-    [Fact]
+    [ResourceAgentsFact]
     public async Task A_failed_start_says_what_the_agent_said_and_leaves_nothing()
     {
         await using var leash = new FakeLeash { OnRun = run => run.Command[^1] switch { "monitor" => new(7, false, ""), "start" => new(6, false, "noise\nocf-exit-reason:No interface for it\nmore"), _ => new(0, false, "") } };
-        if (!File.Exists(OcfAgent.TryParse("ocf:heartbeat:IPaddr2")!.Path)) return;
 
         var failure = await Assert.ThrowsAsync<HoldfastException>(() => TestRole.Create(TestRole.Context(TestRole.Of(Address), leash)).OnlineAsync(CancellationToken.None));
 

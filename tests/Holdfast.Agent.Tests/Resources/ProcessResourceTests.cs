@@ -90,7 +90,7 @@ public sealed class ProcessResourceTests
         Assert.Contains(sentence, problem.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [RootFact]
     public async Task What_could_run_on_a_node_is_accepted()
     {
         Assert.Empty(await TestRole.CheckOnNodeAsync(TestRole.Of("{ type: process, command: sleep 1, directory: / }")));
