@@ -10,7 +10,7 @@ namespace Holdfast.Agent.Tests.Resources;
 /// <summary>With real ext4 file systems on loop devices; needs root.</summary>
 public sealed class DiskResourceTests
 {
-    [Fact]
+    [RootFact]
     public async Task A_disk_is_claimed_mounted_unmounted_and_released()
     {
         await using var disk = await DiskImage.CreateAsync();
@@ -33,7 +33,7 @@ public sealed class DiskResourceTests
         Assert.Equal("clean", await FileSystemStateAsync(disk));
     }
 
-    [Fact]
+    [RootFact]
     public async Task A_node_that_wakes_up_late_leaves_a_disk_alone_that_has_a_newer_claim()
     {
         await using var disk = await DiskImage.CreateAsync();
@@ -51,7 +51,7 @@ public sealed class DiskResourceTests
         Assert.Equal(("a", 9), (Claim(disk).Node, Claim(disk).Epoch.Number));
     }
 
-    [Fact]
+    [RootFact]
     public async Task The_hint_of_a_stale_claim_clears_it()
     {
         await using var disk = await DiskImage.CreateAsync();
@@ -66,7 +66,7 @@ public sealed class DiskResourceTests
         Assert.Equal(1, Claim(disk).Epoch.Number);
     }
 
-    [Fact]
+    [RootFact]
     public async Task A_disk_that_another_node_has_mounted_is_refused_by_its_host_and_folder()
     {
         await using var disk = await DiskImage.CreateAsync();
@@ -80,7 +80,7 @@ public sealed class DiskResourceTests
         Assert.All(disk.ReadClaimArea(), part => Assert.Equal(0, part)); // Not even claimed.
     }
 
-    [Fact]
+    [RootFact]
     public async Task A_disk_mounted_by_hand_is_refused_and_found_by_peers()
     {
         await using var disk = await DiskImage.CreateAsync();
@@ -96,7 +96,7 @@ public sealed class DiskResourceTests
         Assert.Equal(disk.Target, MountTable.WhereIsMounted(DiskHeader.Read(disk.Device).Uuid));
     }
 
-    [Fact]
+    [RootFact]
     public async Task A_boot_loader_is_never_written_over()
     {
         await using var disk = await DiskImage.CreateAsync();
@@ -109,7 +109,7 @@ public sealed class DiskResourceTests
         Assert.Contains(leash.Held, unit => unit.Kind == UnitKind.Mount);
     }
 
-    [Fact]
+    [RootFact]
     public async Task A_torn_claim_is_no_claim()
     {
         await using var disk = await DiskImage.CreateAsync();
@@ -123,7 +123,7 @@ public sealed class DiskResourceTests
         Assert.Equal(3, Claim(disk).Epoch.Number);
     }
 
-    [Theory]
+    [RootTheory]
     [InlineData("when-dirty", false, 0)]
     [InlineData("when-dirty", true, 1)]
     [InlineData("always", false, 1)]
@@ -140,7 +140,7 @@ public sealed class DiskResourceTests
         Assert.Equal(isDamaged && when == "never", DiskHeader.Read(disk.Device).HasErrors);
     }
 
-    [Fact]
+    [RootFact]
     public async Task An_image_gets_a_loop_device_that_goes_away_with_the_mount()
     {
         await using var disk = await DiskImage.CreateAsync(asLoopDevice: false);
@@ -156,7 +156,7 @@ public sealed class DiskResourceTests
         Assert.Equal(ClaimState.Released, Claim(disk).State);
     }
 
-    [Fact]
+    [RootFact]
     public async Task A_disk_is_found_by_its_uuid_and_adopted_after_an_agent_restart()
     {
         await using var disk = await DiskImage.CreateAsync();
@@ -172,7 +172,20 @@ public sealed class DiskResourceTests
         Assert.Equal(disk.Device, BlockDevices.PathOf(MountTable.At(disk.Target)!.DeviceNumber));
     }
 
-    [Fact]
+    [RootFact]
+    public async Task A_uuid_is_not_looked_up_in_the_cache_of_blkid()
+    {
+        await using var disk = await DiskImage.CreateAsync();
+        var (old, current) = (DiskHeader.Read(disk.Device).Uuid, Guid.NewGuid().ToString());
+        await DiskImage.RequireAsync("blkid", disk.Device);
+        await DiskImage.RequireAsync("tune2fs", "-U", current, disk.Image); // As another node would: this one's device node stays untouched.
+        await DiskImage.RequireAsync("blockdev", "--flushbufs", disk.Device);
+
+        Assert.Null(await BlockDevices.FindAsync($"UUID={old}", CancellationToken.None));
+        Assert.Equal(disk.Device, await BlockDevices.FindAsync($"UUID={current}", CancellationToken.None));
+    }
+
+    [RootFact]
     public async Task A_file_system_that_the_kernel_made_read_only_is_reported()
     {
         await using var disk = await DiskImage.CreateAsync();
@@ -185,7 +198,7 @@ public sealed class DiskResourceTests
         Assert.Contains("read-only", await resource.CheckAsync(CancellationToken.None), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [RootFact]
     public async Task A_leash_that_refuses_stops_everything_before_the_disk_is_touched()
     {
         await using var disk = await DiskImage.CreateAsync();
@@ -197,7 +210,7 @@ public sealed class DiskResourceTests
         Assert.Null(MountTable.At(disk.Target));
     }
 
-    [Fact]
+    [RootFact]
     public async Task A_device_without_a_file_system_is_found_before_it_is_accepted()
     {
         await using var disk = await DiskImage.CreateAsync();
@@ -208,7 +221,7 @@ public sealed class DiskResourceTests
         Assert.Contains("no device", Assert.Single(await TestRole.CheckOnNodeAsync(TestRole.Of("{ type: disk, device: UUID=1-2-3, target: /srv/none }"))).Message, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [RootTheory]
     [InlineData("ext4")]
     [InlineData("ext3")]
     [InlineData("ext2")]
