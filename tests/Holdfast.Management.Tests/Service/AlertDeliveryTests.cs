@@ -22,6 +22,7 @@ public sealed class AlertDeliveryTests(DevService dev) : IAsyncLifetime
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         _receiver = builder.Build();
         _receiver.MapPost("/hook", ReceiveAsync);
+        _receiver.MapPost("/gone", () => Results.StatusCode(StatusCodes.Status410Gone));
         await _receiver.StartAsync();
         await DeleteChannelsAsync();
     }
@@ -71,7 +72,7 @@ public sealed class AlertDeliveryTests(DevService dev) : IAsyncLifetime
     [Fact]
     public async Task A_notification_that_its_receiver_rejects_is_counted_as_dropped()
     {
-        await SaveAsync("ops", "/wrong");
+        await SaveAsync("ops", "/gone");
         await SaveAsync("pager", "/wrong");
         var before = await DroppedAsync();
 
