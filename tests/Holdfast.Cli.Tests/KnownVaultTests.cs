@@ -1,7 +1,7 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Consoles;
-using Holdfast.Management.Api;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Cli.Tests;
 

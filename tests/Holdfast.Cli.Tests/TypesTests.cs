@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Holdfast.Agent.Resources;
+using Holdfast.Configuration;
 
 namespace Holdfast.Cli.Tests;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Http;
 
 namespace Holdfast.Agent.Access;
 
@@ -8,4 +9,8 @@ namespace Holdfast.Agent.Access;
 /// <param name="From">Where from: a socket of which node, or an address.</param>
 /// <param name="Level">What they may do.</param>
 /// <param name="Subjects">What could be granted something.</param>
-internal sealed record Caller(string Who, string From, AccessLevel Level, ImmutableArray<string> Subjects);
+internal sealed record Caller(string Who, string From, AccessLevel Level, ImmutableArray<string> Subjects)
+{
+    /// <summary>Reads a <see cref="CallerText"/>; null when it is invalid.</summary>
+    public static Caller? Parse(string text) => CallerText.Parse(text) is var (level, address, name) ? new Caller(name, address, level, []) : null;
+}

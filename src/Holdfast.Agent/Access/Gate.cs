@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Hosting;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Contracts.Http;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -94,7 +94,7 @@ internal sealed class Gate(AgentHost host, TimeProvider time)
     {
         if (http.Request.Headers[CallerText.Header] is not [{ } text]) return null;
         // What cannot be read may do nothing: to take it for root would be the worst answer.
-        return CallerText.Read(text) ?? new Caller("an unknown user", "the management service", AccessLevel.None, []);
+        return Caller.Parse(text) ?? new Caller("an unknown user", "the management service", AccessLevel.None, []);
     }
 
     private async Task PassAsync(HttpContext http, RequestDelegate next, Caller caller)

@@ -2,9 +2,10 @@ using Holdfast.Agent.Access;
 using Holdfast.Agent.Hosting;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
-using static Holdfast.Agent.Api.NodeApi;
+using static Holdfast.Contracts.Http.NodeApi;
 
 namespace Holdfast.Agent.Api;
 

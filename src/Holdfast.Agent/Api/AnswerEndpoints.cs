@@ -1,14 +1,14 @@
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Rehearsals;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
+using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using static Holdfast.Agent.Api.NodeApi;
+using static Holdfast.Contracts.Http.NodeApi;
 
 namespace Holdfast.Agent.Api;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Operations;
@@ -9,11 +8,13 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store.Backup;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using static Holdfast.Agent.Api.NodeApi;
+using static Holdfast.Contracts.Http.NodeApi;
 
 namespace Holdfast.Agent.Api;
 

@@ -1,14 +1,14 @@
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Jobs;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using static Holdfast.Agent.Api.NodeApi;
+using static Holdfast.Contracts.Http.NodeApi;
 
 namespace Holdfast.Agent.Api;
 

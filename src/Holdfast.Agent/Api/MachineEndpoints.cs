@@ -1,8 +1,9 @@
 using Holdfast.Agent.Hosting;
+using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using static Holdfast.Agent.Api.NodeApi;
+using static Holdfast.Contracts.Http.NodeApi;
 
 namespace Holdfast.Agent.Api;
 

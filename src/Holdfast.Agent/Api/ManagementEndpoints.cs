@@ -8,12 +8,14 @@ using Holdfast.Agent.Volumes;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using static Holdfast.Agent.Api.NodeApi;
+using static Holdfast.Contracts.Http.NodeApi;
 
 namespace Holdfast.Agent.Api;
 
@@ -103,7 +105,7 @@ internal sealed class ManagementEndpoints(AgentHost host, AgentOptions options, 
 
     private Forwarder Forwarder() => _forwarder ??= new Forwarder(Runtime, options);
 
-    private ManagementPlace Place() => ManagementRole.Where(Runtime.Feed.Current?.View, Runtime.Node);
+    private ManagementPlace Place() => ManagementPlacement.Where(Runtime.Feed.Current?.View, Runtime.Node);
 
     private async Task<IReadOnlyList<DocumentInfo>> ListAsync(CancellationToken cancellationToken) =>
     [

@@ -1,3 +1,5 @@
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
-using Holdfast.Agent.Resources;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Api;
 

@@ -5,10 +5,11 @@ using Holdfast.Agent.Resources.Addresses;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using static Holdfast.Agent.Api.NodeApi;
+using static Holdfast.Contracts.Http.NodeApi;
 
 namespace Holdfast.Agent.Api;
 

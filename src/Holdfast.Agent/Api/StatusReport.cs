@@ -1,4 +1,3 @@
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Volumes;
 using Holdfast.Cluster;
@@ -8,6 +7,8 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Api;
 

@@ -1,14 +1,13 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Doors;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Resources.Management;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Settings;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Backup;
 using Holdfast.Store.Registry;

@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Calendars;
+using Holdfast.Configuration;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Agent.Declarations;

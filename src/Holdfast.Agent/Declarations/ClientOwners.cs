@@ -1,8 +1,8 @@
 using Holdfast.Agent.Jobs;
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Declarations;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Jobs;
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Configuration.Jobs;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Agent.Declarations;
@@ -103,7 +103,7 @@ public static class DeclarationReader
         reading.Give(path, body);
         if (!EntityName.IsValid(name))
         {
-            reading.Report(path, InvalidName("role", name), null);
+            reading.Report(path, DeclarationErrors.InvalidName("role", name), null);
             return;
         }
 
@@ -146,7 +146,7 @@ public static class DeclarationReader
         foreach (var (text, node) in fields.TakeList(key))
         {
             if (EntityName.IsValid(NodeName.Normalize(text))) names.Add(new NodeName(text));
-            else reading.Report(fields.PathOf(key), InvalidName("node", text), node);
+            else reading.Report(fields.PathOf(key), DeclarationErrors.InvalidName("node", text), node);
         }
 
         return names.DrainToImmutable();
@@ -180,7 +180,7 @@ public static class DeclarationReader
         foreach (var (name, body) in declared)
         {
             var path = entries.PathOf(name);
-            if (!EntityName.IsValid(name)) reading.Report(path, InvalidName("resource", name), null);
+            if (!EntityName.IsValid(name)) reading.Report(path, DeclarationErrors.InvalidName("resource", name), null);
             else if (YamlFields.Of(body, path, reading) is { } fields) resources.Add(ResourceReader.Read(new ResourceName(name), fields, reading));
         }
 
@@ -193,6 +193,4 @@ public static class DeclarationReader
         "offline" => (DesiredState.Offline, null),
         _ => (default, $"is '{text}'; it must be online or offline."),
     };
-
-    internal static string InvalidName(string kind, string name) => $"'{name}' is not a valid {kind} name; use 1 to 63 of a-z, 0-9 and '-', starting and ending with a letter or digit.";
 }

@@ -1,3 +1,4 @@
+using Holdfast.Configuration;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Agent.Declarations;

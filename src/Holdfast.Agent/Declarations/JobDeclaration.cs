@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Agent.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Agent.Declarations;
@@ -31,7 +32,7 @@ internal static class JobDeclaration
         var name = fields.TakeText("name");
         if (name is null || !EntityName.IsValid(name))
         {
-            reading.Report("name", name is not null ? DeclarationReader.InvalidName("job", name) : "is missing; a job needs a name.", root);
+            reading.Report("name", name is not null ? DeclarationErrors.InvalidName("job", name) : "is missing; a job needs a name.", root);
             return null;
         }
 
@@ -52,7 +53,7 @@ internal static class JobDeclaration
         foreach (var (key, node) in JobAliases.TakeProperties(fields, reading))
         {
             reading.Give($"{inner}.{key}", node); // So that what the resource type says of a property is told of this line.
-            if (ResourceReader.ReadProperty(node, key, reading) is { } value) properties[key] = value;
+            if (ResourceProperties.Read(node, key, reading) is { } value) properties[key] = value;
         }
 
         return role with { Resources = [resource with { Properties = properties.ToImmutable() }] };
@@ -75,7 +76,7 @@ internal static class JobDeclaration
                 if (!preferred.IsEmpty || !required.IsEmpty) reading.Report("placement", "cannot combine 'with' with 'preferred' or 'required'; the job runs on the node that owns the role.", map);
                 var other = with.Split('/')[0];
                 if (EntityName.IsValid(other)) return role with { Affinity = [new Affinity(new RoleName(other))] };
-                reading.Report("placement.with", DeclarationReader.InvalidName("role", other), map);
+                reading.Report("placement.with", DeclarationErrors.InvalidName("role", other), map);
                 return role;
             case { } wrong:
                 reading.Report("placement", "must be any, { preferred: [NODE, …] }, { required: [NODE, …] } or { with: ROLE }.", wrong);

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Naming;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Declarations;
 

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Agent.Declarations;
@@ -8,9 +10,6 @@ namespace Holdfast.Agent.Declarations;
 /// <summary>Reads one resource. Every key that is not common to all resources is a property, for its type to judge.</summary>
 internal static class ResourceReader
 {
-    /// <summary>How a property is written that is called <c>type</c> like what stands before it: a job's, of its backups.</summary>
-    internal const string OwnType = "own-type";
-
     public static ResourceSpec Read(ResourceName name, YamlFields fields, YamlReading reading)
     {
         var type = fields.TakeText("type");
@@ -30,10 +29,10 @@ internal static class ResourceReader
         };
 
         var properties = ImmutableSortedDictionary.CreateBuilder<string, PropertyValue>(StringComparer.Ordinal);
-        var rest = type == Jobs.JobResourceType.TypeName ? JobAliases.TakeProperties(fields, reading) : fields.TakeRest();
+        var rest = type == JobRoles.ResourceType ? JobAliases.TakeProperties(fields, reading) : fields.TakeRest();
         foreach (var (key, node) in rest)
         {
-            if (ReadProperty(node, fields.PathOf(key), reading) is { } value) properties[key == OwnType ? "type" : key] = value;
+            if (ResourceProperties.Read(node, fields.PathOf(key), reading) is { } value) properties[key == ResourceProperties.OwnType ? "type" : key] = value;
         }
 
         return resource with { Properties = properties.ToImmutable() };
@@ -45,24 +44,10 @@ internal static class ResourceReader
         foreach (var (text, node) in fields.TakeList("depends-on"))
         {
             if (EntityName.IsValid(text)) names.Add(new ResourceName(text));
-            else reading.Report(fields.PathOf("depends-on"), DeclarationReader.InvalidName("resource", text), node);
+            else reading.Report(fields.PathOf("depends-on"), DeclarationErrors.InvalidName("resource", text), node);
         }
 
         return names.DrainToImmutable();
-    }
-
-    internal static PropertyValue? ReadProperty(YamlNode node, string path, YamlReading reading)
-    {
-        switch (node)
-        {
-            case YamlSequenceNode:
-                return PropertyValue.Of(reading.List(node, path).Select(item => item.Text));
-            case YamlMappingNode when YamlFields.Of(node, path, reading) is { } map:
-                return PropertyValue.Of(map.TakeRest()
-                    .Select(entry => KeyValuePair.Create(entry.Key, reading.Text(entry.Value, map.PathOf(entry.Key)) ?? "")));
-            default:
-                return reading.Text(node, path) is { } text ? PropertyValue.Of(text) : null;
-        }
     }
 
     private static ImmutableArray<ProbeSpec> ReadProbes(YamlFields fields, YamlReading reading)

@@ -4,6 +4,7 @@ using Holdfast.Agent.Resources.OpenCluster;
 using Holdfast.Agent.Resources.Shares;
 using Holdfast.Agent.Resources.Vaults;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Declarations;
 

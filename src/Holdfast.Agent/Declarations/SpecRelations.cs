@@ -1,6 +1,6 @@
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Declarations;
 

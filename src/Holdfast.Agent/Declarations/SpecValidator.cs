@@ -2,6 +2,7 @@ using Holdfast.Agent.Probes;
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Declarations;
 

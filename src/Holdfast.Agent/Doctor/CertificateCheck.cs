@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Trust;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Doctor;
 

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store.Etcd;
 
 namespace Holdfast.Agent.Doctor;

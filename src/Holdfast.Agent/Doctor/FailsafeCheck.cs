@@ -1,5 +1,5 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Leases;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Doctor;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Doctor;
 

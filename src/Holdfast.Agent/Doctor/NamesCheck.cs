@@ -1,7 +1,8 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Doctor;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Etcd;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Doctor;
 

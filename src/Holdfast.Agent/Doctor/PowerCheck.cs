@@ -1,8 +1,8 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Fencing;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Doctor;
 

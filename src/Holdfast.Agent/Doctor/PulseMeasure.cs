@@ -1,6 +1,7 @@
 using Holdfast.Agent.Api;
 using Holdfast.Agent.Peers;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Doctor;
 

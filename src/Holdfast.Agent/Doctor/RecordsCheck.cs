@@ -1,8 +1,8 @@
 using System.Text;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store.Backup;
 using Holdfast.Store.Registry;
 

@@ -1,7 +1,7 @@
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Doctor;

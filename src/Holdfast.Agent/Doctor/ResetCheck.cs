@@ -1,5 +1,5 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Events;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Doctor;

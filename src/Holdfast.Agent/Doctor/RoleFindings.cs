@@ -1,6 +1,7 @@
 using Holdfast.Agent.Api;
 using Holdfast.Agent.Hosting;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Doctor;
 

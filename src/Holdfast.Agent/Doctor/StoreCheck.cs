@@ -1,7 +1,7 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Hosting;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Planning;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store.Etcd;
 using Holdfast.Store.Postgres;
 

@@ -1,6 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Hosting;
 using Holdfast.Cluster.Leases;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using Holdfast.Agent.Hosting;
-using Holdfast.Agent.Tracing;
+using Holdfast.Contracts.Tracing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -67,7 +67,7 @@ internal sealed class Door(NodeRuntime runtime, AgentOptions options, Func<WebAp
     /// <summary>An address as people write it: a socket for both kinds has IPv4's inside of IPv6's.</summary>
     internal static string AddressOf(IPAddress? address) => (address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)?.ToString() ?? "unknown";
 
-    private ManagementPlace Where() => ManagementRole.Where(runtime.Feed.Current?.View, runtime.Node);
+    private ManagementPlace Where() => ManagementPlacement.Where(runtime.Feed.Current?.View, runtime.Node);
 
     private void Listen(KestrelServerOptions kestrel, IPEndPoint place)
     {

@@ -1,10 +1,11 @@
 using System.Net;
 using Holdfast.Agent.Access;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Peers;
-using Holdfast.Agent.Tracing;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Tracing;
 using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Agent.Doors;
@@ -18,12 +19,6 @@ internal sealed record Said(string Address, string? Caller, bool Secure = true);
 /// <summary>Passes a request on to the management service and its answer back, both as they come, without keeping either.</summary>
 internal sealed class Forwarder : IDisposable
 {
-    /// <summary>The address that a request came from; who it is from, if that is proven, is in <see cref="CallerText.Header"/>. From outside nobody can say either.</summary>
-    public const string AddressHeader = "Holdfast-Address";
-
-    /// <summary>Whether it came over TLS: https or http.</summary>
-    public const string SchemeHeader = "Holdfast-Scheme";
-
     /// <summary>The path between nodes.</summary>
     public const string PeerPrefix = "/v1/peer/management";
 
@@ -84,8 +79,8 @@ internal sealed class Forwarder : IDisposable
         if (said?.Caller is { } caller) request.Headers.TryAddWithoutValidation(CallerText.Header, caller);
         if (said is not null)
         {
-            request.Headers.TryAddWithoutValidation(AddressHeader, said.Address);
-            request.Headers.TryAddWithoutValidation(SchemeHeader, said.Secure ? "https" : "http");
+            request.Headers.TryAddWithoutValidation(ManagementRole.AddressHeader, said.Address);
+            request.Headers.TryAddWithoutValidation(ManagementRole.SchemeHeader, said.Secure ? "https" : "http");
         }
 
         HttpResponseMessage answer;
@@ -123,7 +118,7 @@ internal sealed class Forwarder : IDisposable
         }
     }
 
-    private static bool IsOurs(string header) => header.Equals(CallerText.Header, StringComparison.OrdinalIgnoreCase) || header.Equals(AddressHeader, StringComparison.OrdinalIgnoreCase) || header.Equals(SchemeHeader, StringComparison.OrdinalIgnoreCase);
+    private static bool IsOurs(string header) => header.Equals(CallerText.Header, StringComparison.OrdinalIgnoreCase) || header.Equals(ManagementRole.AddressHeader, StringComparison.OrdinalIgnoreCase) || header.Equals(ManagementRole.SchemeHeader, StringComparison.OrdinalIgnoreCase);
 
     // Whoever opens the console at that moment is looking at a page that tries again by itself.
     private static Task PageAsync(HttpContext http, string reason)

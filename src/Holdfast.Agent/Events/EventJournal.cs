@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
+using Holdfast.Contracts.Nodes;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Agent.Events;

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Fencing;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Events;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Operations;
@@ -7,6 +6,7 @@ using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.OpenCluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Jobs;
+using Holdfast.Configuration.Jobs;
 
 namespace Holdfast.Agent.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Holdfast.Agent.Tracing;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Tracing;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Jobs;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Events;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store.Registry;
 

@@ -1,5 +1,5 @@
-using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Naming;
+using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Agent.Jobs;
 

@@ -1,14 +1,14 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Jobs.Protocol;
-using Holdfast.Agent.Logins;
-using Holdfast.Agent.Resources;
-using Holdfast.Agent.Tracing;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Tracing;
 
 namespace Holdfast.Agent.Jobs;
 

@@ -1,19 +1,20 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Leases;
-using Holdfast.Agent.Logins;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Processes;
-using Holdfast.Agent.Tracing;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Accounts;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 

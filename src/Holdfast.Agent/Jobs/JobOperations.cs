@@ -1,15 +1,15 @@
 using Holdfast.Agent.Api;
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
-using Holdfast.Agent.Jobs.Protocol;
-using Holdfast.Agent.Resources;
-using Holdfast.Agent.Tracing;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Tracing;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 

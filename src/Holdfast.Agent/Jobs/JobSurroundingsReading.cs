@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Jobs;
 

@@ -1,9 +1,9 @@
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Logins;
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Jobs;
 

@@ -1,4 +1,3 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
 using Holdfast.Cluster;
@@ -6,6 +5,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 

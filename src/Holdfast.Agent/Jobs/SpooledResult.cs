@@ -1,6 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Jobs;
 

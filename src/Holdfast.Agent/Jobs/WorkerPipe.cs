@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
-using Holdfast.Agent.Resources.Processes;
+using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Agent.Jobs;
 

@@ -2,10 +2,12 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using Holdfast.Agent.Jobs.Protocol;
-using Holdfast.Agent.Tracing;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Tracing;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Accounts;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 
@@ -49,7 +51,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
     public Task<WorkerEnd> Completion { get; private set; } = Task.FromException<WorkerEnd>(new InvalidOperationException("The worker was not started."));
 
     /// <summary>Starts the worker.</summary>
-    public async Task StartAsync(WorkerAssignment assignment, StartRequest request, Resources.Processes.Account account, CancellationToken abandoned)
+    public async Task StartAsync(WorkerAssignment assignment, StartRequest request, Account account, CancellationToken abandoned)
     {
         var told = JsonSerializer.SerializeToUtf8Bytes(assignment, WorkerJson.Default.WorkerAssignment);
         if (told.Length >= WorkerPipe.Capacity) throw Resources.ResourceFailure.Of("job-too-large", $"The worker configuration for job {job} is too large: {told.Length} bytes.", $"Shorten the job's lists; the limit is {WorkerPipe.Capacity} bytes.");

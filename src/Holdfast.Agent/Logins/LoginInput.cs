@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Logins;
 

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 

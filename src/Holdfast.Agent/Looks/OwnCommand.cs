@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Logins;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Looks;
 

@@ -11,6 +11,7 @@ using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Etcd;
 using Holdfast.Store.Registry;

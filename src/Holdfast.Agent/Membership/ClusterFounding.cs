@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Doors;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
@@ -12,6 +11,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Settings;
 using Holdfast.Cluster.Upgrades;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store;
 using Holdfast.Store.Embedded;
@@ -36,7 +36,7 @@ internal sealed class ClusterFounding(AgentOptions options, ILeash leash, EventJ
         if (profile.BrokenRules() is [var broken, ..]) throw new HoldfastException(ErrorKind.Invalid, "profile.impossible", broken, "Choose another profile.");
         if (!request.SingleNode) LocalAddress.Require(request.Address);
         if (request is { Management: true, ManagementAddress: { } virtualAddress }) ManagementAddress.Require(virtualAddress);
-        StoreWrite[] first = request.Management ? [new(RegistryKeys.Role(ManagementRole.Name), RegistryJson.Encode(ManagementRole.Declared(request.ManagementAddress), RegistryJson.Default.RoleSpec))] : [];
+        StoreWrite[] first = request.Management ? [new(RegistryKeys.Role(ManagementRole.Name), RegistryJson.Encode(ManagementPlacement.Declared(request.ManagementAddress), RegistryJson.Default.RoleSpec))] : [];
 
         var database = request.Store is null ? null : PostgresAddress.Parse(request.Store);
         if (database is not null && request.SingleNode) throw new HoldfastException(ErrorKind.Invalid, "store.two", "--single-node and --store cannot be used together.", "Remove one of them.");

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Planning;
 using Holdfast.Cluster;
@@ -12,6 +11,7 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
 using Holdfast.Cluster.Upgrades;
+using Holdfast.Configuration;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 using Holdfast.Store.State;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Peers;
@@ -14,6 +13,9 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Upgrades;
+using Holdfast.Configuration;
+using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using YamlDotNet.RepresentationModel;
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Fencing;
 using Holdfast.Agent.Trust;
@@ -12,6 +11,8 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Upgrades;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 

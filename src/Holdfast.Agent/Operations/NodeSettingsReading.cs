@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Operations;
 

@@ -1,5 +1,5 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Planning;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Operations;
 

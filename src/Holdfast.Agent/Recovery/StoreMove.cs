@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Membership;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Settings;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store;
 using Holdfast.Store.Postgres;

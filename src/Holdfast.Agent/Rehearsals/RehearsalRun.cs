@@ -1,13 +1,14 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Probes;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Agent.Rehearsals;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Holdfast.Agent.Api;
+using Holdfast.Cluster.Json;
 using Holdfast.Cluster.Roles;
-using Holdfast.Store.Registry;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Rehearsals;
 

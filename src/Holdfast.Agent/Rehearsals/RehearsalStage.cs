@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Holdfast.Agent.Api;
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
@@ -9,6 +8,8 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Rehearsals;

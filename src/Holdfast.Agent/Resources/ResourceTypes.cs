@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Resources.Addresses;
 using Holdfast.Agent.Resources.Disks;
@@ -13,6 +12,7 @@ using Holdfast.Agent.Resources.Services;
 using Holdfast.Agent.Resources.Shares;
 using Holdfast.Agent.Resources.Vaults;
 using Holdfast.Cluster;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Resources;
 

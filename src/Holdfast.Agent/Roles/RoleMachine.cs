@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;

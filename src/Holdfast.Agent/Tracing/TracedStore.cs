@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Holdfast.Contracts.Tracing;
 using Holdfast.Store;
 
 namespace Holdfast.Agent.Tracing;

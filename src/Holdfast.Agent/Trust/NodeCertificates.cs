@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Trust;
 

@@ -1,11 +1,11 @@
 using System.Security.Cryptography.X509Certificates;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Trust;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 

@@ -7,6 +7,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Upgrades;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Upgrades;
 

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Volumes;
 

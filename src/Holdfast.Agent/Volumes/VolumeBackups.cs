@@ -1,9 +1,10 @@
 using Holdfast.Agent.Jobs;
-using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
+using Holdfast.Configuration;
+using Holdfast.Configuration.Jobs;
 
 namespace Holdfast.Agent.Volumes;
 

@@ -1,3 +1,5 @@
+using Holdfast.Contracts.Alerts;
+
 namespace Holdfast.Management.Alerts;
 
 /// <summary>One message to one channel, from when it was decided until it was sent. Kept in the state, so that a new owner sends what the old one did not.</summary>

@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
-using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Alerts;
 
@@ -17,10 +19,10 @@ internal sealed class AlertDesk(Documents documents, ClusterFollower follower, T
     private const string MutesDocument = "alert-mutes";
 
     /// <summary>A rule as people read it, with its revision.</summary>
-    public static AlertRule Numbered(AlertRule rule) => rule with { Revision = Revisions.Of(rule, AlertJson.Default.AlertRule) };
+    public static AlertRule Numbered(AlertRule rule) => rule with { Revision = Revisions.Of(rule, AlertApiJson.Default.AlertRule) };
 
     /// <inheritdoc cref="Numbered(AlertRule)"/>
-    public static AlertChannel Numbered(AlertChannel channel) => channel with { Revision = Revisions.Of(channel, AlertJson.Default.AlertChannel) };
+    public static AlertChannel Numbered(AlertChannel channel) => channel with { Revision = Revisions.Of(channel, AlertApiJson.Default.AlertChannel) };
 
     /// <summary>Gets the rules: those that come with the product, each as somebody changed it, and those that somebody added.</summary>
     public ImmutableArray<AlertRule> Rules
@@ -50,7 +52,7 @@ internal sealed class AlertDesk(Documents documents, ClusterFollower follower, T
         var next = rule with { Revision = null, DeliversTo = null, Problem = null };
         return ChangeRulesAsync(rules =>
         {
-            Revisions.Require(rule.Revision, rules.Concat(DefaultAlertRules.All).FirstOrDefault(other => other.Name == name), next, AlertJson.Default.AlertRule, "alert-rule.changed", $"alert rule {name}");
+            Revisions.Require(rule.Revision, rules.Concat(DefaultAlertRules.All).FirstOrDefault(other => other.Name == name), next, AlertApiJson.Default.AlertRule, "alert-rule.changed", $"alert rule {name}");
             return [.. rules.Where(other => other.Name != name), next];
         }, by.Did($"set alert rule {name}"), cancellationToken);
     }
@@ -71,7 +73,7 @@ internal sealed class AlertDesk(Documents documents, ClusterFollower follower, T
         var next = channel with { Revision = null, IsDefault = null, Problem = null };
         return ChangeChannelsAsync(channels =>
         {
-            Revisions.Require(channel.Revision, channels.FirstOrDefault(other => other.Name == name), next, AlertJson.Default.AlertChannel, "channel.changed", $"channel {name}");
+            Revisions.Require(channel.Revision, channels.FirstOrDefault(other => other.Name == name), next, AlertApiJson.Default.AlertChannel, "channel.changed", $"channel {name}");
             // An edited channel keeps its position, because the first one is the default.
             return channels.Any(other => other.Name == name)
                 ? [.. channels.Select(other => other.Name == name ? next : other)]

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
+using Holdfast.Contracts.Alerts;
 using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Alerts;

@@ -1,10 +1,10 @@
-using System.Collections.Immutable;
 using System.Text.Json.Serialization;
-using Holdfast.Agent.Api;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Alerts;
 
 namespace Holdfast.Management.Alerts;
 
-/// <summary>Alerts, their rules, channels and state as JSON: in the cluster's store, in the API and on webhooks.</summary>
+/// <summary>Alerts, their rules, channels and state as JSON: in the cluster's store and on webhooks.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, RespectNullableAnnotations = true,
     Converters = [typeof(CamelCaseEnum<AlertSeverity>), typeof(CamelCaseEnum<AlertTrigger>), typeof(CamelCaseEnum<AlertStatus>), typeof(CamelCaseEnum<MailSecurity>)])]
@@ -13,12 +13,6 @@ namespace Holdfast.Management.Alerts;
 [JsonSerializable(typeof(AlertChannels))]
 [JsonSerializable(typeof(AlertMutes))]
 [JsonSerializable(typeof(Alert))]
-[JsonSerializable(typeof(AlertRule))]
-[JsonSerializable(typeof(ImmutableArray<AlertRule>))]
-[JsonSerializable(typeof(AlertChannel))]
-[JsonSerializable(typeof(ImmutableArray<AlertChannel>))]
-[JsonSerializable(typeof(AlertMute))]
-[JsonSerializable(typeof(ImmutableArray<AlertMute>))]
 [JsonSerializable(typeof(AlertMessage))]
 [JsonSerializable(typeof(WebhookBody))]
 public sealed partial class AlertJson : JsonSerializerContext;

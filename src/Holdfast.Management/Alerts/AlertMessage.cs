@@ -1,3 +1,5 @@
+using Holdfast.Contracts.Alerts;
+
 namespace Holdfast.Management.Alerts;
 
 /// <summary>What a channel is told, as it was when it was decided.</summary>

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster;
+using Holdfast.Contracts.History;
 using Holdfast.Management.Link;
 using Holdfast.Management.Repository;
-using Holdfast.Management.Repository.Rows;
 
 namespace Holdfast.Management.Alerts;
 

@@ -1,3 +1,5 @@
+using Holdfast.Contracts.Alerts;
+
 namespace Holdfast.Management.Alerts;
 
 /// <summary>Whether a rule's threshold is reached.</summary>

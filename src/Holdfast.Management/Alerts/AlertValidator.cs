@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Net.Mail;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Naming;
-using Holdfast.Management.Policies;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Alerts;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts.Sources;
 using Holdfast.Management.Compliance;
 using Holdfast.Management.Hosting;

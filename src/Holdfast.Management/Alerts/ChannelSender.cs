@@ -1,3 +1,5 @@
+using Holdfast.Contracts.Alerts;
+
 namespace Holdfast.Management.Alerts;
 
 /// <summary>Sends each message the way its channel says.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Contracts.Alerts;
 
 namespace Holdfast.Management.Alerts;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Contracts.Alerts;
 
 namespace Holdfast.Management.Alerts;
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Holdfast.Contracts.Alerts;
 using MailKit;
 using MailKit.Net.Smtp;
 using MailKit.Security;

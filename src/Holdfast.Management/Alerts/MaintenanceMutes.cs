@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Alerts;
 

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using Holdfast.Agent.Resources.Processes;
+using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Management.Alerts;
 

@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
-using System.Text.Json.Serialization;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.History;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Queries;
-using Holdfast.Management.Repository.Rows;
 using static Holdfast.Management.Api.Answering;
 using static Holdfast.Management.Api.ListQueries;
 
@@ -17,17 +19,17 @@ internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, Repos
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Get("/alerts", AccessLevel.Viewer, "Lists active or closed alerts.", HistoryJson.Default.PageAlertRow, async (http, _) => Text(http, "state") is "closed"
+        Get("/alerts", AccessLevel.Viewer, "Lists active or closed alerts.", RestJson.Default.PageAlertRow, async (http, _) => Text(http, "state") is "closed"
             ? await repository.Alerts.ListAsync(Paged(http, new AlertsQuery("closed", Text(http, "rule"), Text(http, "subject"), Text(http, "severity"))), http.RequestAborted)
             : new Page<AlertRow>([.. alerts.State.Alerts.Values.Select(AlertStore.RowOf).Where(row => row.State != "closed" && Is(row.State, Text(http, "state")) && Is(row.Rule, Text(http, "rule")) && Is(row.Subject, Text(http, "subject")) && Is(row.Severity, Text(http, "severity"))).OrderByDescending(row => row.Opened)], null))
             with { Query = Described(("state", "open or acknowledged (both by default), or closed."), ("rule", "Filter by rule."), ("subject", "Filter by subject."), ("severity", "Filter by severity.")) },
-        Send("POST", "/alerts/{id}/acknowledge", AccessLevel.Operator, "Acknowledges an alert and stops its escalation.", AlertApiJson.Default.AlertComment, ApiJson.Default.Done, async (http, by, body) =>
+        Send("POST", "/alerts/{id}/acknowledge", AccessLevel.Operator, "Acknowledges an alert and stops its escalation.", RestJson.Default.AlertComment, ApiJson.Default.Done, async (http, by, body) =>
         {
             await alerts.TellAsync(new AlertInput.Acknowledged(NodeApi.Part(http, "id"), by.Name, body.Comment), http.RequestAborted);
             return new Done($"Alert acknowledged by {by.Name}.");
         }),
-        Get("/alert-rules", AccessLevel.Viewer, "Lists alert rules with their channels and delivery problems.", AlertJson.Default.ImmutableArrayAlertRule, (_, _) => Task.FromResult<ImmutableArray<AlertRule>>([.. desk.Rules.Select(AlertDesk.Numbered).Select(alerts.Report().Annotate)])),
-        Send("PUT", "/alert-rules/{name}", AccessLevel.Admin, "Creates or replaces an alert rule.", AlertJson.Default.AlertRule, ApiJson.Default.Done, async (http, by, rule) =>
+        Get("/alert-rules", AccessLevel.Viewer, "Lists alert rules with their channels and delivery problems.", AlertApiJson.Default.ImmutableArrayAlertRule, (_, _) => Task.FromResult<ImmutableArray<AlertRule>>([.. desk.Rules.Select(AlertDesk.Numbered).Select(alerts.Report().Annotate)])),
+        Send("PUT", "/alert-rules/{name}", AccessLevel.Admin, "Creates or replaces an alert rule.", AlertApiJson.Default.AlertRule, ApiJson.Default.Done, async (http, by, rule) =>
         {
             await desk.PutRuleAsync(NodeApi.Part(http, "name"), rule, by, http.RequestAborted);
             return new Done($"Rule {rule.Name} saved. {alerts.Report().Annotate(rule).Problem}".TrimEnd());
@@ -37,8 +39,8 @@ internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, Repos
             await desk.RemoveRuleAsync(NodeApi.Part(http, "name"), by, http.RequestAborted);
             return $"Rule {NodeApi.Part(http, "name")} deleted. A built-in rule returns to its defaults.";
         }),
-        Get("/channels", AccessLevel.Operator, "Lists notification channels.", AlertJson.Default.ImmutableArrayAlertChannel, (_, _) => Task.FromResult<ImmutableArray<AlertChannel>>([.. desk.Channels.Select(AlertDesk.Numbered).Select(alerts.Report().Annotate)])),
-        Send("PUT", "/channels/{name}", AccessLevel.Admin, "Creates or replaces an email, webhook or command channel.", AlertJson.Default.AlertChannel, ApiJson.Default.Done, async (http, by, channel) =>
+        Get("/channels", AccessLevel.Operator, "Lists notification channels.", AlertApiJson.Default.ImmutableArrayAlertChannel, (_, _) => Task.FromResult<ImmutableArray<AlertChannel>>([.. desk.Channels.Select(AlertDesk.Numbered).Select(alerts.Report().Annotate)])),
+        Send("PUT", "/channels/{name}", AccessLevel.Admin, "Creates or replaces an email, webhook or command channel.", AlertApiJson.Default.AlertChannel, ApiJson.Default.Done, async (http, by, channel) =>
         {
             await desk.PutChannelAsync(NodeApi.Part(http, "name"), channel, by, http.RequestAborted);
             var report = alerts.Report();
@@ -55,8 +57,8 @@ internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, Repos
             await alerts.TestAsync(NodeApi.Part(http, "name"), by.Name, http.RequestAborted);
             return $"Channel {NodeApi.Part(http, "name")} delivered the test message. {alerts.Report().UsageOf(NodeApi.Part(http, "name"))}";
         }),
-        Get("/mutes", AccessLevel.Viewer, "Lists active mutes.", AlertJson.Default.ImmutableArrayAlertMute, (_, _) => Task.FromResult(desk.Mutes)),
-        Send("POST", "/mutes", AccessLevel.Operator, "Mutes notifications about a subject until a given time.", AlertApiJson.Default.MuteAsked, AlertJson.Default.AlertMute, (http, by, asked) =>
+        Get("/mutes", AccessLevel.Viewer, "Lists active mutes.", AlertApiJson.Default.ImmutableArrayAlertMute, (_, _) => Task.FromResult(desk.Mutes)),
+        Send("POST", "/mutes", AccessLevel.Operator, "Mutes notifications about a subject until a given time.", RestJson.Default.MuteAsked, AlertApiJson.Default.AlertMute, (http, by, asked) =>
             desk.MuteAsync(new AlertMute("", asked.Subject, asked.Until, asked.Reason), by, http.RequestAborted)),
         Act("DELETE", "/mutes/{id}", AccessLevel.Operator, "Ends a mute.", async (http, by) =>
         {
@@ -67,16 +69,3 @@ internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, Repos
 
     private static bool Is(string value, string? wanted) => wanted is null || value == wanted;
 }
-
-/// <summary>POST /api/v1/alerts/{id}/acknowledge</summary>
-public sealed record AlertComment(string? Comment = null);
-
-/// <summary>POST /api/v1/mutes</summary>
-/// <param name="Subject">What: <c>node:a</c>, <c>role:shop</c>, <c>job:nightly</c>, <c>cluster</c> …</param>
-/// <param name="Until">Until when.</param>
-public sealed record MuteAsked(string Subject, DateTimeOffset Until, string? Reason = null);
-
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(AlertComment))]
-[JsonSerializable(typeof(MuteAsked))]
-internal sealed partial class AlertApiJson : JsonSerializerContext;

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;
 

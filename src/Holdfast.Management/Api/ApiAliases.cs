@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Http;
 
 namespace Holdfast.Management.Api;
 

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
-using Holdfast.Agent.Access;
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Doors;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -40,7 +40,7 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
     public void MapOutside(IEndpointRouteBuilder app, Operation operation) => app.MapMethods(operation.Path, [operation.Method], http => HandleAsync(http, operation));
 
     /// <summary>Whether whoever asks speaks TLS with the door: a cookie that must not travel in the clear would be lost on <c>holdfast dev</c>'s plain address.</summary>
-    public static bool IsSecure(HttpContext http) => http.Request.Headers[Forwarder.SchemeHeader] == "https";
+    public static bool IsSecure(HttpContext http) => http.Request.Headers[ManagementRole.SchemeHeader] == "https";
 
     private async Task HandleAsync(HttpContext http, Operation operation)
     {
@@ -80,7 +80,7 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
         return http.Request.Cookies[SessionCookie] is { Length: > 0 } secret ? people.FindSession(secret, address) : null;
     }
 
-    private static string AddressOf(HttpContext http) => http.Request.Headers[Forwarder.AddressHeader] is [{ Length: > 0 } address] ? address : "unknown";
+    private static string AddressOf(HttpContext http) => http.Request.Headers[ManagementRole.AddressHeader] is [{ Length: > 0 } address] ? address : "unknown";
 
     private static bool IsSame(string given, string wanted) => CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(given), Encoding.UTF8.GetBytes(wanted));
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Cluster;
+using Holdfast.Contracts;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.People;
 using Holdfast.Management.Repository;
@@ -30,7 +31,7 @@ internal sealed class EventStream(ClusterFollower follower, ServiceStanding stan
         {
             var given = StreamPosition.Parse(http.Request.Headers["Last-Event-ID"]);
             var position = given ?? await NowAsync(http.RequestAborted);
-            await WriteAsync(http, "retry: 500\n\n" + StreamEvent.Of("service", await standing.LookAsync(http.RequestAborted), ManagementJson.Default.ServiceInfo, given is null ? position : null).Text);
+            await WriteAsync(http, "retry: 500\n\n" + StreamEvent.Of("service", await standing.LookAsync(http.RequestAborted), RestJson.Default.ServiceInfo, given is null ? position : null).Text);
             if (follower.Status is { } status) await WriteAsync(http, ClusterFollower.Say(status).Text);
             var isBehind = false;
             if (given is { } last) (position, isBehind) = await CatchUpAsync(http, last);
@@ -74,7 +75,7 @@ internal sealed class EventStream(ClusterFollower follower, ServiceStanding stan
             if (position.Database != repository.Identity) return (await NowAsync(http.RequestAborted), false);
             while (await repository.Events.AfterAsync(position.Key, RowsAtOnce, http.RequestAborted) is { IsEmpty: false } rows)
             {
-                await WriteAsync(http, string.Concat(rows.Select(row => StreamEvent.Of(StreamEvent.Kept, row, HistoryJson.Default.EventRow, position with { Key = row.Id }).Text)));
+                await WriteAsync(http, string.Concat(rows.Select(row => StreamEvent.Of(StreamEvent.Kept, row, RestJson.Default.EventRow, position with { Key = row.Id }).Text)));
                 position = position with { Key = rows[^1].Id };
             }
 

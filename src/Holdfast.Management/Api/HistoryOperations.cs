@@ -1,8 +1,8 @@
-using System.Text.Json;
-using System.Text.Json.Serialization;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts;
+using Holdfast.Contracts.History;
+using Holdfast.Contracts.Http;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Queries;
 using Holdfast.Management.Repository.Rows;
@@ -20,21 +20,21 @@ internal sealed class HistoryOperations(RepositoryDatabase repository, Func<stri
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Get("/operations", AccessLevel.Viewer, "Lists job runs.", HistoryJson.Default.PageOperationRow, (http, _) => repository.Operations.ListAsync(
+        Get("/operations", AccessLevel.Viewer, "Lists job runs.", RestJson.Default.PageOperationRow, (http, _) => repository.Operations.ListAsync(
             Paged(http, new OperationsQuery(Text(http, "job"), Text(http, "state"), Text(http, "node"), Text(http, "kind"), Text(http, "policy"), Text(http, "item") ?? Text(http, "thing"))), http.RequestAborted))
             with { Query = Described(("job", "Filter by job."), ("state", "Filter by state."), ("node", "Filter by node."), ("kind", "Filter by job kind."), ("policy", "Filter by policy."), ("item", "Filter by protected item."), ("thing", "Same as item.")) },
-        Get("/operations/{id}", AccessLevel.Viewer, "Returns a job run.", HistoryJson.Default.OperationRow, async (http, _) =>
+        Get("/operations/{id}", AccessLevel.Viewer, "Returns a job run.", RestJson.Default.OperationRow, async (http, _) =>
             await repository.Operations.FindAsync(NodeApi.Part(http, "id"), http.RequestAborted) ?? throw new HoldfastException(ErrorKind.NotFound, "operation.not-found", $"Job run {NodeApi.Part(http, "id")} is not in the history.", "List runs with GET /api/v1/job-runs. Old runs expire with the history retention.")),
-        Get("/events", AccessLevel.Viewer, "Lists events from all nodes.", HistoryJson.Default.PageEventRow, (http, _) => repository.Events.ListAsync(
+        Get("/events", AccessLevel.Viewer, "Lists events from all nodes.", RestJson.Default.PageEventRow, (http, _) => repository.Events.ListAsync(
             Paged(http, new EventsQuery(Text(http, "kind"), Text(http, "role"), Text(http, "node"), Text(http, "text"))), http.RequestAborted))
             with { Query = Described(("kind", "Filter by event kind; role.* matches a prefix."), ("role", "Filter by role."), ("node", "Filter by node."), ("text", "Filter by text in the message.")) },
-        Get("/history/audit", AccessLevel.Viewer, "Lists audit log entries.", HistoryJson.Default.PageAuditRow, (http, _) => repository.Audit.ListAsync(
+        Get("/history/audit", AccessLevel.Viewer, "Lists audit log entries.", RestJson.Default.PageAuditRow, (http, _) => repository.Audit.ListAsync(
             Paged(http, new AuditQuery(Text(http, "who"), Text(http, "text"))), http.RequestAborted)) with { Query = Described(("who", "Filter by user."), ("text", "Filter by text in the action.")) },
-        Get("/history/placements", AccessLevel.Viewer, "Lists the ownership history of roles.", HistoryJson.Default.PagePlacementRow, (http, _) => repository.Placements.ListAsync(
+        Get("/history/placements", AccessLevel.Viewer, "Lists the ownership history of roles.", RestJson.Default.PagePlacementRow, (http, _) => repository.Placements.ListAsync(
             Paged(http, new PlacementsQuery(Text(http, "role"), Text(http, "node"))), http.RequestAborted)) with { Query = Described(("role", "Filter by role."), ("node", "Filter by owner node.")) },
-        Get("/snapshots", AccessLevel.Viewer, "Lists the snapshots in the catalog of all vaults.", HistoryJson.Default.PageSnapshotRow, (http, _) => repository.Snapshots.ListAsync(
+        Get("/snapshots", AccessLevel.Viewer, "Lists the snapshots in the catalog of all vaults.", RestJson.Default.PageSnapshotRow, (http, _) => repository.Snapshots.ListAsync(
             Paged(http, new SnapshotsQuery(Text(http, "vault") is { } vault ? locationOf(vault) : null, Text(http, "item") ?? Text(http, "thing"), Text(http, "host"), Text(http, "node"))), http.RequestAborted)) with { Query = Described(("vault", "Filter by vault name or location."), ("item", "Filter by protected item."), ("thing", "Same as item."), ("host", "Filter by host."), ("node", "Filter by the node that created the snapshot.")) },
-        Get("/charts/{chart}", AccessLevel.Viewer, "Returns the time series of a chart (throughput, deduplication, outages or rpo), at most 500 points each.", HistoryJson.Default.ChartAnswer, async (http, _) =>
+        Get("/charts/{chart}", AccessLevel.Viewer, "Returns the time series of a chart (throughput, deduplication, outages or rpo), at most 500 points each.", RestJson.Default.ChartAnswer, async (http, _) =>
         {
             var name = NodeApi.Part(http, "chart");
             if (!Enum.TryParse<Chart>(name, ignoreCase: true, out var chart) || char.IsAsciiDigit(name[0])) throw new HoldfastException(ErrorKind.NotFound, "chart.not-found", $"Unknown chart '{name}'.", "Valid charts: throughput, deduplication, outages, rpo.");
@@ -43,29 +43,4 @@ internal sealed class HistoryOperations(RepositoryDatabase repository, Func<stri
             return new ChartAnswer([.. series.Select(line => new ChartLine(line.Name, line.Unit, [.. line.Points.Select(point => new ChartPointInfo(point.At, point.Mean, point.Largest))]))]);
         }) with { Query = new Dictionary<string, string> { ["from"] = "Start time. Default: one week before the end.", ["to"] = "End time. Default: now.", ["subject"] = "Return only this series." } },
     ];
-}
-
-/// <summary>GET /api/v1/charts/{chart}</summary>
-public sealed record ChartAnswer(IReadOnlyList<ChartLine> Series);
-
-/// <summary>One line.</summary>
-/// <param name="Unit">bytes/s, ratio or s.</param>
-public sealed record ChartLine(string Name, string Unit, IReadOnlyList<ChartPointInfo> Points);
-
-/// <summary>One step of a line: <c>[time, mean, largest]</c>.</summary>
-[JsonConverter(typeof(ChartPointConverter))]
-public sealed record ChartPointInfo(DateTimeOffset At, double Mean, double Largest);
-
-internal sealed class ChartPointConverter : JsonConverter<ChartPointInfo>
-{
-    public override ChartPointInfo Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => throw new NotSupportedException("Charts are only written.");
-
-    public override void Write(Utf8JsonWriter writer, ChartPointInfo value, JsonSerializerOptions options)
-    {
-        writer.WriteStartArray();
-        writer.WriteStringValue(value.At);
-        writer.WriteNumberValue(value.Mean);
-        writer.WriteNumberValue(value.Largest);
-        writer.WriteEndArray();
-    }
 }

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Http;
 using Holdfast.Management.People;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Rows;

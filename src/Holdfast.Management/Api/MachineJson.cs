@@ -1,25 +1,13 @@
 using System.Text.Json.Serialization;
-using Holdfast.Management.Policies;
+using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Management.Api;
 
-/// <summary>Machines, vaults and restores as JSON.</summary>
+/// <summary>The output of vault commands, and the stored list of vaults, as JSON.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(IReadOnlyList<MachineInfo>))]
-[JsonSerializable(typeof(MachineDetail))]
-[JsonSerializable(typeof(IReadOnlyList<VaultInfo>))]
-[JsonSerializable(typeof(VaultPut))]
 [JsonSerializable(typeof(IReadOnlyList<PolicyVault>))]
-[JsonSerializable(typeof(IReadOnlyList<SnapshotFile>))]
-[JsonSerializable(typeof(RestoreAsked))]
-[JsonSerializable(typeof(RestoreAnswer))]
 [JsonSerializable(typeof(ListedSnapshot[]))]
-[JsonSerializable(typeof(IReadOnlyList<DatabaseInVault>))]
-[JsonSerializable(typeof(IReadOnlyList<FoundFile>))]
-[JsonSerializable(typeof(IReadOnlyList<DifferentFile>))]
-[JsonSerializable(typeof(VaultFigures))]
-[JsonSerializable(typeof(TagsAsked))]
-[JsonSerializable(typeof(SnapshotDone))]
 [JsonSerializable(typeof(ListedFile))]
 [JsonSerializable(typeof(ListedDatabase[]))]
 [JsonSerializable(typeof(DatabasePreview))]
@@ -27,17 +15,6 @@ namespace Holdfast.Management.Api;
 [JsonSerializable(typeof(ForgottenSnapshots))]
 [JsonSerializable(typeof(PreviewLine))]
 [JsonSerializable(typeof(VaultKey[]))]
-[JsonSerializable(typeof(IReadOnlyList<VaultKey>))]
-[JsonSerializable(typeof(KeyAsked))]
-[JsonSerializable(typeof(CreateAsked))]
-[JsonSerializable(typeof(UnlockAsked))]
-[JsonSerializable(typeof(CheckAsked))]
-[JsonSerializable(typeof(PruneAsked))]
-[JsonSerializable(typeof(ForgetAsked))]
-[JsonSerializable(typeof(CopyAsked))]
-[JsonSerializable(typeof(SeedAsked))]
-[JsonSerializable(typeof(RepairAsked))]
-[JsonSerializable(typeof(VaultWorkAnswer))]
 [JsonSerializable(typeof(ChangedKey))]
 [JsonSerializable(typeof(MadeVault))]
 [JsonSerializable(typeof(Unlocked))]

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Collecting;
 using Holdfast.Management.Compliance;

@@ -1,9 +1,7 @@
 using System.Text.Json.Serialization.Metadata;
-using Holdfast.Agent.Access;
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Doors;
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;
@@ -14,7 +12,7 @@ namespace Holdfast.Management.Api;
 /// What the cluster itself answers: passed on to this node's agent as the person who asks. Levels are those of the node API, from the same table; what only makes sense on a
 /// machine itself (to create a cluster, to join one, to recover it) is not here.
 /// </summary>
-internal sealed class NodeOperations(AgentLink agent)
+internal sealed class NodeOperations(AgentLink agent, IDeclarationSchema schema)
 {
     private const string Json = "application/json";
     private const string Yaml = "application/yaml";
@@ -61,7 +59,7 @@ internal sealed class NodeOperations(AgentLink agent)
         Act("POST", "/roles/{role}/resources/{resource}/use-network-name", "Sets a resource's host name to the role's network name."),
         // As this build has them: the nodes of a cluster run the same one.
         Answering.Get("/resource-types", AccessLevel.Viewer, "Lists resource types and their properties.", ApiJson.Default.IReadOnlyListResourceTypeInfo,
-            (_, _) => Task.FromResult<IReadOnlyList<ResourceTypeInfo>>([.. ResourceTypes.All.Select(ResourceTypeInfo.Of)])),
+            (_, _) => Task.FromResult(schema.ResourceTypes)),
         Get("/what-if", "Predicts the effect of node failures.", ApiJson.Default.WhatIfAnswer) with { Query = Query(("down", "Comma-separated list of failed nodes.")) },
         Get("/failures", $"Reports the effect of each single-node failure and, for up to {FailureOutlook.MostNodesForPairs} nodes, each two-node failure.", ApiJson.Default.IReadOnlyListFailureOutlook) with { Query = Query(("pairs", "Set to false to report single-node failures only.")) },
         Get("/doctor", "Runs diagnostics on every node.", ApiJson.Default.DoctorReport),

@@ -3,10 +3,10 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Access;
-using Holdfast.Management.Approvals;
-using Holdfast.Management.Policies;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Api;
 
@@ -76,7 +76,7 @@ internal static partial class OpenApi
         if (operation.Acts.Count > 0)
         {
             described["x-second-person"] = new JsonArray([.. operation.Acts.Select(act => (JsonNode)act.Name)]);
-            described["responses"]!["202"] = new JsonObject { ["description"] = "Not executed yet: the request is waiting for approval.", ["content"] = Content(Json, Reference(ApprovalJson.Default.ApprovalAsked, shapes)) };
+            described["responses"]!["202"] = new JsonObject { ["description"] = "Not executed yet: the request is waiting for approval.", ["content"] = Content(Json, Reference(RestJson.Default.ApprovalAsked, shapes)) };
         }
 
         if (operation.Body is { } body) described["requestBody"] = new JsonObject { ["required"] = true, ["content"] = Content(Json, Reference(body, shapes)) };

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster.Access;
-using Holdfast.Management.Approvals;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Approvals;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;
 

@@ -1,8 +1,11 @@
 using System.Globalization;
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Doors;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Status;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Approvals;
 using Holdfast.Management.Compliance;
@@ -20,7 +23,7 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Get("/overview", AccessLevel.Viewer, "Returns a health summary and the issues that need attention.", ManagementJson.Default.Overview, (http, person) => LookAsync(person, http.RequestAborted)),
+        Get("/overview", AccessLevel.Viewer, "Returns a health summary and the issues that need attention.", RestJson.Default.Overview, (http, person) => LookAsync(person, http.RequestAborted)),
         new("GET", "/stream", AccessLevel.Viewer, "Streams server-sent events: service, cluster, event, operation, alert, approval. Resume with Last-Event-ID.", stream.SendAsync) { StreamAnswer = "text/event-stream" },
     ];
 

@@ -1,6 +1,8 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Users;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;
 using static Holdfast.Management.Api.Answering;
@@ -13,25 +15,25 @@ internal sealed class PeopleOperations(PeopleDesk desk)
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Send("POST", "/session", AccessLevel.None, "Signs in and sets a session cookie.", ManagementJson.Default.SignIn, ManagementJson.Default.SessionInfo, SignInAsync),
-        Get("/session", AccessLevel.Viewer, "Returns the current session.", ManagementJson.Default.SessionInfo, (_, person) => Task.FromResult(new SessionInfo(person.Name, person.Level, person.Session?.Csrf, person.Session?.Expires))),
+        Send("POST", "/session", AccessLevel.None, "Signs in and sets a session cookie.", RestJson.Default.SignIn, RestJson.Default.SessionInfo, SignInAsync),
+        Get("/session", AccessLevel.Viewer, "Returns the current session.", RestJson.Default.SessionInfo, (_, person) => Task.FromResult(new SessionInfo(person.Name, person.Level, person.Session?.Csrf, person.Session?.Expires))),
         Act("DELETE", "/session", AccessLevel.Viewer, "Signs out.", async (http, person) =>
         {
             await desk.SignOutAsync(person, http.RequestAborted);
             http.Response.Cookies.Delete(ApiRoutes.SessionCookie);
             return "Signed out.";
         }),
-        Get("/people", AccessLevel.Admin, "Lists users.", ManagementJson.Default.IReadOnlyListPersonInfo, (_, _) =>
+        Get("/people", AccessLevel.Admin, "Lists users.", RestJson.Default.IReadOnlyListPersonInfo, (_, _) =>
             Task.FromResult<IReadOnlyList<PersonInfo>>([.. desk.List().Select(person => new PersonInfo(person.Name, person.Level, person.OneTime, person.Disabled))])),
-        Send("PUT", "/people/{name}", AccessLevel.Admin, "Creates or updates a user.", ManagementJson.Default.PersonPut, ManagementJson.Default.PersonDone, async (http, by, put) =>
+        Send("PUT", "/people/{name}", AccessLevel.Admin, "Creates or updates a user.", RestJson.Default.PersonPut, RestJson.Default.PersonDone, async (http, by, put) =>
             new PersonDone($"User {NodeApi.Part(http, "name")} saved.", await desk.PutAsync(NodeApi.Part(http, "name"), put, by, http.RequestAborted))),
         Act("DELETE", "/people/{name}", AccessLevel.Admin, "Deletes a user.", async (http, by) =>
         {
             await desk.RemoveAsync(NodeApi.Part(http, "name"), by, http.RequestAborted);
             return $"User {NodeApi.Part(http, "name")} deleted and signed out.";
         }),
-        Get("/tokens", AccessLevel.Admin, "Lists API tokens.", ManagementJson.Default.IReadOnlyListTokenInfo, (_, _) => Task.FromResult<IReadOnlyList<TokenInfo>>([.. desk.Tokens().Select(Describe)])),
-        Send("POST", "/tokens", AccessLevel.Admin, "Creates an API token. The secret is returned only once.", ManagementJson.Default.TokenAsked, ManagementJson.Default.TokenMade, async (http, by, asked) =>
+        Get("/tokens", AccessLevel.Admin, "Lists API tokens.", RestJson.Default.IReadOnlyListTokenInfo, (_, _) => Task.FromResult<IReadOnlyList<TokenInfo>>([.. desk.Tokens().Select(Describe)])),
+        Send("POST", "/tokens", AccessLevel.Admin, "Creates an API token. The secret is returned only once.", RestJson.Default.TokenAsked, RestJson.Default.TokenMade, async (http, by, asked) =>
         {
             var (token, text) = await desk.MakeTokenAsync(asked, by, http.RequestAborted);
             return new TokenMade(Describe(token), text);

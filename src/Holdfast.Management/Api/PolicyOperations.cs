@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Compliance;
 using Holdfast.Management.Policies;
 using static Holdfast.Management.Api.Answering;

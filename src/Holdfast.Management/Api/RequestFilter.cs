@@ -1,11 +1,14 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Nodes;
-using Holdfast.Management.Alerts;
-using Holdfast.Management.Approvals;
-using Holdfast.Management.Policies;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Approvals;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Users;
+using Holdfast.Contracts.Vaults;
 using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Management.Api;
@@ -53,12 +56,12 @@ internal static class RequestFilter
     private static JsonTypeInfo? ResponseTypeOf(Type request) =>
         request.Name switch
         {
-            nameof(VaultPut) => MachineJson.Default.VaultInfo,
-            nameof(PersonPut) => ManagementJson.Default.PersonInfo,
-            nameof(TokenAsked) => ManagementJson.Default.TokenInfo,
-            nameof(MuteAsked) => AlertJson.Default.AlertMute,
-            nameof(AlertComment) => HistoryJson.Default.AlertRow,
-            nameof(ApprovalAnswer) or nameof(ApprovalRefusal) => ApprovalJson.Default.ApprovalInfo,
+            nameof(VaultPut) => RestJson.Default.VaultInfo,
+            nameof(PersonPut) => RestJson.Default.PersonInfo,
+            nameof(TokenAsked) => RestJson.Default.TokenInfo,
+            nameof(MuteAsked) => AlertApiJson.Default.AlertMute,
+            nameof(AlertComment) => RestJson.Default.AlertRow,
+            nameof(ApprovalAnswer) or nameof(ApprovalRefusal) => RestJson.Default.ApprovalInfo,
             _ => null,
         };
 

@@ -1,5 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Settings;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Settings;
 using static Holdfast.Management.Api.Answering;

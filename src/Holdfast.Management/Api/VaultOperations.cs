@@ -1,8 +1,10 @@
 using System.Net.Http.Headers;
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
 using Holdfast.Management.People;
 using Holdfast.Management.Vaults;
 using Microsoft.AspNetCore.Http;
@@ -22,8 +24,8 @@ internal sealed class VaultOperations(VaultDesk desk, SnapshotDesk snapshots, Re
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Get("/vaults", AccessLevel.Viewer, "Lists registered vaults.", MachineJson.Default.IReadOnlyListVaultInfo, (http, _) => desk.ListAsync(http.RequestAborted)),
-        Send("PUT", "/vaults/{name}", AccessLevel.Admin, "Registers a vault or updates its settings.", MachineJson.Default.VaultPut, ApiJson.Default.Done, async (http, by, put) =>
+        Get("/vaults", AccessLevel.Viewer, "Lists registered vaults.", RestJson.Default.IReadOnlyListVaultInfo, (http, _) => desk.ListAsync(http.RequestAborted)),
+        Send("PUT", "/vaults/{name}", AccessLevel.Admin, "Registers a vault or updates its settings.", RestJson.Default.VaultPut, ApiJson.Default.Done, async (http, by, put) =>
         {
             await desk.PutAsync(NodeApi.Part(http, "name"), put, by, http.RequestAborted);
             return new Done($"Vault {NodeApi.Part(http, "name")} saved.");
@@ -37,21 +39,21 @@ internal sealed class VaultOperations(VaultDesk desk, SnapshotDesk snapshots, Re
             $"The vault is accessible. Snapshots: {await desk.CatalogueAsync(NodeApi.Part(http, "name"), http.RequestAborted)}."),
         Act("POST", "/vaults/{name}/catalogue", AccessLevel.Admin, "Refreshes the snapshot catalog of a vault.", async (http, _) =>
             $"Catalog refreshed. Snapshots: {await desk.CatalogueAsync(NodeApi.Part(http, "name"), http.RequestAborted)}."),
-        Get("/snapshots/{id}/files", AccessLevel.Operator, "Lists a directory of a snapshot.", MachineJson.Default.IReadOnlyListSnapshotFile, (http, _) =>
+        Get("/snapshots/{id}/files", AccessLevel.Operator, "Lists a directory of a snapshot.", RestJson.Default.IReadOnlyListSnapshotFile, (http, _) =>
             restores.FilesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "path") ?? "/", http.RequestAborted)) with { Query = new Dictionary<string, string>(InVault) { ["path"] = "Directory to list. Default: /." } },
         // What was protected is more than its names: whoever reads it might as well restore it.
         new("GET", "/snapshots/{id}/content", AccessLevel.Admin, "Downloads a file from a snapshot, or a directory as a tar archive.", ReadAsync)
         {
             StreamAnswer = "application/octet-stream", Query = new Dictionary<string, string>(InVault) { ["path"] = "File or directory. With a trailing slash, the download is named .tar." },
         },
-        Get("/snapshots/{id}/differences", AccessLevel.Operator, "Lists the differences between two snapshots.", MachineJson.Default.IReadOnlyListDifferentFile, (http, _) =>
+        Get("/snapshots/{id}/differences", AccessLevel.Operator, "Lists the differences between two snapshots.", RestJson.Default.IReadOnlyListDifferentFile, (http, _) =>
             restores.DifferencesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "from") ?? "", http.RequestAborted)) with { Query = new Dictionary<string, string>(InVault) { ["from"] = "Snapshot to compare with." } },
-        Get("/vaults/{name}/files", AccessLevel.Operator, "Finds files in all snapshots of a vault.", MachineJson.Default.IReadOnlyListFoundFile, (http, _) =>
+        Get("/vaults/{name}/files", AccessLevel.Operator, "Finds files in all snapshots of a vault.", RestJson.Default.IReadOnlyListFoundFile, (http, _) =>
             restores.FindAsync(NodeApi.Part(http, "name"), Text(http, "pattern") ?? "", http.RequestAborted)) with { Query = new Dictionary<string, string> { ["pattern"] = "File name pattern with * and ?. A pattern with a slash matches the full path." } },
-        Get("/vaults/{name}/statistics", AccessLevel.Operator, "Returns the restore size and stored size of a vault.", MachineJson.Default.VaultFigures, (http, _) => restores.FiguresAsync(NodeApi.Part(http, "name"), http.RequestAborted)),
-        Get("/databases", AccessLevel.Operator, "Lists the databases in a vault and their base backups.", MachineJson.Default.IReadOnlyListDatabaseInVault, (http, _) =>
+        Get("/vaults/{name}/statistics", AccessLevel.Operator, "Returns the restore size and stored size of a vault.", RestJson.Default.VaultFigures, (http, _) => restores.FiguresAsync(NodeApi.Part(http, "name"), http.RequestAborted)),
+        Get("/databases", AccessLevel.Operator, "Lists the databases in a vault and their base backups.", RestJson.Default.IReadOnlyListDatabaseInVault, (http, _) =>
             restores.DatabasesAsync(VaultOf(http), http.RequestAborted)) with { Query = InVault },
-        Send("POST", "/snapshots/{id}/tags", AccessLevel.Admin, "Changes the tags of a snapshot. This changes its ID.", MachineJson.Default.TagsAsked, MachineJson.Default.SnapshotDone, (http, by, asked) =>
+        Send("POST", "/snapshots/{id}/tags", AccessLevel.Admin, "Changes the tags of a snapshot. This changes its ID.", RestJson.Default.TagsAsked, RestJson.Default.SnapshotDone, (http, by, asked) =>
             snapshots.ChangeTagsAsync(VaultOf(http), NodeApi.Part(http, "id"), asked, by, http.RequestAborted)) with { Query = InVault },
         Answered("POST", "/snapshots/{id}/hold", "Places a legal hold on a snapshot so that it cannot be forgotten.", (http, by) => snapshots.HoldAsync(VaultOf(http), NodeApi.Part(http, "id"), by, http.RequestAborted)),
         Answered("DELETE", "/snapshots/{id}/hold", "Releases the legal hold on a snapshot.", (http, by) => snapshots.ReleaseAsync(VaultOf(http), NodeApi.Part(http, "id"), by, http.RequestAborted)),
@@ -61,7 +63,7 @@ internal sealed class VaultOperations(VaultDesk desk, SnapshotDesk snapshots, Re
         },
         Answered("POST", "/snapshots/{id}/bring-back", "Undeletes a forgotten snapshot within its grace period.", (http, by) => snapshots.BringBackAsync(VaultOf(http), NodeApi.Part(http, "id"), by, http.RequestAborted)),
         // Root writes what is restored wherever it is told to: nobody but an administrator may say that.
-        Send("POST", "/restores", AccessLevel.Admin, "Restores files or a database to a node. Supports a dry run.", MachineJson.Default.RestoreAsked, MachineJson.Default.RestoreAnswer, (http, by, asked) =>
+        Send("POST", "/restores", AccessLevel.Admin, "Restores files or a database to a node. Supports a dry run.", RestJson.Default.RestoreAsked, RestJson.Default.RestoreAnswer, (http, by, asked) =>
             restores.RestoreAsync(asked, by, http.RequestAborted)),
     ];
 
@@ -84,7 +86,7 @@ internal sealed class VaultOperations(VaultDesk desk, SnapshotDesk snapshots, Re
         return new ContentDispositionHeaderValue("attachment") { FileName = $"\"{string.Concat(name.Select(letter => char.IsAscii(letter) && !char.IsControl(letter) && letter is not ('"' or '\\') ? letter : '_'))}\"", FileNameStar = name }.ToString();
     }
 
-    private static Operation Answered(string method, string path, string summary, Func<HttpContext, Person, Task<SnapshotDone>> act) => Get(path, AccessLevel.Admin, summary, MachineJson.Default.SnapshotDone, act) with { Method = method, Query = InVault };
+    private static Operation Answered(string method, string path, string summary, Func<HttpContext, Person, Task<SnapshotDone>> act) => Get(path, AccessLevel.Admin, summary, RestJson.Default.SnapshotDone, act) with { Method = method, Query = InVault };
 
     private static string VaultOf(HttpContext http) => Text(http, "vault") ?? "";
 

@@ -1,8 +1,11 @@
 using System.Collections.Immutable;
 using System.Text;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Access;
-using Holdfast.Management.Api;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Approvals;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Settings;
 using Holdfast.Management.People;
 using Holdfast.Management.Policies;
 using Holdfast.Management.Settings;
@@ -27,19 +30,19 @@ internal sealed class ActJudge(PolicyDesk policies, PeopleDesk people, SettingsD
             case "POST /restore":
                 return (acts[0].Sentence, request.Read(ApiJson.Default.RestoreRequest).DryRun ? [] : acts);
             case "POST /restores":
-                var restore = request.Read(MachineJson.Default.RestoreAsked);
+                var restore = request.Read(RestJson.Default.RestoreAsked);
                 return ($"Restore {(restore.Database is { } database ? $"database {database.Name}" : restore.Snapshot)} from {restore.Vault} to {restore.Target} on {restore.Node}{(restore.Overwrite == true ? ", overwriting existing files" : "")}", restore.DryRun ? [] : acts);
             case "POST /vaults/{name}/forget":
-                var forget = request.Read(MachineJson.Default.ForgetAsked);
+                var forget = request.Read(RestJson.Default.ForgetAsked);
                 // Without a rule it is refused, which nobody has to approve.
                 return forget is { DryRun: false, Keep: { Count: > 0 } keep }
                     ? ($"Forget snapshots in {request.Name("name")}, keeping {string.Join(", ", keep.Select(rule => $"{rule.Key} {rule.Value}"))}", acts) : (acts[0].Sentence, []);
             case "POST /vaults/{name}/prune":
-                return (Said(acts[0], [request.Name("name")]), request.Read(MachineJson.Default.PruneAsked).DryRun ? [] : acts);
+                return (Said(acts[0], [request.Name("name")]), request.Read(RestJson.Default.PruneAsked).DryRun ? [] : acts);
             case "POST /vaults/{name}/repair":
-                return (Said(acts[0], [request.Name("name")]), request.Read(MachineJson.Default.RepairAsked).DryRun ? [] : acts);
+                return (Said(acts[0], [request.Name("name")]), request.Read(RestJson.Default.RepairAsked).DryRun ? [] : acts);
             case "POST /vaults/{name}/unlock":
-                return (Said(acts[0], [request.Name("name")]), request.Read(MachineJson.Default.UnlockAsked).All ? acts : []);
+                return (Said(acts[0], [request.Name("name")]), request.Read(RestJson.Default.UnlockAsked).All ? acts : []);
             case "POST /access":
                 var grant = request.Read(ApiJson.Default.GrantRequest);
                 return ($"Grant admin access to {grant.Subject}", grant.Level == AccessLevel.Admin ? acts : []);
@@ -48,7 +51,7 @@ internal sealed class ActJudge(PolicyDesk policies, PeopleDesk people, SettingsD
                 new PolicyBatch([policy with { Name = request.Name("name") }], [], "").RequireUnchanged(policies.All); // Nobody is asked about what would be refused.
                 return ($"Reduce the retention of policy {request.Name("name")}", Lowers(policy with { Name = request.Name("name") }) ? acts : []);
             case "PUT /people/{name}":
-                return ($"Make {request.Name("name")} an administrator", AdminRules.Makes(request.Name("name"), people.Find(request.Name("name")), request.Read(ManagementJson.Default.PersonPut), by) ? acts : []);
+                return ($"Make {request.Name("name")} an administrator", AdminRules.Makes(request.Name("name"), people.Find(request.Name("name")), request.Read(RestJson.Default.PersonPut), by) ? acts : []);
             case "PUT /settings":
                 var asked = request.Read(SettingsJson.Default.ManagementSettings);
                 return ($"Set {settings.Require(asked, by)}", [.. ActsOf(settings.Current, asked)]);

@@ -1,10 +1,11 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
-using Holdfast.Management.Api;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
 using Holdfast.Management.Policies;
@@ -28,7 +29,7 @@ internal sealed class ActSubjects(AgentLink agent, PolicyDesk policies, VaultDes
         "DELETE /policies/{name}" => Of(JsonSerializer.Serialize(policies.Require(request.Name("name")), PolicyJson.Default.Policy)),
         "PUT /policies/{name}" => Of(policies.All.FirstOrDefault(policy => policy.Name == request.Name("name")) is { } policy ? JsonSerializer.Serialize(policy, PolicyJson.Default.Policy) : ""),
         "DELETE /vaults/{name}" or "DELETE /vaults/{name}/keys/{key}" or "POST /vaults/{name}/forget" or "POST /vaults/{name}/prune" or "POST /vaults/{name}/repair" or "POST /vaults/{name}/unlock" => Of(Vault(request.Name("name"))),
-        "POST /restores" => Of(Vault(request.Read(MachineJson.Default.RestoreAsked).Vault)),
+        "POST /restores" => Of(Vault(request.Read(RestJson.Default.RestoreAsked).Vault)),
         "PUT /people/{name}" or "DELETE /people/{name}" => Of(people.Find(request.Name("name")) is { } person ? person.ToString() : throw new HoldfastException(ErrorKind.NotFound, "person.not-found", $"User {request.Name("name")} does not exist.", "List users with GET /api/v1/users.")),
         "PUT /settings" => settings.Numbered.Revision,
         _ => null,

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Approvals;
 
 namespace Holdfast.Management.Approvals;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Approvals;
 using Holdfast.Management.People;
 using Microsoft.Extensions.Logging;
 

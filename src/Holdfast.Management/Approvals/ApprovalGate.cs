@@ -1,8 +1,10 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Approvals;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Settings;
 using Holdfast.Management.Api;
 using Holdfast.Management.People;
-using Holdfast.Management.Settings;
 using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Management.Approvals;
@@ -41,7 +43,7 @@ internal sealed class ApprovalGate(ApprovalDesk desk, ActJudge judge, Func<Secon
 
         var approval = await desk.AskAsync(needed, what, request, by, ReasonOf(http), TimeSpan.FromHours(now.ExpiresHours), http.RequestAborted);
         http.Response.StatusCode = StatusCodes.Status202Accepted;
-        await NodeApi.AnswerAsync(http, ApprovalJson.Default.ApprovalAsked, () => Task.FromResult(new ApprovalAsked("Not executed yet: the request needs approval by a second administrator.", ApprovalOperations.InfoOf(approval, by, approval.At))));
+        await NodeApi.AnswerAsync(http, RestJson.Default.ApprovalAsked, () => Task.FromResult(new ApprovalAsked("Not executed yet: the request needs approval by a second administrator.", ApprovalOperations.InfoOf(approval, by, approval.At))));
     }
 
     private static string? ReasonOf(HttpContext http)

@@ -1,5 +1,6 @@
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Approvals;
 using Holdfast.Management.People;
 
 namespace Holdfast.Management.Approvals;

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Http;
 using Holdfast.Management.Api;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Link;
 
 namespace Holdfast.Management.Approvals;

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Link;
 
 namespace Holdfast.Management.Collecting;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
-using Holdfast.Management.Repository.Rows;
+using Holdfast.Contracts.History;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Collecting;
 

@@ -1,5 +1,5 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Collecting;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Contracts.History;
 using Holdfast.Management.Repository.Rows;
 
 namespace Holdfast.Management.Collecting;

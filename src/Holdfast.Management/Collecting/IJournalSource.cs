@@ -1,4 +1,4 @@
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Collecting;
 

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.History;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Repository.Rows;
 
 namespace Holdfast.Management.Collecting;

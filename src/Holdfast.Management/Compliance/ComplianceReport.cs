@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Jobs;
-using Holdfast.Management.Policies;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Compliance;
 

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.History;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.Policies;

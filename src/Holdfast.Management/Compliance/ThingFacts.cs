@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Compliance;

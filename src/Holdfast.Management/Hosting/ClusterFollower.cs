@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Link;
 
 namespace Holdfast.Management.Hosting;

@@ -1,8 +1,7 @@
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Doors;
-using Holdfast.Agent.Tracing;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Tracing;
 using Holdfast.Management.Api;
 using Holdfast.Management.Link;
 using Microsoft.AspNetCore.Builder;
@@ -28,20 +27,20 @@ public sealed class ManagementHost
 
     /// <summary>Serves until cancelled.</summary>
     /// <exception cref="HoldfastException">It cannot start.</exception>
-    public static async Task RunAsync(ManagementOptions options, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task RunAsync(ManagementOptions options, IDeclarationSchema schema, TimeProvider time, CancellationToken cancellationToken)
     {
         using var loggers = LoggerFactory.Create(logging => logging.SetMinimumLevel(LogLevel.Information)
             .AddFilter("Microsoft", LogLevel.Warning).AddSimpleConsole(console => (console.SingleLine, console.ColorBehavior, console.TimestampFormat) = (true, Microsoft.Extensions.Logging.Console.LoggerColorBehavior.Disabled, "HH:mm:ss.fff ")));
-        await new ManagementHost(options, time, loggers).ServeAsync(cancellationToken);
+        await new ManagementHost(options, time, loggers).ServeAsync(schema, cancellationToken);
     }
 
-    private async Task ServeAsync(CancellationToken cancellationToken)
+    private async Task ServeAsync(IDeclarationSchema schema, CancellationToken cancellationToken)
     {
         using var agent = new AgentLink(_options.AgentSocket);
         var documents = new Documents(agent, _options.Epoch);
         await LoadAsync(documents, cancellationToken);
         var cluster = (await agent.GetAsync("v1/agent", ApiJson.Default.AgentInfo, cancellationToken)).Cluster ?? "";
-        await using var parts = new ServiceParts(_options, agent, documents, cluster, _time, _loggers);
+        await using var parts = new ServiceParts(_options, schema, agent, documents, cluster, _time, _loggers);
         await using var app = Build(parts.Routes, parts.Operations, parts.Standing, parts.Metrics);
         var socket = ManagementRole.SocketIn(_options.RunDirectory);
         File.Delete(socket);

@@ -1,7 +1,7 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Status;
 using Holdfast.Management.Alerts.Sources;
-using Holdfast.Management.Api;
 
 namespace Holdfast.Management.Hosting;
 

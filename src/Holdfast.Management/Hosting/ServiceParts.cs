@@ -1,4 +1,5 @@
-using Holdfast.Agent.Api;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Alerts.Sources;
 using Holdfast.Management.Api;
@@ -31,7 +32,7 @@ internal sealed class ServiceParts : IAsyncDisposable
     private readonly JobKeeper _jobs;
     private readonly IReadOnlyList<Func<CancellationToken, Task>> _loops;
 
-    public ServiceParts(ManagementOptions options, AgentLink agent, Documents documents, string cluster, TimeProvider time, ILoggerFactory loggers)
+    public ServiceParts(ManagementOptions options, IDeclarationSchema schema, AgentLink agent, Documents documents, string cluster, TimeProvider time, ILoggerFactory loggers)
     {
         // Who may do what.
         PeopleDesk? desk = null;
@@ -51,7 +52,7 @@ internal sealed class ServiceParts : IAsyncDisposable
 
         // What is protected.
         var vaults = new VaultDesk(agent, documents, _follower, _repository, time);
-        var policies = new PolicyDesk(agent, documents, _follower, machines, vaults);
+        var policies = new PolicyDesk(agent, documents, _follower, machines, vaults, schema);
         var compliance = new ComplianceWatch(agent, policies, _follower, _repository, time, loggers.CreateLogger<ComplianceWatch>());
         var keeper = new PolicyKeeper(policies, time, loggers.CreateLogger<PolicyKeeper>());
         var catalogue = new CatalogueKeeper(vaults, _repository, time, loggers.CreateLogger<CatalogueKeeper>());
@@ -66,7 +67,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         _webhooks = new WebhookSender(cluster, time);
         var sender = new ChannelSender(() => alertDesk.Channels, new MailSender(cluster, time), _webhooks, new CommandSender(new UserProcess(time).RunAsync, cluster, time), () => settings.Current.ConsoleAddress);
         _alerts = new AlertService(
-            new AlertStore(documents, _repository, row => _follower.Tell(StreamEvent.Of("alert", row, HistoryJson.Default.AlertRow))), sender, () => alertDesk.Settings, time, loggers.CreateLogger<AlertService>());
+            new AlertStore(documents, _repository, row => _follower.Tell(StreamEvent.Of("alert", row, RestJson.Default.AlertRow))), sender, () => alertDesk.Settings, time, loggers.CreateLogger<AlertService>());
         var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, time, loggers.CreateLogger<AlertWatch>());
 
         // What needs a second person is one of the operations, carried out later.
@@ -79,7 +80,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         [
             .. new PeopleOperations(people).All(),
             .. new OverviewOperations(agent, _follower, Standing, new EventStream(_follower, Standing, _repository, time), _alerts, alertWatch, compliance, _approvals, time).All(),
-            .. new NodeOperations(agent).All(),
+            .. new NodeOperations(agent, schema).All(),
             .. new HistoryOperations(_repository, vaults.LocationOf, time).All(),
             .. new MachineOperations(machines, _follower).All(),
             .. new VaultOperations(vaults, new SnapshotDesk(agent, vaults, loggers.CreateLogger<SnapshotDesk>()), new RestoreDesk(agent, vaults, jobs, _follower)).All(),
@@ -132,13 +133,13 @@ internal sealed class ServiceParts : IAsyncDisposable
     {
         foreach (var item in collected.Events)
         {
-            _follower.Tell(StreamEvent.Of(StreamEvent.Kept, item, HistoryJson.Default.EventRow, _repository.Identity is { } database ? new StreamPosition(database, item.Id) : null));
+            _follower.Tell(StreamEvent.Of(StreamEvent.Kept, item, RestJson.Default.EventRow, _repository.Identity is { } database ? new StreamPosition(database, item.Id) : null));
             if (RoleEvents.Of(new ClusterEvent(item.At, 0, item.Node, item.Kind, item.Role, item.Resource, item.Epoch, item.Message, item.Because)) is { } happened) _ = _alerts.TellAsync(happened, cancellationToken);
         }
 
         foreach (var run in collected.Runs)
         {
-            _follower.Tell(StreamEvent.Of("operation", run.Row, HistoryJson.Default.OperationRow));
+            _follower.Tell(StreamEvent.Of("operation", run.Row, RestJson.Default.OperationRow));
             if (run.Row.Ended is null) continue;
             _work.Tell(run.Row.Job);
             _jobs.Tell();

@@ -1,7 +1,6 @@
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;

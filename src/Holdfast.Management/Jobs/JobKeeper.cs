@@ -1,5 +1,5 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Link;
 using Microsoft.Extensions.Logging;
 

@@ -1,11 +1,11 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Holdfast.Agent.Access;
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Doors;
-using Holdfast.Agent.Tracing;
 using Holdfast.Cluster;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Tracing;
 
 namespace Holdfast.Management.Link;
 
@@ -17,6 +17,24 @@ internal sealed class AgentLink : IDisposable
 
     public AgentLink(string socket) =>
         _http = new HttpClient(new TracedHandler(UnixHttp.HandlerFor(socket), "ask agent")) { BaseAddress = Base, Timeout = Timeout.InfiniteTimeSpan };
+
+    /// <summary>Calls an operation without a body.</summary>
+    /// <param name="caller">For whom, as <see cref="CallerText"/>; null for the service itself.</param>
+    /// <exception cref="HoldfastException">The agent's problem, or <c>agent.not-running</c>.</exception>
+    public Task<T> CallAsync<T>(Contract<T> call, CancellationToken cancellationToken, string? caller = null) => ReadAsync<T>(call.ToRequest(), caller, cancellationToken);
+
+    /// <inheritdoc cref="CallAsync{T}"/>
+    public Task<T> CallAsync<TBody, T>(Contract<TBody, T> call, TBody body, CancellationToken cancellationToken, string? caller = null) => ReadAsync<T>(call.ToRequest(body), caller, cancellationToken);
+
+    /// <summary>Calls an operation that returns a file, which is read as it arrives.</summary>
+    public Task<HttpResponseMessage> OpenAsync<TBody>(Contract<TBody, Stream> call, TBody body, CancellationToken cancellationToken, string? caller = null) => SendAsync(call.ToRequest(body), caller, cancellationToken);
+
+    /// <summary>Calls an operation that returns a file, and reads all of it.</summary>
+    public async Task<byte[]> DownloadAsync<TBody>(Contract<TBody, Stream> call, TBody body, CancellationToken cancellationToken, string? caller = null)
+    {
+        using var answer = await OpenAsync(call, body, cancellationToken, caller);
+        return await answer.Content.ReadAsByteArrayAsync(cancellationToken);
+    }
 
     /// <summary>Asks.</summary>
     /// <exception cref="HoldfastException">The agent's problem, or <c>agent.not-running</c>.</exception>
@@ -112,6 +130,18 @@ internal sealed class AgentLink : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _http.Dispose();
+
+    private async Task<T> ReadAsync<T>(HttpRequestMessage request, string? caller, CancellationToken cancellationToken)
+    {
+        using var answer = await SendAsync(request, caller, cancellationToken);
+        return (await answer.Content.ReadFromJsonAsync(ContractJson.Of<T>(), cancellationToken))!;
+    }
+
+    private Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, string? caller, CancellationToken cancellationToken)
+    {
+        if (caller is not null) request.Headers.TryAddWithoutValidation(CallerText.Header, caller);
+        return SendAsync(request, cancellationToken);
+    }
 
     private async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {

@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
-using Holdfast.Store.Registry;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Link;
 

@@ -1,5 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Machines;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Machines;

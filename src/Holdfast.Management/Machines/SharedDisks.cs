@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Machines;
 

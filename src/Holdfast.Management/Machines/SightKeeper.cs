@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Rows;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
-using Holdfast.Management.Api;
+using Holdfast.Contracts.Users;
 
 namespace Holdfast.Management.People;
 

@@ -2,9 +2,10 @@ using System.Collections.Immutable;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Settings;
+using Holdfast.Contracts.Users;
 using Holdfast.Management.Api;
 using Holdfast.Management.Link;
-using Holdfast.Management.Settings;
 
 namespace Holdfast.Management.People;
 

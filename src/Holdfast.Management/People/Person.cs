@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Access;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.People;
 

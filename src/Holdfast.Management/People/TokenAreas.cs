@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Holdfast.Management.Api;
+using Holdfast.Contracts;
 
 namespace Holdfast.Management.People;
 

@@ -1,3 +1,5 @@
+using Holdfast.Contracts.Policies;
+
 namespace Holdfast.Management.Policies;
 
 /// <summary>Which field of a policy a field of its jobs came from.</summary>

@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies;
 

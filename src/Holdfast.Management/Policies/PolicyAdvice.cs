@@ -1,7 +1,7 @@
-using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Jobs;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies;
 

@@ -1,5 +1,7 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Collecting;
 
 namespace Holdfast.Management.Policies;
@@ -7,7 +9,7 @@ namespace Holdfast.Management.Policies;
 /// <summary>
 /// All policies as they are compiled, kept until policies, vaults or the inventory change: each run that is collected asks where its job comes from, and compiling reads every job as YAML.
 /// </summary>
-internal sealed class PolicyBook
+internal sealed class PolicyBook(IDeclarationSchema schema)
 {
     private readonly Lock _gate = new();
     private Edition _edition = new([], [], PolicyInventory.Empty, FrozenDictionary<Policy, CompiledPolicy>.Empty, FrozenDictionary<string, JobOrigin>.Empty);
@@ -22,9 +24,9 @@ internal sealed class PolicyBook
         }
     }
 
-    private static Edition Compile(ImmutableArray<Policy> policies, ImmutableArray<PolicyVault> vaults, PolicyInventory inventory, Edition before)
+    private Edition Compile(ImmutableArray<Policy> policies, ImmutableArray<PolicyVault> vaults, PolicyInventory inventory, Edition before)
     {
-        var compiled = policies.ToFrozenDictionary<Policy, Policy, CompiledPolicy>(policy => policy, policy => PolicyCompiler.Compile(policy, vaults, inventory), ReferenceEqualityComparer.Instance);
+        var compiled = policies.ToFrozenDictionary<Policy, Policy, CompiledPolicy>(policy => policy, policy => PolicyCompiler.Compile(policy, vaults, inventory, schema), ReferenceEqualityComparer.Instance);
         // A policy that cannot be compiled now, perhaps because a machine has not told yet, still has the jobs that it had.
         var unclear = compiled.Values.Where(policy => !policy.Problems.IsEmpty).Select(policy => policy.Policy).ToHashSet(StringComparer.Ordinal);
         var origins = before.Origins.Where(origin => unclear.Contains(origin.Value.Policy)).ToDictionary(StringComparer.Ordinal);

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Jobs;
 using Holdfast.Cluster.Naming;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies;
 
@@ -16,7 +17,7 @@ public static class PolicyCompiler
     /// <param name="policy">The policy.</param>
     /// <param name="vaults">Every vault that can be named.</param>
     /// <param name="inventory">What there is to protect. What a machine that is down told before belongs to it.</param>
-    public static CompiledPolicy Compile(Policy policy, IReadOnlyCollection<PolicyVault> vaults, PolicyInventory inventory)
+    public static CompiledPolicy Compile(Policy policy, IReadOnlyCollection<PolicyVault> vaults, PolicyInventory inventory, IDeclarationSchema schema)
     {
         var problems = PolicyValidator.Validate(policy).ToList();
         var warnings = new List<PolicyProblem>();
@@ -32,7 +33,7 @@ public static class PolicyCompiler
         var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
         foreach (var vault in policy.Vaults.Distinct().Select(name => vaults.First(vault => vault.Name == name)))
         {
-            foreach (var (purpose, thing, text) in JobsOf(policy, things, vault)) Add(new Draft(purpose, thing, vault.Name, text), nodes, jobs, problems, warnings);
+            foreach (var (purpose, thing, text) in JobsOf(policy, things, vault)) Add(new Draft(purpose, thing, vault.Name, text), schema, nodes, jobs, problems, warnings);
         }
 
         if (problems.Count == 0) warnings.AddRange(PolicyAdvice.Of(policy, jobs.Values));
@@ -43,15 +44,15 @@ public static class PolicyCompiler
     }
 
     /// <summary>Compiles a valid policy with stand-ins for its vaults and for the inventory, to find the mistakes that need no cluster.</summary>
-    public static CompiledPolicy CompileSample(Policy policy, JobJudge judge)
+    public static CompiledPolicy CompileSample(Policy policy, IDeclarationSchema schema)
     {
         List<PolicyProblem> problems = [], warnings = [];
         ImmutableArray<ProtectedThing> things = [.. policy.Things.Select(StandIn).DistinctBy(thing => thing.Key)];
         CheckKeepOfDatabases(policy, things, problems);
         var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
         var vault = new PolicyVault(policy.Vaults[0], "/vault", "/password");
-        foreach (var (purpose, thing, text) in JobsOf(policy, things, vault)) Add(new Draft(purpose, thing, vault.Name, text), null, jobs, problems, warnings);
-        problems.AddRange(jobs.Values.SelectMany(job => JobChecks.Problems(job.Role, judge).Select(problem => new PolicyProblem(JobFields.Of(job.Purpose, problem.Path), problem.Message))));
+        foreach (var (purpose, thing, text) in JobsOf(policy, things, vault)) Add(new Draft(purpose, thing, vault.Name, text), schema, null, jobs, problems, warnings);
+        problems.AddRange(jobs.Values.SelectMany(job => schema.CheckJob(job.Role).Select(problem => new PolicyProblem(JobFields.Of(job.Purpose, problem.Path), problem.Message))));
         return new(policy.Name, [.. problems.Distinct()], [.. warnings.Distinct()], things, [.. jobs.Values]);
 
         static ProtectedThing StandIn(PolicyThing thing) => new(
@@ -116,10 +117,10 @@ public static class PolicyCompiler
         new JobText(name, run).Add("policy", policy.Name).Add("thing", thing?.Key).Add("vault", vault?.Location).Add("password-file", vault?.PasswordFile)
             .Add("user", policy.User).Add("desired", policy.Suspended ? "offline" : "online");
 
-    private static void Add(Draft draft, IReadOnlyCollection<NodeName>? nodes, SortedDictionary<string, PolicyJob> jobs, List<PolicyProblem> problems, List<PolicyProblem> warnings)
+    private static void Add(Draft draft, IDeclarationSchema schema, IReadOnlyCollection<NodeName>? nodes, SortedDictionary<string, PolicyJob> jobs, List<PolicyProblem> problems, List<PolicyProblem> warnings)
     {
         var (name, text) = (draft.Text.Name, draft.Text.ToString());
-        var read = DeclarationReader.Read(text, name, nodes);
+        var read = schema.Read(text, name, nodes);
         // That no job can run on the node that has a thing is told already, of the thing.
         foreach (var problem in read.Problems.Where(problem => draft.Thing?.Node is null || !problem.Path.EndsWith(".possible-owners", StringComparison.Ordinal))) problems.Add(new(JobFields.Of(draft.Purpose, problem.Path), problem.Message));
         if (!read.Problems.IsEmpty) return;

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Collecting;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
@@ -13,10 +15,10 @@ using Holdfast.Management.Vaults;
 namespace Holdfast.Management.Policies;
 
 /// <summary>The policies: kept as documents, and as the jobs that they are compiled into. The jobs are roles of the cluster, so protection goes on without this service.</summary>
-internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFollower follower, MachineWatch machines, VaultDesk vaults)
+internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFollower follower, MachineWatch machines, VaultDesk vaults, IDeclarationSchema schema)
 {
     private const string Document = "policies";
-    private readonly PolicyBook _book = new();
+    private readonly PolicyBook _book = new(schema);
 
     /// <summary>Gets every policy.</summary>
     public ImmutableArray<Policy> All => documents.Find(Document, PolicyJson.Default.PoliciesRecord)?.Policies ?? [];
@@ -30,7 +32,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         ?? throw new HoldfastException(ErrorKind.NotFound, "policy.not-found", $"Policy {name} does not exist.", "List policies with 'holdfast policy list' or GET /api/v1/policies.");
 
     /// <summary>A policy with the things that it protects and its jobs, as things are now.</summary>
-    public CompiledPolicy Compile(Policy policy) => Edition is var edition && edition.Compiled.TryGetValue(policy, out var compiled) ? compiled : PolicyCompiler.Compile(policy, edition.Vaults, edition.Inventory);
+    public CompiledPolicy Compile(Policy policy) => Edition is var edition && edition.Compiled.TryGetValue(policy, out var compiled) ? compiled : PolicyCompiler.Compile(policy, edition.Vaults, edition.Inventory, schema);
 
     /// <summary>What a policy would change.</summary>
     public async Task<PolicyPreview> PreviewAsync(Policy policy, CancellationToken cancellationToken)
@@ -93,7 +95,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
             try
             {
                 var detail = await agent.GetAsync($"v1/roles/{role.Name}", ApiJson.Default.RoleDetail, cancellationToken);
-                roles.AddRange(DeclarationReader.Read(detail.Declaration, role.Name, null).Roles);
+                roles.AddRange(schema.Read(detail.Declaration, role.Name, null).Roles);
             }
             catch (HoldfastException gone) when (gone.Kind == ErrorKind.NotFound)
             {
@@ -143,11 +145,11 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         if (documents.Policies.Length == 0) return null;
         var policies = Read(documents);
         // What a policy names may be declared in the same file; what is wrong with that is told by whoever applies it.
-        var declared = documents.Others.Length == 0 ? [] : DeclarationReader.Read(documents.Others, "declaration", null).Roles.Select(role => role.Name.Value);
+        var declared = documents.Others.Length == 0 ? [] : schema.Read(documents.Others, "declaration", null).Roles.Select(role => role.Name.Value);
         var roles = await RolesAsync(cancellationToken); // First: from then on the cluster was seen.
         var edition = Edition;
         var inventory = edition.Inventory with { Roles = [.. edition.Inventory.Roles.Union(declared)] };
-        var batch = new PolicyBatch(policies, [.. policies.Select(policy => PolicyPlan.Preview(PolicyCompiler.Compile(policy, edition.Vaults, inventory), roles))], documents.Others);
+        var batch = new PolicyBatch(policies, [.. policies.Select(policy => PolicyPlan.Preview(PolicyCompiler.Compile(policy, edition.Vaults, inventory, schema), roles))], documents.Others);
         batch.ThrowIfInvalid(named: true);
         batch.RequireUnchanged(All);
         return batch;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Holdfast.Agent.Declarations;
+using Holdfast.Configuration;
 
 namespace Holdfast.Management.Policies;
 

@@ -1,5 +1,6 @@
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Policies;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Policies;

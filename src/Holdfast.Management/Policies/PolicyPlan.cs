@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Jobs;
-using Holdfast.Agent.Resources;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies;
 
@@ -85,5 +85,5 @@ public static class PolicyPlan
     private static RoleSpec Over(RoleSpec? present, RoleSpec declared) =>
         new DeclarationResult([declared], [], new HashSet<string> { $"roles.{declared.Name}.desired" }).Over(present, declared);
 
-    private static ResourceSpec? JobOf(RoleSpec role) => role.Resources.FirstOrDefault(resource => resource.Type == JobResourceType.TypeName);
+    private static ResourceSpec? JobOf(RoleSpec role) => role.Resources.FirstOrDefault(resource => resource.Type == JobRoles.ResourceType);
 }

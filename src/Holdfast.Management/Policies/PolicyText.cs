@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Management.Policies;
@@ -39,12 +40,12 @@ public static class PolicyText
     public static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems) Read(string yaml, string fileName) => Read(yaml, fileName, (_, _) => []);
 
     /// <summary>Reads policies, and adds those checks of <c>apply</c> that need no cluster.</summary>
-    public static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems, ImmutableArray<DeclarationProblem> Warnings) Check(string yaml, string fileName, JobJudge judge)
+    public static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems, ImmutableArray<DeclarationProblem> Warnings) Check(string yaml, string fileName, IDeclarationSchema schema)
     {
         List<DeclarationProblem> warnings = [];
         var (policies, problems) = Read(yaml, fileName, (policy, locate) =>
         {
-            var compiled = PolicyCompiler.CompileSample(policy, judge);
+            var compiled = PolicyCompiler.CompileSample(policy, schema);
             warnings.AddRange(compiled.Warnings.Select(locate));
             return compiled.Problems;
         });
@@ -141,7 +142,7 @@ public static class PolicyText
         var rules = ImmutableSortedDictionary.CreateBuilder<string, PropertyValue>(StringComparer.Ordinal);
         foreach (var rule in ScheduleWords.All)
         {
-            if (schedule.Take(rule.Name) is { } node && ResourceReader.ReadProperty(node, schedule.PathOf(rule.Name), reading) is { } value) rules[rule.Name] = value;
+            if (schedule.Take(rule.Name) is { } node && ResourceProperties.Read(node, schedule.PathOf(rule.Name), reading) is { } value) rules[rule.Name] = value;
         }
 
         return rules.ToImmutable();

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Naming;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies;
 

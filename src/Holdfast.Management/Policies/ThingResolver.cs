@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Naming;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies;
 

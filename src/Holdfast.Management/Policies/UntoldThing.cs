@@ -1,3 +1,5 @@
+using Holdfast.Contracts.Policies;
+
 namespace Holdfast.Management.Policies;
 
 /// <summary>What a policy may mean and nobody can say, because whoever has it did not tell: a machine that is away since before the service came here. Its jobs stay as they are.</summary>

@@ -1,5 +1,5 @@
-using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Management.Policies;

@@ -1,7 +1,7 @@
 using Dapper;
+using Holdfast.Contracts.Settings;
 using Holdfast.Management.Repository.Rows;
 using Holdfast.Management.Repository.Tables;
-using Holdfast.Management.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Repository;

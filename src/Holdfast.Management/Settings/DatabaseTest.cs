@@ -1,6 +1,7 @@
-using System.Globalization;
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Settings;
 using Holdfast.Management.Repository;
 using Holdfast.Store.Postgres;
 using Npgsql;

@@ -1,5 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Settings;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
 

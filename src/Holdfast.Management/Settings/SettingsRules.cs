@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Declarations;
-using Holdfast.Management.Approvals;
-using Holdfast.Management.Policies;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Approvals;
+using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Settings;
 
 namespace Holdfast.Management.Settings;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Contracts.Settings;
 
 namespace Holdfast.Management.Settings;
 

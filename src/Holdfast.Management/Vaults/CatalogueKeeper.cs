@@ -1,5 +1,5 @@
 using Holdfast.Cluster;
-using Holdfast.Management.Api;
+using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Repository;
 using Microsoft.Extensions.Logging;
 

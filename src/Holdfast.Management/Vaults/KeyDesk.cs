@@ -1,6 +1,7 @@
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Api;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;

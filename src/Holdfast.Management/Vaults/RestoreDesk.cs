@@ -1,8 +1,10 @@
 using System.Text;
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Api;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Jobs;
@@ -43,12 +45,12 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     /// <summary>What differs between two snapshots of a vault.</summary>
     public async Task<IReadOnlyList<DifferentFile>> DifferencesAsync(string vault, string snapshot, string from, CancellationToken cancellationToken) =>
     [
-        .. Lines(await vaults.LookAsync(vaults.Require(vault), null, new LookRequest(LookKind.Differences, Snapshot: snapshot, Other: from), cancellationToken)).Select(line => JsonSerializer.Deserialize(line, MachineJson.Default.DifferentFile)!),
+        .. Lines(await vaults.LookAsync(vaults.Require(vault), null, new LookRequest(LookKind.Differences, Snapshot: snapshot, Other: from), cancellationToken)).Select(line => JsonSerializer.Deserialize(line, RestJson.Default.DifferentFile)!),
     ];
 
     /// <summary>What the snapshots of a vault hold, and take in it.</summary>
     public async Task<VaultFigures> FiguresAsync(string vault, CancellationToken cancellationToken) =>
-        JsonSerializer.Deserialize(await vaults.LookAsync(vaults.Require(vault), null, new LookRequest(LookKind.Statistics), cancellationToken), MachineJson.Default.VaultFigures)!;
+        JsonSerializer.Deserialize(await vaults.LookAsync(vaults.Require(vault), null, new LookRequest(LookKind.Statistics), cancellationToken), RestJson.Default.VaultFigures)!;
 
     /// <summary>The databases in a vault, by name.</summary>
     public async Task<IReadOnlyList<DatabaseInVault>> DatabasesAsync(string vault, CancellationToken cancellationToken) =>

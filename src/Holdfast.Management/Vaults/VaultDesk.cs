@@ -2,16 +2,17 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Logins;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Api;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
-using Holdfast.Management.Policies;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Rows;
 
@@ -47,7 +48,7 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
         }
 
         return [.. All.OrderBy(vault => vault.Name, StringComparer.Ordinal).Select(vault => seen.FirstOrDefault(row => row.Vault == vault.Location) is var row
-            ? new VaultInfo(vault.Name, VaultPlace.Split(vault.Location).Place, vault.PasswordFile, vault.Node, row?.Snapshots, row?.Listed, TroubleOf(vault.Name)?.Reason, vault.HasLogin, Revisions.Of(vault.AsSet, MachineJson.Default.VaultPut)) : null!)];
+            ? new VaultInfo(vault.Name, VaultPlace.Split(vault.Location).Place, vault.PasswordFile, vault.Node, row?.Snapshots, row?.Listed, TroubleOf(vault.Name)?.Reason, vault.HasLogin, Revisions.Of(vault.AsSet, RestJson.Default.VaultPut)) : null!)];
     }
 
     /// <summary>When and why a vault could not be listed the last time; null when it could, or this owner did not try.</summary>
@@ -154,7 +155,7 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
         ?? throw new HoldfastException(ErrorKind.Unavailable, "vault.no-node", $"No node with access to vault {vault.Name} is up.", "Start one and retry.");
 
     private static void RequireUnchanged(string name, VaultPut put, ImmutableArray<VaultRecord> vaults) =>
-        Revisions.Require(put.Revision, vaults.FirstOrDefault(vault => vault.Name == name)?.AsSet, put with { Login = null, Revision = null }, MachineJson.Default.VaultPut, "vault.changed", $"vault {name}");
+        Revisions.Require(put.Revision, vaults.FirstOrDefault(vault => vault.Name == name)?.AsSet, put with { Login = null, Revision = null }, RestJson.Default.VaultPut, "vault.changed", $"vault {name}");
 
     private Task KeepLoginAsync(string location, VaultLogin? login, Person by, CancellationToken cancellationToken) =>
         agent.SendAsync(HttpMethod.Put, "v1/vault-logins", new VaultLoginPut(location, login), ApiJson.Default.VaultLoginPut, ApiJson.Default.Done, by.Caller, cancellationToken);

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Holdfast.Management.Api;
-using Holdfast.Management.Policies;
+using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Management.Vaults;
 

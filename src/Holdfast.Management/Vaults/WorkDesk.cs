@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Api;
 using Holdfast.Management.Jobs;
 using Holdfast.Management.People;

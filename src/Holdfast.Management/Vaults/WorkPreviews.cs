@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Api;
 
 namespace Holdfast.Management.Vaults;

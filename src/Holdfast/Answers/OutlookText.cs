@@ -1,5 +1,5 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Answers;
 

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Declarations;
+using Holdfast.Configuration;
 
 namespace Holdfast.Cli.Client;
 

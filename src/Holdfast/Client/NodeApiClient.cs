@@ -4,10 +4,10 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Tracing;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Tracing;
 
 namespace Holdfast.Cli.Client;
 

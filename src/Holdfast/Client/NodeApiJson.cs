@@ -2,17 +2,19 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using Holdfast.Agent.Api;
 using Holdfast.Cli.Machine;
+using Holdfast.Cli.Resources;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Jobs;
-using Holdfast.Cli.Resources;
 using Holdfast.Cluster.Naming;
-using Holdfast.Management.Api;
-using Holdfast.Management.Approvals;
-using Holdfast.Management.Settings;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Approvals;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Settings;
+using Holdfast.Contracts.Users;
+using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Cli.Client;
 

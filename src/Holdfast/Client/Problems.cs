@@ -1,7 +1,7 @@
 using System.Net;
-using Holdfast.Agent.Api;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Client;
 

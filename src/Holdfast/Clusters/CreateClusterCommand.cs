@@ -1,10 +1,10 @@
 using System.CommandLine;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Doors;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Leases;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Clusters;
 

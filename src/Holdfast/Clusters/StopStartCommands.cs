@@ -1,10 +1,10 @@
 using System.CommandLine;
-using Holdfast.Agent.Api;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Roles;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Clusters;
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Holdfast.Agent.Declarations;
 
 namespace Holdfast.Cli.CommandLine;
 

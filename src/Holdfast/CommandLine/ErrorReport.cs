@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Cli.Client;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.CommandLine;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Holdfast.Agent.Declarations;
+using Holdfast.Configuration;
 
 namespace Holdfast.Cli.CommandLine;
 

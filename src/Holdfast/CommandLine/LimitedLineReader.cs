@@ -1,5 +1,5 @@
 using System.Text;
-using Holdfast.Agent.Declarations;
+using Holdfast.Configuration;
 
 namespace Holdfast.Cli.CommandLine;
 

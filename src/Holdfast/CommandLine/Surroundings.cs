@@ -1,8 +1,8 @@
 using System.Text;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Logins;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.CommandLine;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
-using Holdfast.Agent.Declarations;
+using Holdfast.Configuration;
 
 namespace Holdfast.Cli.CommandLine;
 

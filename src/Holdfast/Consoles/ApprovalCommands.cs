@@ -2,7 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
-using Holdfast.Management.Api;
+using Holdfast.Contracts.Approvals;
 
 namespace Holdfast.Cli.Consoles;
 
@@ -50,7 +50,7 @@ internal static class ApprovalCommands
                 // What was seen is what is approved.
                 var done = await run.Agent.PostAsync(ManagementApi.Approval(run.Get(id)) + "/approve", new ApprovalAnswer(detail.Approval.Digest), NodeApiJson.Default.ApprovalAnswer, NodeApiJson.Default.ApprovalDone, cancellationToken);
                 run.Report.Result(done, NodeApiJson.Printed.ApprovalDone, result => run.Report.Line(result.Message));
-                return (int)(done.Approval.State == Management.Approvals.ApprovalState.Done ? ExitCode.Ok : ExitCode.Conflict);
+                return (int)(done.Approval.State == Holdfast.Contracts.Approvals.ApprovalState.Done ? ExitCode.Ok : ExitCode.Conflict);
             });
     }
 

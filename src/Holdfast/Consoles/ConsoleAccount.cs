@@ -1,7 +1,7 @@
 using Holdfast.Cli.Client;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
-using Holdfast.Management.Api;
+using Holdfast.Contracts.Users;
 
 namespace Holdfast.Cli.Consoles;
 

@@ -1,13 +1,13 @@
 using System.CommandLine;
 using System.Net;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Doors;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Nodes;
-using Holdfast.Management.Api;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Users;
 
 namespace Holdfast.Cli.Consoles;
 

@@ -4,7 +4,6 @@ using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
-using Holdfast.Management.Api;
 
 namespace Holdfast.Cli.Consoles;
 

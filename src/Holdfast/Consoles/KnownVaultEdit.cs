@@ -1,7 +1,8 @@
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Management.Api;
+using Holdfast.Configuration;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Cli.Consoles;
 

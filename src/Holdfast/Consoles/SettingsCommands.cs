@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Settings;
 using Holdfast.Management.Settings;
 
 namespace Holdfast.Cli.Consoles;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Configuration;
 using Holdfast.Management.Settings;
 
 namespace Holdfast.Cli.Consoles;

@@ -1,19 +1,18 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Doors;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Hosting;
 using Holdfast.Cli.Client;
-using Holdfast.Cli.Consoles;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Consoles;
 using Holdfast.Cli.Events;
 using Holdfast.Cli.Machine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Leases;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Daemons;
 

@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Tracing;
+using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Roles;
 using Holdfast.Management.Hosting;
 
@@ -23,6 +25,6 @@ internal static class ManagementEntry
                 ConsoleDirectory = Path.Combine(AppContext.BaseDirectory, "console"),
                 Database = databaseFile is null ? null : (await File.ReadAllTextAsync(databaseFile, cancellationToken)).Trim(),
             },
-            time, cancellationToken);
+            new DeclarationSchema(JobWords.Judge), time, cancellationToken);
     }
 }

@@ -30,5 +30,5 @@ internal static class ApplyCommand
             });
     }
 
-    private static bool IsAsWanted(Agent.Api.RoleSummary role) => role.State == (role.Desired == DesiredState.Online ? "online" : "offline");
+    private static bool IsAsWanted(Holdfast.Contracts.Nodes.RoleSummary role) => role.State == (role.Desired == DesiredState.Online ? "online" : "offline");
 }

@@ -3,6 +3,8 @@ using Holdfast.Cli.Client;
 using Holdfast.Cli.Workers;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 using Holdfast.Store;
 using PolicyText = Holdfast.Management.Policies.PolicyText;
@@ -19,7 +21,7 @@ internal static class DeclarationCheck
     public static CheckResult Check(DeclarationFile file)
     {
         var documents = PolicyDocuments.Of(file.Text);
-        var (policies, mistakes, doubts) = PolicyText.Check(documents.Policies, file.Name, JobWords.Judge);
+        var (policies, mistakes, doubts) = PolicyText.Check(documents.Policies, file.Name, new DeclarationSchema(JobWords.Judge));
         var others = HasOthers(documents) ? DeclarationReader.Check(documents.Others, file.Name, JobWords.Judge) : null;
         List<DeclarationProblem> warnings = [.. others?.Warnings ?? [], .. doubts];
         if (others?.Roles.Length > MostNewRoles)

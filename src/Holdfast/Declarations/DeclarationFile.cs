@@ -1,6 +1,6 @@
-using Holdfast.Agent.Declarations;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
+using Holdfast.Configuration;
 
 namespace Holdfast.Cli.Declarations;
 

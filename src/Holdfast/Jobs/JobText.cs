@@ -1,8 +1,7 @@
 using System.Globalization;
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Jobs;
 

@@ -1,4 +1,3 @@
-using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;

@@ -1,6 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Jobs;
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Holdfast.Agent.Api;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Consoles;
@@ -7,6 +6,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Nodes;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Consoles;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Configuration;
 
 namespace Holdfast.Cli.Nodes;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Output;
 

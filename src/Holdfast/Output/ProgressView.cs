@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Agent.Api;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Nodes;
 using Spectre.Console;
 
 namespace Holdfast.Cli.Output;

@@ -4,7 +4,7 @@ using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Declarations;
 using Holdfast.Cluster;
-using Holdfast.Management.Compliance;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 
 namespace Holdfast.Cli.Policies;
@@ -47,7 +47,7 @@ internal static class PolicyCommands
             {
                 var declaration = await DeclarationFile.ReadAsync(run, run.Get(file), cancellationToken);
                 var (policies, problems) = PolicyText.Read(PolicyDocuments.Of(declaration.Text).Policies, declaration.Name);
-                if (!problems.IsEmpty) throw Agent.Declarations.DeclarationErrors.Of(problems);
+                if (!problems.IsEmpty) throw Holdfast.Configuration.DeclarationErrors.Of(problems);
                 if (policies.IsEmpty)
                 {
                     // A syntax error hides the policies of a file.

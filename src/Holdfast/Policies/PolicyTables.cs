@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Output;
-using Holdfast.Management.Compliance;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 using PolicyText = Holdfast.Management.Policies.PolicyText;
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Resources;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Resources;
 
@@ -18,7 +18,7 @@ internal static class TypesCommand
             {
                 IReadOnlyList<IResourceType> shown = run.Get(type) is { } name ? [ResourceTypes.Require(name)] : ResourceTypes.All;
                 run.Report.Result(
-                    [.. shown.Select(ResourceTypeInfo.Of)], NodeApiJson.Printed.ResourceTypeInfoArray,
+                    [.. shown.Select(type => ResourceTypeInfo.Of(type.Name, type.Properties))], NodeApiJson.Printed.ResourceTypeInfoArray,
                     all => (run.Get(type) is null ? TableOf(all) : PropertiesOf(all[0])).Write(run.Report.Out, run.Report.Palette, run.Report.Width));
                 return Task.CompletedTask;
             });

@@ -1,7 +1,7 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Roles;
 

@@ -1,6 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Roles;
 

@@ -1,10 +1,9 @@
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Roles;
 

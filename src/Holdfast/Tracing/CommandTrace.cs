@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Diagnostics;
-using Holdfast.Agent.Tracing;
+using Holdfast.Contracts.Tracing;
 
 namespace Holdfast.Cli.Tracing;
 

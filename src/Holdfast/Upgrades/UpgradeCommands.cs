@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Holdfast.Agent.Api;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Upgrades;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using System.Globalization;
 using System.CommandLine.Parsing;
-using Holdfast.Agent.Api;
+using System.Globalization;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Repository;

@@ -1,5 +1,5 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;

@@ -1,8 +1,8 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Inventory;
 
 namespace Holdfast.Cli.Volumes;

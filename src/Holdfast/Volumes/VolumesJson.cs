@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Holdfast.Agent.Api;
+using Holdfast.Contracts;
 using Holdfast.Protection.Inventory;
 
 namespace Holdfast.Cli.Volumes;

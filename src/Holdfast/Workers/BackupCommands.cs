@@ -1,5 +1,5 @@
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Hooks;
 
 namespace Holdfast.Cli.Workers;

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Checking;
 
 namespace Holdfast.Cli.Workers;

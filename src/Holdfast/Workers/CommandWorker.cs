@@ -7,6 +7,7 @@ using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Logins;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Workers;
 

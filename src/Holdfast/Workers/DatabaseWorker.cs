@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Databases;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts.Sources;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;

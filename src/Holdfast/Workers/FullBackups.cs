@@ -1,4 +1,3 @@
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Vault.Snapshots;
 

@@ -1,4 +1,5 @@
 using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Workers;
 

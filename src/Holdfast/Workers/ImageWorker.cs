@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Snapshots;

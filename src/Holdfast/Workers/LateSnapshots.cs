@@ -1,4 +1,4 @@
-using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Workers;
 

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Backups;
 using Holdfast.Store;
 

@@ -5,6 +5,7 @@ using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Databases;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Proofs;

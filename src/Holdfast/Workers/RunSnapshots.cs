@@ -1,5 +1,6 @@
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Backups;
 using Holdfast.Vault.Snapshots;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Workers;
 

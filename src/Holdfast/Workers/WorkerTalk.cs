@@ -2,6 +2,7 @@ using System.Text.Json;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Workers;
 

@@ -1,6 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;

@@ -1,5 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Tests.Api;
 

@@ -1,8 +1,8 @@
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Tests.Declarations;
 

@@ -4,6 +4,7 @@ using FsCheck.Fluent;
 using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Tests.Declarations;
 

@@ -1,6 +1,6 @@
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Naming;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Tests.Declarations;
 

@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Tests.Declarations;

@@ -1,5 +1,6 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Tests.Declarations;
 

@@ -1,7 +1,8 @@
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Configuration.Jobs;
 
 namespace Holdfast.Agent.Tests.Declarations;
 

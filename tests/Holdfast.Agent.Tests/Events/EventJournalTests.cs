@@ -1,6 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
+using Holdfast.Contracts.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Agent.Tests.Events;

@@ -1,5 +1,5 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Events;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Tests.Events;
 

@@ -1,5 +1,5 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Events;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Simulation.Clusters;
 using Holdfast.Simulation.Engine;
 using Holdfast.Store.Backup;

@@ -1,8 +1,9 @@
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Jobs;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Configuration.Jobs;
 
 namespace Holdfast.Agent.Tests.Jobs;
 

@@ -1,4 +1,3 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Jobs.Protocol;
@@ -7,6 +6,7 @@ using Holdfast.Agent.Probes;
 using Holdfast.Agent.Roles;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 

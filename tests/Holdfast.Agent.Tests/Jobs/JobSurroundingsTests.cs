@@ -5,6 +5,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration.Jobs;
 
 namespace Holdfast.Agent.Tests.Jobs;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Logins;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Simulation.Clusters;
 using Holdfast.Simulation.Engine;
 using Holdfast.Store.Registry;

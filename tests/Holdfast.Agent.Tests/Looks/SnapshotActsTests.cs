@@ -1,6 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Looks;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Tests.Looks;
 

@@ -1,5 +1,4 @@
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Logins;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Tests.Looks;
 

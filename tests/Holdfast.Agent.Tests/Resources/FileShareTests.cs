@@ -1,8 +1,8 @@
 using System.Net;
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Shares;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Tests.Resources;

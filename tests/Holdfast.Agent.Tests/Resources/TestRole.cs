@@ -3,6 +3,7 @@ using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 

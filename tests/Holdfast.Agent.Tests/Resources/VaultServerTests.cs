@@ -1,6 +1,7 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources.Vaults;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Tests.Resources;

@@ -1,5 +1,6 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Cluster;
+using Holdfast.Configuration;
 using Holdfast.Simulation.Clusters;
 using Holdfast.Simulation.Engine;
 using Holdfast.Simulation.Machines;

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Volumes;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Tests.Volumes;
 

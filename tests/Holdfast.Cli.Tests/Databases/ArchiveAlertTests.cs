@@ -1,8 +1,8 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Tests.Workers;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Alerts.Sources;
 

@@ -1,7 +1,9 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
-using PolicyText = Holdfast.Agent.Declarations.PolicyText;
+using PolicyText = Holdfast.Configuration.PolicyText;
 
 namespace Holdfast.Cli.Tests.Reference;
 

@@ -1,6 +1,7 @@
-using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Configuration;
+using Holdfast.Configuration.Jobs;
 
 namespace Holdfast.Cli.Tests.Reference;
 

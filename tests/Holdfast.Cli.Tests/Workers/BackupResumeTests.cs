@@ -3,6 +3,7 @@ using System.Text.Json;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 using Xunit.Abstractions;
 
 namespace Holdfast.Cli.Tests.Workers;

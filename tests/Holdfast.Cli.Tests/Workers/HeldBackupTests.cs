@@ -1,6 +1,7 @@
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Tests.Machines;
 
 namespace Holdfast.Cli.Tests.Workers;

@@ -1,5 +1,4 @@
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Jobs;
 using Holdfast.Cli.Workers;
 
 namespace Holdfast.Cli.Tests.Workers;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
 using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Tests.Workers;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Tests.Workers;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Holdfast.Contracts.Alerts;
 using Holdfast.Management.Alerts;
 
 namespace Holdfast.Management.Tests.Alerts;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Contracts.Alerts;
 using Holdfast.Management.Alerts;
 
 namespace Holdfast.Management.Tests.Alerts;

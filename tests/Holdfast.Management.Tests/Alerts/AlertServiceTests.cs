@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Holdfast.Contracts.Alerts;
 using Holdfast.Management.Alerts;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,4 +1,5 @@
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Alerts.Sources;
 

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Alerts;
 using Holdfast.Management.Alerts;
 
 namespace Holdfast.Management.Tests.Alerts;

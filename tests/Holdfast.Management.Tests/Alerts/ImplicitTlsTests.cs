@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Contracts.Alerts;
 using Holdfast.Management.Alerts;
 
 namespace Holdfast.Management.Tests.Alerts;
@@ -14,7 +15,7 @@ public sealed class ImplicitTlsTests
         var json =
             $$$"""{"name":"m","mail":{"host":"localhost","port":{{{port}}},"from":"a@b.test","to":["c@b.test"]}}""";
 
-        var channel = JsonSerializer.Deserialize(json, AlertJson.Default.AlertChannel)!;
+        var channel = JsonSerializer.Deserialize(json, AlertApiJson.Default.AlertChannel)!;
 
         Assert.Equal(expected, channel.Mail!.Security);
         Assert.Empty(AlertValidator.Validate(channel));

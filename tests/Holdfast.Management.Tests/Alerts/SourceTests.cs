@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Alerts.Sources;
-using Holdfast.Management.Compliance;
 
 namespace Holdfast.Management.Tests.Alerts;
 

@@ -1,5 +1,5 @@
 using Holdfast.Cluster.Access;
-using Holdfast.Management.Api;
+using Holdfast.Contracts.Users;
 using Holdfast.Management.People;
 
 namespace Holdfast.Management.Tests.Approvals;

@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Approvals;
 using Holdfast.Management.Approvals;
 using Holdfast.Management.People;
 using static Holdfast.Management.Tests.Approvals.ApprovalWorld;

@@ -1,6 +1,7 @@
 using System.Text;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Approvals;
+using Holdfast.Contracts.Http;
 using Holdfast.Management.Api;
 using Holdfast.Management.Approvals;
 using Holdfast.Management.People;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Holdfast.Management.Approvals;
+using Holdfast.Contracts.Approvals;
 using Holdfast.Management.Tests.Service;
 
 namespace Holdfast.Management.Tests.Approvals;

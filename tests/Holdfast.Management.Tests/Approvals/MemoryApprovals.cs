@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Approvals;
 
 namespace Holdfast.Management.Tests.Approvals;

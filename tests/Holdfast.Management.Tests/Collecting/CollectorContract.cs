@@ -1,8 +1,9 @@
 using System.Globalization;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.History;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Collecting;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Queries;

@@ -1,12 +1,11 @@
 using System.Globalization;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.History;
 using Holdfast.Management.Collecting;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Queries;
-using Holdfast.Management.Repository.Rows;
 using Holdfast.Store.Tests;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,6 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Collecting;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Jobs;
-using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Compliance;
 using Holdfast.Management.Policies;
 using Holdfast.Management.Tests.Policies;

@@ -1,6 +1,6 @@
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Machines;
-using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Machines;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Machines;
 
 namespace Holdfast.Management.Tests.Machines;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Machines;
 
 namespace Holdfast.Management.Tests.Machines;

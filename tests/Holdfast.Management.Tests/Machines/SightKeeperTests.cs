@@ -1,6 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Machines;
 using Holdfast.Management.Repository;
 using Holdfast.Store.Tests;

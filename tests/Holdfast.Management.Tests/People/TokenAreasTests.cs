@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts;
 using Holdfast.Management.Api;
 using Holdfast.Management.People;
 

@@ -5,7 +5,7 @@ namespace Holdfast.Management.Tests.Policies;
 
 public sealed class PolicyBookTests
 {
-    private readonly PolicyBook _book = new();
+    private readonly PolicyBook _book = new(PolicySamples.Schema);
 
     [Fact]
     public void What_did_not_change_is_not_compiled_again()

@@ -1,9 +1,9 @@
-using Holdfast.Agent.Jobs;
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
-using Holdfast.Management.Policies;
+using Holdfast.Configuration;
+using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
 

@@ -1,4 +1,6 @@
 using Holdfast.Agent.Declarations;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 using PolicyText = Holdfast.Management.Policies.PolicyText;
 

@@ -1,5 +1,6 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
@@ -85,14 +86,14 @@ public sealed class PolicyPlanTests
     {
         var policy = PolicySamples.Gold with { Things = [new() { Kind = ThingKind.Node, Name = "*" }] };
         var cluster = PolicySamples.Applied(policy).Where(role => PolicyPlan.ThingOf(role) != "node:b@b").ToArray();
-        var less = PolicyCompiler.Compile(policy, [PolicySamples.Office], PolicySamples.Inventory with { Things = [.. PolicySamples.Inventory.Things.Where(thing => thing.Node == "b")] });
+        var less = PolicyCompiler.Compile(policy, [PolicySamples.Office], PolicySamples.Inventory with { Things = [.. PolicySamples.Inventory.Things.Where(thing => thing.Node == "b")] }, PolicySamples.Schema);
 
         var byItself = PolicyPlan.ByItself(less, cluster);
 
         Assert.NotEmpty(byItself);
         Assert.All(byItself, job => Assert.Equal(("create", "node:b@b"), (job.Action, job.Thing)));
         // What was only kept of a machine may be of long ago.
-        var kept = PolicyCompiler.Compile(policy, [PolicySamples.Office], PolicySamples.Inventory with { Nodes = [.. PolicySamples.Inventory.Nodes.Select(node => node with { Told = false })] });
+        var kept = PolicyCompiler.Compile(policy, [PolicySamples.Office], PolicySamples.Inventory with { Nodes = [.. PolicySamples.Inventory.Nodes.Select(node => node with { Told = false })] }, PolicySamples.Schema);
         Assert.NotEmpty(kept.Jobs);
         Assert.All(PolicyPlan.ByItself(kept, []), job => Assert.Null(job.Thing));
     }
@@ -121,7 +122,7 @@ public sealed class PolicyPlanTests
         static CompiledPolicy Seen(Policy policy, bool told) => PolicyCompiler.Compile(policy, [PolicySamples.Office], PolicySamples.Inventory with
         {
             Nodes = [.. PolicySamples.Inventory.Nodes.Select(node => node with { Told = node.Name == "a" || told })], Things = [.. PolicySamples.Inventory.Things.Where(thing => thing.Node != "b")],
-        });
+        }, PolicySamples.Schema);
     }
 
     [Fact]
@@ -130,7 +131,7 @@ public sealed class PolicyPlanTests
         var wide = PolicySamples.Gold with { Things = [new() { Kind = ThingKind.Volume, Name = "*" }] };
         var nobody = PolicySamples.Inventory with { Nodes = [.. PolicySamples.Inventory.Nodes.Select(node => node with { Told = false })] };
 
-        var preview = PolicyPlan.Preview(PolicyCompiler.Compile(wide with { Things = [new() { Kind = ThingKind.Volume, Name = "*", Node = "a" }] }, [PolicySamples.Office], nobody), PolicySamples.Applied(wide));
+        var preview = PolicyPlan.Preview(PolicyCompiler.Compile(wide with { Things = [new() { Kind = ThingKind.Volume, Name = "*", Node = "a" }] }, [PolicySamples.Office], nobody, PolicySamples.Schema), PolicySamples.Applied(wide));
 
         var retired = preview.Jobs.Where(job => job.Action == "retire").Select(job => job.Thing).ToList();
         Assert.Equal(["volume:/@b"], retired.Distinct());
@@ -142,9 +143,9 @@ public sealed class PolicyPlanTests
         var both = PolicySamples.Gold with { Things = [new() { Kind = ThingKind.Volume, Name = "*" }], Vaults = ["office", "far"] };
         var away = PolicySamples.Inventory with { Nodes = [.. PolicySamples.Inventory.Nodes.Select(node => node with { Told = node.Name == "a" })], Things = [.. PolicySamples.Inventory.Things.Where(thing => thing.Node != "b")] };
 
-        var preview = PolicyPlan.Preview(PolicyCompiler.Compile(both with { Vaults = ["office"] }, [PolicySamples.Office, PolicySamples.Far], away), PolicySamples.Applied(both));
+        var preview = PolicyPlan.Preview(PolicyCompiler.Compile(both with { Vaults = ["office"] }, [PolicySamples.Office, PolicySamples.Far], away, PolicySamples.Schema), PolicySamples.Applied(both));
         // Nobody knows the place any more: the vault may have moved, and what goes there is not let go.
-        var moved = PolicyPlan.Preview(PolicyCompiler.Compile(both, [PolicySamples.Office, PolicySamples.Far with { Location = "/srv/nearer" }], away), PolicySamples.Applied(both));
+        var moved = PolicyPlan.Preview(PolicyCompiler.Compile(both, [PolicySamples.Office, PolicySamples.Far with { Location = "/srv/nearer" }], away, PolicySamples.Schema), PolicySamples.Applied(both));
 
         var ofB = preview.Jobs.Where(job => job.Thing == "volume:/@b").ToList();
         Assert.Equal(["retire", "unchanged"], ofB.Select(job => job.Action).Distinct().Order(StringComparer.Ordinal));
@@ -160,7 +161,7 @@ public sealed class PolicyPlanTests
         var unknown = PolicySamples.Inventory with { Things = [], KnowsShared = false };
 
         foreach (var inventory in (PolicyInventory[])[nobody, unknown])
-            Assert.DoesNotContain(PolicyPlan.Preview(PolicyCompiler.Compile(policy, [PolicySamples.Office], inventory), PolicySamples.Applied(policy)).Jobs, job => job.Action == "retire");
+            Assert.DoesNotContain(PolicyPlan.Preview(PolicyCompiler.Compile(policy, [PolicySamples.Office], inventory, PolicySamples.Schema), PolicySamples.Applied(policy)).Jobs, job => job.Action == "retire");
     }
 
     [Fact]

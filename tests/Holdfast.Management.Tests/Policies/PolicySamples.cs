@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
@@ -25,7 +27,9 @@ internal static class PolicySamples
         Verification = new() { CheckWhen = "0 4 * * 6", CheckRead = "10%", ProofWhen = "0 5 * * 6", Scratch = "/srv/scratch", MaxAge = TimeSpan.FromDays(14) }, Rpo = TimeSpan.FromHours(2), Rto = TimeSpan.FromHours(4),
     };
 
-    public static CompiledPolicy Compile(Policy policy) => PolicyCompiler.Compile(policy, [Office, Far], Inventory);
+    public static readonly DeclarationSchema Schema = new((_, _) => []);
+
+    public static CompiledPolicy Compile(Policy policy) => PolicyCompiler.Compile(policy, [Office, Far], Inventory, Schema);
 
     /// <summary>The roles of a cluster in which a policy was applied.</summary>
     public static RoleSpec[] Applied(Policy policy) => [.. Compile(policy).Jobs.Select(job => job.Role)];

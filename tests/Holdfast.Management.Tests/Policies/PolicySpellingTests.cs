@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
@@ -61,7 +62,12 @@ public sealed class PolicySpellingTests
     {
         var policy = Read(Released.Replace("every 90m", "0 2 30 2 *", StringComparison.Ordinal));
 
-        var compiled = PolicyCompiler.Compile(policy, [new("main", "/v", "/p")], new([new("a", true)], [], []));
+        var compiled = PolicyCompiler.Compile(
+            policy,
+            [new("main", "/v", "/p")],
+            new([new("a", true)], [], []),
+            PolicySamples.Schema
+        );
 
         Assert.Empty(compiled.Problems);
         Assert.Contains(compiled.Jobs, job => job.Purpose == "backup");

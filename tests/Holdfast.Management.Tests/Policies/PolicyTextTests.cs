@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
@@ -56,7 +57,7 @@ public sealed class PolicyTextTests
     [InlineData("""{ "name": "p", "schedule": { "when": "every 1h", "preferred": [null] }, "things": [{ "kind": "tree", "name": "/x", "exclude": [null] }], "vaults": ["v"] }""", "schedule.preferred[0],things[0].exclude[0]")]
     public void What_is_null_is_a_mistake_with_its_field_and_no_accident(string json, string fields)
     {
-        var problems = PolicyCompiler.Compile(JsonSerializer.Deserialize(json, PolicyJson.Default.Policy)!, [new("v", "/v", "/k")], PolicyInventory.Empty).Problems;
+        var problems = PolicyCompiler.Compile(JsonSerializer.Deserialize(json, PolicyJson.Default.Policy)!, [new("v", "/v", "/k")], PolicyInventory.Empty, PolicySamples.Schema).Problems;
 
         Assert.Equal(fields.Split(','), problems.Select(problem => problem.Field).Order(StringComparer.Ordinal));
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize("""{ "name": null, "schedule": { "when": "every 1h" } }""", PolicyJson.Default.Policy));

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dapper;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.History;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Queries;
 using Holdfast.Management.Repository.Rows;

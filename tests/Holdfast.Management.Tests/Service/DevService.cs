@@ -5,7 +5,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Holdfast.Agent.Doors;
+using Holdfast.Contracts.Http;
 
 namespace Holdfast.Management.Tests.Service;
 

@@ -1,12 +1,13 @@
 using System.IO.Pipelines;
 using System.Text;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
+using Holdfast.Contracts.History;
 using Holdfast.Management.Api;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
 using Holdfast.Management.Repository;
-using Holdfast.Management.Repository.Rows;
 using Holdfast.Management.Repository.Tables;
 using Holdfast.Store.Tests;
 using Microsoft.AspNetCore.Http;
@@ -117,7 +118,7 @@ public sealed class EventStreamTests : IAsyncLifetime
         return row with { Id = await _database.WriteAsync(transaction => EventsTable.AddAsync(transaction, row), default) };
     }
 
-    private void Tell(EventRow row) => _follower.Tell(StreamEvent.Of(StreamEvent.Kept, row, HistoryJson.Default.EventRow, new StreamPosition(_database.Identity!.Value, row.Id)));
+    private void Tell(EventRow row) => _follower.Tell(StreamEvent.Of(StreamEvent.Kept, row, RestJson.Default.EventRow, new StreamPosition(_database.Identity!.Value, row.Id)));
 
     /// <summary>Reads until an event with this id came.</summary>
     /// <returns>The ids of all events so far; that of the service's own line is none.</returns>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Contracts.Settings;
 using Holdfast.Management.Settings;
 
 namespace Holdfast.Management.Tests.Settings;

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Api;
 using Holdfast.Management.Vaults;
 

@@ -1,9 +1,9 @@
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Jobs;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration.Jobs;
 using Holdfast.Simulation.Clusters;
 using Holdfast.Simulation.Engine;
 using Holdfast.Simulation.Machines;

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Cluster.Jobs;
-using Holdfast.Store.Registry;
+using Holdfast.Cluster.Json;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Jobs.Protocol;
 

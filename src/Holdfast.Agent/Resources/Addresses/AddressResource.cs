@@ -1,3 +1,4 @@
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Resources.Addresses;

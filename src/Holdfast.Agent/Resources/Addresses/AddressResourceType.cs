@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Resources.Addresses;

@@ -1,3 +1,4 @@
+using Holdfast.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Agent.Resources.Addresses;

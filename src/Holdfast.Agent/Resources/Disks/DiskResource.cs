@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Holdfast.Cluster;
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Resources.Disks;

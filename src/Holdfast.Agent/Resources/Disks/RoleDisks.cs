@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Resources.Disks;
 

@@ -1,4 +1,5 @@
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Resources.Files;

@@ -1,7 +1,8 @@
 using System.Text;
 using Holdfast.Agent.Resources.Disks;
-using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Agent.Resources.Files;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Holdfast.Agent.Doors;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Resources.Management;

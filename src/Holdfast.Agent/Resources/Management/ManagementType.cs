@@ -1,8 +1,9 @@
-using Holdfast.Agent.Doors;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Tracing;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Resources.Management;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Resources.Names;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging;
 

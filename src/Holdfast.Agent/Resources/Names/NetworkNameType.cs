@@ -2,6 +2,8 @@ using System.Net;
 using Holdfast.Agent.Resources.Addresses;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Agent.Resources.Names;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Resources.OpenCluster;
 

@@ -1,6 +1,6 @@
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Resources.OpenCluster;
 

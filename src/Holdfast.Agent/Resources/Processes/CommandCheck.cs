@@ -1,6 +1,8 @@
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Agent.Resources.Processes;
 

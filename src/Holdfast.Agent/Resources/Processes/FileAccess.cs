@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Agent.Resources.Processes;
 

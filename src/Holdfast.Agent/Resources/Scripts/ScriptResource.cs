@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging;
 

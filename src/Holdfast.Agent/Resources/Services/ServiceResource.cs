@@ -1,5 +1,5 @@
-using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging;
 

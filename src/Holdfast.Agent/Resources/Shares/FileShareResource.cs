@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging;
 

@@ -4,6 +4,8 @@ using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Agent.Resources.Shares;
 

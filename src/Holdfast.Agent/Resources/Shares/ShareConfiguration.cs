@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Resources.Shares;
 

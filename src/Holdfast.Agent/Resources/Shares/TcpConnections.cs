@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Runtime.InteropServices;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Resources.Shares;
 

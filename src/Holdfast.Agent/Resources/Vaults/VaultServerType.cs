@@ -3,6 +3,7 @@ using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Resources.Vaults;
 

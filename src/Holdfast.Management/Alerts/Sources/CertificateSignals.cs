@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Compliance;
 
 namespace Holdfast.Management.Alerts.Sources;

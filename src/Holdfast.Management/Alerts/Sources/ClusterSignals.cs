@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Alerts.Sources;
 

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Compliance;
 
 namespace Holdfast.Management.Alerts.Sources;

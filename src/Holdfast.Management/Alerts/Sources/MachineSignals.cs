@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Holdfast.Contracts.Alerts;
 
 namespace Holdfast.Management.Alerts.Sources;
 

@@ -1,4 +1,4 @@
-using Holdfast.Management.Repository.Rows;
+using Holdfast.Contracts.History;
 
 namespace Holdfast.Management.Repository.Queries;
 

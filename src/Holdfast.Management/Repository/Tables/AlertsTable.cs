@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dapper;
+using Holdfast.Contracts.History;
 using Holdfast.Management.Repository.Queries;
 using Holdfast.Management.Repository.Rows;
 

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using System.Data.Common;
 using Dapper;
 using Holdfast.Cluster.Fencing;
+using Holdfast.Contracts.History;
 using Holdfast.Management.Repository.Queries;
-using Holdfast.Management.Repository.Rows;
 
 namespace Holdfast.Management.Repository.Tables;
 

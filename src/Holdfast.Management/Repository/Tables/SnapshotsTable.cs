@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Data.Common;
 using System.Text.Json;
 using Dapper;
+using Holdfast.Contracts.History;
 using Holdfast.Management.Repository.Queries;
 using Holdfast.Management.Repository.Rows;
 

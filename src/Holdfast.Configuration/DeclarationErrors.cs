@@ -1,0 +1,24 @@
+using Holdfast.Cluster;
+
+namespace Holdfast.Configuration;
+
+/// <summary>Makes one error of many mistakes, each on its own line: people want to mend them all at once.</summary>
+public static class DeclarationErrors
+{
+    /// <summary>The error for a file.</summary>
+    public static HoldfastException Of(IEnumerable<DeclarationProblem> problems) => Of(problems.Select(problem => problem.ToString()));
+
+    /// <summary>The error for a role that did not come from a file, and for what nodes found.</summary>
+    public static HoldfastException Of(IEnumerable<SpecProblem> problems) => Of(problems.Select(problem => $"{problem.Path}: {problem.Message}"));
+
+    /// <summary>The message for an invalid name.</summary>
+    public static string InvalidName(string kind, string name) => $"'{name}' is not a valid {kind} name; use 1 to 63 of a-z, 0-9 and '-', starting and ending with a letter or digit.";
+
+    private static HoldfastException Of(IEnumerable<string> lines)
+    {
+        string[] all = [.. lines];
+        return new HoldfastException(ErrorKind.Invalid, "declaration.invalid",
+            all.Length == 1 ? $"The configuration has an error. Nothing was changed.\n  {all[0]}"
+                : $"The configuration has {all.Length} errors. Nothing was changed.\n  {string.Join("\n  ", all)}");
+    }
+}

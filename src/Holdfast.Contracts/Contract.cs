@@ -1,0 +1,99 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Approvals;
+
+namespace Holdfast.Contracts;
+
+/// <summary>
+/// One API operation. Servers route, authorize, audit and validate by it, clients build their requests from it, and
+/// the OpenAPI document describes it. See the README of this project.
+/// </summary>
+public abstract partial record Contract
+{
+    private protected Contract(ApiGroup group, string route, AccessLevel level, DestructiveAct[] acts, string summary)
+    {
+        var space = route.IndexOf(' ', StringComparison.Ordinal);
+        (Method, Path, Level, Acts, Summary) = (route[..space], route[(space + 1)..], level, [.. acts], summary);
+        (Areas, Servers, Target, RestPath, IsAudited) = (
+            [group.Area],
+            group.Servers,
+            Path,
+            Path,
+            level > AccessLevel.Viewer
+        );
+    }
+
+    public string Method { get; }
+
+    /// <summary>Gets the path below <c>/v1</c> or <c>/api/v1</c>, with parameters in braces.</summary>
+    public string Path { get; }
+
+    /// <summary>Gets the path in the REST API, which is <see cref="Path"/> unless that is taken there.</summary>
+    public string RestPath { get; init; }
+
+    /// <summary>Gets the lowest access level that may call it.</summary>
+    public AccessLevel Level { get; }
+
+    /// <summary>Gets the destructive actions that it can perform. Each may require a second administrator.</summary>
+    public ImmutableArray<DestructiveAct> Acts { get; }
+
+    public string Summary { get; }
+
+    /// <summary>Gets the API areas that a limited token needs for it; the first is its OpenAPI tag.</summary>
+    public ImmutableArray<string> Areas { get; init; }
+
+    public ApiServers Servers { get; init; }
+
+    /// <summary>Gets whether the agent records calls in the audit log, except dry runs. By default, all above viewer access.</summary>
+    public bool IsAudited { get; init; }
+
+    /// <summary>Gets the query parameters. A state-changing request with any other is refused.</summary>
+    public ImmutableArray<(string Name, string Meaning)> Query { get; init; } = [];
+
+    /// <summary>Gets the type of the body: null for none, <see cref="string"/> for YAML, otherwise JSON.</summary>
+    public abstract Type? RequestType { get; }
+
+    /// <summary>
+    /// Gets the type of the response: <see cref="Stream"/> for a file, <see cref="IAsyncEnumerable{T}"/> for JSON
+    /// lines, otherwise JSON.
+    /// </summary>
+    public abstract Type ResponseType { get; }
+
+    public bool Changes => Method != "GET";
+
+    /// <summary>Gets the path and query of one call; see <see cref="ContractCalls"/>.</summary>
+    public string Target { get; internal init; }
+
+    public sealed override string ToString() => $"{Method} {Path}";
+
+    [GeneratedRegex(@"\{\w+\}")]
+    internal static partial Regex PathParameter();
+}
+
+/// <summary>An operation without a request body.</summary>
+public sealed record Contract<TResponse> : Contract
+{
+    /// <summary>A GET request.</summary>
+    public Contract(ApiGroup group, string path, string summary, AccessLevel level = AccessLevel.Viewer)
+        : base(group, $"GET {path}", level, [], summary) { }
+
+    /// <summary>A state-changing request, such as <c>POST /roles/{role}/stop</c>.</summary>
+    public Contract(ApiGroup group, string route, AccessLevel level, DestructiveAct[] acts, string summary)
+        : base(group, route, level, acts, summary) { }
+
+    public override Type? RequestType => null;
+
+    public override Type ResponseType => typeof(TResponse);
+}
+
+/// <summary>An operation with a request body.</summary>
+public sealed record Contract<TRequest, TResponse> : Contract
+{
+    public Contract(ApiGroup group, string route, AccessLevel level, DestructiveAct[] acts, string summary)
+        : base(group, route, level, acts, summary) { }
+
+    public override Type RequestType => typeof(TRequest);
+
+    public override Type ResponseType => typeof(TResponse);
+}

@@ -1,0 +1,61 @@
+using System.Text;
+using System.Text.Json;
+using Holdfast.Contracts.Nodes;
+
+namespace Holdfast.Contracts;
+
+/// <summary>Fills in the parameters of a call: <c>RoleApi.Rehearse.At(role).With("on", node)</c>.</summary>
+public static class ContractCalls
+{
+    /// <summary>Sets the path parameters, in order.</summary>
+    public static T At<T>(this T contract, params string[] values)
+        where T : Contract
+    {
+        if (Contract.PathParameter().Count(contract.Target) != values.Length)
+            throw new ArgumentException($"{contract} does not take {values.Length} path parameters.", nameof(values));
+        var next = 0;
+        return contract with
+        {
+            Target = Contract.PathParameter().Replace(contract.Target, _ => Uri.EscapeDataString(values[next++])),
+        };
+    }
+
+    /// <summary>Adds a query parameter, unless its value is null.</summary>
+    public static T With<T>(this T contract, string name, string? value)
+        where T : Contract
+    {
+        if (!contract.Query.Any(parameter => parameter.Name == name))
+            throw new ArgumentException($"{contract} has no query parameter {name}.", nameof(name));
+        if (value is null)
+            return contract;
+        var separator = contract.Target.Contains('?', StringComparison.Ordinal) ? '&' : '?';
+        return contract with { Target = $"{contract.Target}{separator}{name}={Uri.EscapeDataString(value)}" };
+    }
+
+    /// <summary>Adds a boolean query parameter.</summary>
+    public static T With<T>(this T contract, string name, bool value)
+        where T : Contract => contract.With(name, value ? "true" : "false");
+
+    /// <summary>The request to an agent's socket, which forwards the management service's own operations.</summary>
+    public static HttpRequestMessage ToRequest(this Contract call)
+    {
+        var root = call.Servers.HasFlag(ApiServers.NodeSocket) ? "/v1" : ManagementRole.ProxyPath + "/api/v1";
+        return new HttpRequestMessage(new HttpMethod(call.Method), new Uri($"http://agent{root}{call.Target}"));
+    }
+
+    /// <inheritdoc cref="ToRequest(Contract)"/>
+    public static HttpRequestMessage ToRequest<TRequest, TResponse>(
+        this Contract<TRequest, TResponse> call,
+        TRequest body
+    )
+    {
+        var request = call.ToRequest();
+        request.Content = body is string yaml
+            ? new StringContent(yaml, Encoding.UTF8, "application/yaml")
+            : new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(body, ContractJson.Of<TRequest>()))
+            {
+                Headers = { ContentType = new("application/json") },
+            };
+        return request;
+    }
+}

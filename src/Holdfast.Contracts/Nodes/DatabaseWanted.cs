@@ -1,0 +1,68 @@
+using System.Globalization;
+
+namespace Holdfast.Contracts.Nodes;
+
+/// <summary>The database to restore and its recovery target: at most one of <paramref name="Time"/>, <paramref name="Lsn"/>, <paramref name="Transaction"/> and
+/// <paramref name="Immediate"/>; omit all for the latest state.</summary>
+/// <param name="Name">The server's name in the vault.</param>
+/// <param name="Id">Its system identifier, if several databases share the name.</param>
+/// <param name="Time">Recover to this time.</param>
+/// <param name="Lsn">Recover to a WAL position (LSN), such as <c>16/B374D848</c>.</param>
+/// <param name="Transaction">Recover up to and including this transaction.</param>
+/// <param name="Immediate">Recover only to the end of the base backup.</param>
+/// <param name="Timeline">The timeline to follow; required when timelines have diverged.</param>
+/// <param name="Base">The base backup to start from; null for the newest before the target.</param>
+/// <param name="Only">The database to dump; null to restore the whole data directory.</param>
+/// <param name="Tables">The tables to dump; empty for all.</param>
+/// <param name="ReplaceSource">Whether the restored server replaces the source and continues its backups. By default it is an isolated copy.</param>
+/// <param name="UntilSnapshot">Ignore the backups after this one. Needed when two servers wrote the same timeline.</param>
+public sealed record DatabaseWanted(
+    string Name,
+    string? Id = null,
+    DateTimeOffset? Time = null,
+    string? Lsn = null,
+    ulong? Transaction = null,
+    bool Immediate = false,
+    uint? Timeline = null,
+    string? Base = null,
+    string? Only = null,
+    IReadOnlyList<string>? Tables = null,
+    bool ReplaceSource = false,
+    string? UntilSnapshot = null
+)
+{
+    /// <summary>The product's own command that restores it, but for how its vault is opened and for <see cref="Names"/>, which come after it.</summary>
+    /// <param name="target">The folder, or of a dump the file, that it becomes.</param>
+    public IReadOnlyList<string> Command(string target) =>
+        [
+            "database",
+            .. Only is null ? (string[])["restore", "--target", target] : ["dump", "--output", target],
+            .. Given("--id", Id),
+            .. Given("--target-time", Time?.ToString("O", CultureInfo.InvariantCulture)),
+            .. Given("--target-lsn", Lsn),
+            .. Given("--target-xid", Transaction?.ToString(CultureInfo.InvariantCulture)),
+            .. Immediate ? (string[])["--immediate"] : [],
+            .. Given("--timeline", Timeline?.ToString(CultureInfo.InvariantCulture)),
+            .. Given("--base", Base),
+            .. (Tables ?? []).SelectMany(table => Given("--table", table)),
+            .. ReplaceSource ? (string[])["--replace-source"] : [],
+            .. Given("--until-snapshot", UntilSnapshot),
+        ];
+
+    /// <summary>The end of that command.</summary>
+    public IReadOnlyList<string> Names() => Only is null ? ["--", Name] : ["--", Name, Only];
+
+    /// <summary>Why it cannot be meant, as a field and a sentence; null when it can.</summary>
+    public (string Field, string Reason)? WhyNot() =>
+        string.IsNullOrEmpty(Name) ? ("name", "is missing.")
+        : (Time is null ? 0 : 1) + (Lsn is null ? 0 : 1) + (Transaction is null ? 0 : 1) + (Immediate ? 1 : 0) > 1
+            ? ("time", "conflicts with another target: set only one of time, lsn, transaction and immediate.")
+        : Only is { Length: 0 } ? ("only", "is empty: name a database, or omit it to restore the whole server.")
+        : Only is null && Tables is { Count: > 0 }
+            ? ("tables", "needs the field only, which names the database to dump.")
+        : Only is not null && ReplaceSource ? ("replaceSource", "does not apply to a dump.")
+        : null;
+
+    // As one word: what begins with a dash is still the value.
+    private static string[] Given(string option, string? value) => value is null ? [] : [$"{option}={value}"];
+}

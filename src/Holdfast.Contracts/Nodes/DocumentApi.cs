@@ -1,0 +1,24 @@
+using static Holdfast.Cluster.Access.AccessLevel;
+
+namespace Holdfast.Contracts.Nodes;
+
+/// <summary>The management service's documents in the cluster store. The service audits their changes itself.</summary>
+public static class DocumentApi
+{
+    private static readonly ApiGroup Group = new(ApiArea.Settings, ApiServers.NodeSocket);
+
+    public static Contract<IReadOnlyList<DocumentInfo>> List =>
+        new(Group, "/management/documents", "Lists the documents.", Admin) { IsAudited = false };
+
+    public static Contract<DocumentPut, DocumentRevision> Put =>
+        new(
+            Group,
+            "PUT /management/documents/{name}",
+            Admin,
+            [],
+            "Writes or deletes a document, if its revision and the service's epoch are current."
+        )
+        {
+            IsAudited = false,
+        };
+}

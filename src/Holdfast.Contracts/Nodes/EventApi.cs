@@ -1,0 +1,30 @@
+namespace Holdfast.Contracts.Nodes;
+
+/// <summary>The operations that read the nodes' journals.</summary>
+public static class EventApi
+{
+    private static readonly ApiGroup Group = new(ApiArea.History, ApiServers.Node);
+
+    public static Contract<IReadOnlyList<ClusterEvent>> List =>
+        new(Group, "/events", "Lists recent events from all nodes.")
+        {
+            Query =
+            [
+                ("limit", "Number of events, up to 2000."),
+                ("role", "Filter by role."),
+                ("node", "Filter by node."),
+                ("follow", "Set to true to stream this node's new events as JSON lines."),
+            ],
+        };
+
+    public static Contract<JournalPage> ReadJournal =>
+        new(Group, "/journal", "Reads a page of one node's journal.")
+        {
+            Query =
+            [
+                ("node", "The node. Default: this one."),
+                ("after", "The position to continue from."),
+                ("limit", "Number of entries, up to 1000."),
+            ],
+        };
+}

@@ -1,0 +1,45 @@
+using static Holdfast.Cluster.Access.AccessLevel;
+
+namespace Holdfast.Contracts.Nodes;
+
+/// <summary>What the management service has a node do with vaults and volumes.</summary>
+public static class NodeVaultApi
+{
+    private static readonly ApiGroup Group = new(ApiArea.Vaults, ApiServers.NodeSocket);
+
+    public static Contract<VaultLoginPut, Done> PutLogin =>
+        new(Group, "PUT /vault-logins", Admin, [], "Saves or removes the credentials of a vault server.");
+
+    public static Contract<LookRequest, Stream> Look =>
+        new(
+            Group,
+            "POST /nodes/{node}/look",
+            Admin,
+            [],
+            "Runs a read-only query on a node and returns its JSON output."
+        )
+        {
+            IsAudited = false,
+        };
+
+    public static Contract<SnapshotActRequest, Stream> ChangeSnapshot =>
+        new(
+            Group,
+            "POST /nodes/{node}/snapshots/{snapshot}",
+            Admin,
+            [],
+            "Tags, holds, forgets or undeletes a snapshot from a node."
+        );
+
+    public static Contract<VaultActRequest, Stream> ChangeVault =>
+        new(
+            Group,
+            "POST /nodes/{node}/vault",
+            Admin,
+            [],
+            "Initializes or unlocks a vault, or changes its keys, from a node."
+        );
+
+    public static Contract<DumpRequest, Stream> Dump =>
+        new(Group, "POST /nodes/{node}/dump", Admin, [], "Streams a file or directory of a snapshot from a node.");
+}

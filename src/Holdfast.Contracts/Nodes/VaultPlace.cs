@@ -1,0 +1,26 @@
+namespace Holdfast.Contracts.Nodes;
+
+/// <summary>Where a vault on a server is, apart from who asks for it.</summary>
+public static class VaultPlace
+{
+    private const string Rest = "rest:";
+
+    /// <summary>Whether a text is the place of a vault on a server.</summary>
+    public static bool IsOnServer(string text) => text.StartsWith(Rest, StringComparison.Ordinal) || text.StartsWith("s3:", StringComparison.Ordinal);
+
+    /// <summary>Takes the login out of a place, as restic has it there: <c>rest:https://user:password@host/</c>. What is shown and recorded then has none.</summary>
+    public static (string Place, VaultLogin? Login) Split(string text)
+    {
+        if (!text.StartsWith(Rest, StringComparison.Ordinal) || text.IndexOf("://", StringComparison.Ordinal) is not (> 0 and var scheme)) return (text, null);
+        var host = scheme + 3;
+        var end = text.IndexOf('/', host) is > 0 and var slash ? slash : text.Length;
+        if (text[host..end].LastIndexOf('@') is not (> 0 and var at)) return (text, null);
+        var who = text[host..(host + at)];
+        if (who.IndexOf(':', StringComparison.Ordinal) is not (> 0 and var colon)) return (text, null); // A user alone is no secret.
+        return (text[..host] + text[(host + at + 1)..], new(Uri.UnescapeDataString(who[..colon]), Uri.UnescapeDataString(who[(colon + 1)..])));
+    }
+
+    /// <summary>The places among the arguments of a command, as they are written there.</summary>
+    public static IEnumerable<string> AmongArguments(IEnumerable<string> arguments) =>
+        arguments.Select(argument => argument.StartsWith("--", StringComparison.Ordinal) && argument.IndexOf('=', StringComparison.Ordinal) is > 0 and var equals ? argument[(equals + 1)..] : argument).Where(IsOnServer).Distinct();
+}

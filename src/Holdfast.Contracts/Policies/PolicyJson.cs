@@ -1,0 +1,16 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+
+namespace Holdfast.Contracts.Policies;
+
+/// <summary>Policies as JSON: in the cluster's store and in the API.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, RespectNullableAnnotations = true,
+    Converters = [typeof(CamelCaseEnum<ThingKind>)])]
+[JsonSerializable(typeof(Policy))]
+[JsonSerializable(typeof(ImmutableArray<Policy>))]
+[JsonSerializable(typeof(PoliciesRecord))]
+[JsonSerializable(typeof(PolicyPreview))]
+[JsonSerializable(typeof(PolicyVault))]
+[JsonSerializable(typeof(ImmutableArray<PolicyVault>))]
+public sealed partial class PolicyJson : JsonSerializerContext;
