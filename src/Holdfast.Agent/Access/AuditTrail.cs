@@ -4,7 +4,8 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Events;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Contracts.Http;
@@ -16,7 +17,7 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Agent.Access;
 
 /// <summary>Who changed what, when and from where: in the store, where every node can show it, and in this node's journal. The store keeps the last <see cref="Kept"/>.</summary>
-internal sealed class AuditTrail(AgentHost host, TimeProvider time)
+internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, TimeProvider time)
 {
     /// <summary>How many records the store keeps: few, because whoever reads the store afresh reads them too. The journals keep all.</summary>
     public const int Kept = 200;
@@ -34,11 +35,11 @@ internal sealed class AuditTrail(AgentHost host, TimeProvider time)
     /// <summary>Records a change, lets it be carried out, and records what came of it.</summary>
     public async Task FollowAsync(HttpContext http, RequestDelegate next, Caller caller)
     {
-        var record = new AuditRecord(time.GetUtcNow(), caller.Who, caller.From, host.Runtime?.Node.Value ?? "", await DescribeAsync(http));
+        var record = new AuditRecord(time.GetUtcNow(), caller.Who, caller.From, node()?.Name.Value ?? "", await DescribeAsync(http));
         var (key, revision) = (KeyOf(record.At), 0L);
         try
         {
-            if (host.Runtime is { } runtime && http.Request.Path != Recovery) revision = await PutAsync(runtime, key, record, 0, http.RequestAborted);
+            if (node() is { } local && http.Request.Path != Recovery) revision = await PutAsync(local, key, record, 0, http.RequestAborted);
         }
         catch (HoldfastException error)
         {
@@ -50,15 +51,15 @@ internal sealed class AuditTrail(AgentHost host, TimeProvider time)
         await next(http);
         var status = http.Features.Get<ApiProblem>()?.Status ?? http.Response.StatusCode;
         var done = record with { Outcome = status < 400 ? "done" : $"refused ({status})" };
-        host.Journal.Add("audit", $"{done.Who} from {done.From}: {done.What}: {done.Outcome}.", data: new JournalData(Change: new AuditEntry(done.At, done.Who, done.From, done.Node, done.What, done.Outcome)));
-        if (host.Runtime is { } after && revision != 0) await FinishAsync(after, key, done, revision);
+        journal.Add("audit", $"{done.Who} from {done.From}: {done.What}: {done.Outcome}.", data: new JournalData(Change: new AuditEntry(done.At, done.Who, done.From, done.Node, done.What, done.Outcome)));
+        if (node() is { } after && revision != 0) await FinishAsync(after, key, done, revision);
     }
 
     /// <summary>The last changes, newest first.</summary>
     /// <exception cref="StoreUnavailableException">The store cannot be asked.</exception>
-    public static async Task<IReadOnlyList<AuditRecord>> LastAsync(NodeRuntime runtime, int limit, CancellationToken cancellationToken) =>
+    public static async Task<IReadOnlyList<AuditRecord>> LastAsync(LocalNode local, int limit, CancellationToken cancellationToken) =>
     [
-        .. (await runtime.Registry.Store.ReadAsync(RegistryKeys.Audit, cancellationToken)).Records.OrderByDescending(record => record.Key, StringComparer.Ordinal).Take(limit)
+        .. (await local.Registry.Store.ReadAsync(RegistryKeys.Audit, cancellationToken)).Records.OrderByDescending(record => record.Key, StringComparer.Ordinal).Take(limit)
             .Select(record => RegistryJson.Decode(record.Value.Value, RegistryJson.Default.AuditRecord))
             .Select(record => record with { What = FenceSecrets.MaskQuoted(record.What) }),
     ];
@@ -107,23 +108,23 @@ internal sealed class AuditTrail(AgentHost host, TimeProvider time)
         _ => value?.DeepClone(),
     };
 
-    private static async Task<long> PutAsync(NodeRuntime runtime, string key, AuditRecord record, long revision, CancellationToken cancellationToken) =>
-        await runtime.Registry.PutAsync(key, record, RegistryJson.Default.AuditRecord, revision, cancellationToken) switch
+    private static async Task<long> PutAsync(LocalNode local, string key, AuditRecord record, long revision, CancellationToken cancellationToken) =>
+        await local.Registry.PutAsync(key, record, RegistryJson.Default.AuditRecord, revision, cancellationToken) switch
         {
             CommitOutcome.Committed committed => committed.Revision,
             CommitOutcome.Unknown unknown => throw new StoreUnavailableException($"The cluster store did not respond: {unknown.Reason}"),
             _ => throw new StoreUnavailableException("An audit record with the same key already exists."),
         };
 
-    private async Task FinishAsync(NodeRuntime runtime, string key, AuditRecord done, long revision)
+    private async Task FinishAsync(LocalNode local, string key, AuditRecord done, long revision)
     {
         try
         {
-            await PutAsync(runtime, key, done, revision, CancellationToken.None);
+            await PutAsync(local, key, done, revision, CancellationToken.None);
             if (RandomNumberGenerator.GetInt32(ForgetEvery) != 0) return;
-            var all = (await runtime.Registry.Store.ReadAsync(RegistryKeys.Audit, CancellationToken.None)).Records.OrderBy(record => record.Key, StringComparer.Ordinal).ToList();
+            var all = (await local.Registry.Store.ReadAsync(RegistryKeys.Audit, CancellationToken.None)).Records.OrderBy(record => record.Key, StringComparer.Ordinal).ToList();
             var old = all.Take(Math.Clamp(all.Count - Kept, 0, StoreTransaction.MaxOperations)).ToList();
-            if (old.Count > 0) await runtime.Registry.Store.CommitAsync(new([], [.. old.Select(record => new StoreWrite(record.Key, null))]), CancellationToken.None);
+            if (old.Count > 0) await local.Registry.Store.CommitAsync(new([], [.. old.Select(record => new StoreWrite(record.Key, null))]), CancellationToken.None);
         }
         catch (HoldfastException)
         {

@@ -2,16 +2,18 @@ using System.Collections.Immutable;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Events;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Trust;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
 
 namespace Holdfast.Agent.Access;
 
@@ -19,7 +21,7 @@ namespace Holdfast.Agent.Access;
 /// Stands before every request: who it is by what the transport proves, whether they may, and what they did. Nodes and root on a node may do
 /// everything; anybody else what was granted.
 /// </summary>
-internal sealed class Gate(AgentHost host, TimeProvider time)
+internal sealed class Gate(Func<LocalNode?> self, EventJournal journal, TimeProvider time)
 {
     private const string Joining = "/v1/peer/join";
     private const string Authority = "/v1/peer/authority";
@@ -68,7 +70,7 @@ internal sealed class Gate(AgentHost host, TimeProvider time)
         return node.Value.IsCertificate(certificate.GetCertHashString(HashAlgorithmName.SHA256)) ? node.Value.Name : null;
     }
 
-    private ClusterView? View => host.Runtime?.Feed.Current?.View;
+    private ClusterView? View => self()?.Feed.Current?.View;
 
     /// <summary>A person's certificate is pinned, so its issuer does not matter; its term does.</summary>
     private static AccessGrant? GrantOf(ClusterView view, X509Certificate2 certificate, DateTimeOffset now) =>
@@ -80,7 +82,7 @@ internal sealed class Gate(AgentHost host, TimeProvider time)
     {
         var peer = PeerCredentials.Of(socket);
         var name = PeerCredentials.NameOfUser(peer.UserId) ?? $"{peer.UserId}";
-        var from = $"socket of {(host.Runtime is { } runtime ? $"node {runtime.Node}" : "this machine")}, process {peer.ProcessId}";
+        var from = $"socket of {(self() is { } local ? $"node {local.Name}" : "this machine")}, process {peer.ProcessId}";
         if (peer.UserId == 0 || peer.UserId == PeerCredentials.Own) return OnBehalf(http) ?? new Caller($"user {name}", from, AccessLevel.Admin, []);
         ImmutableArray<string> subjects = [$"user:{name}", .. peer.Groups.Distinct().Select(PeerCredentials.NameOfGroup).OfType<string>().Select(group => $"group:{group}")];
         return new Caller($"user {name}", from, View?.Access.LevelOf(subjects) ?? AccessLevel.None, subjects);
@@ -99,21 +101,20 @@ internal sealed class Gate(AgentHost host, TimeProvider time)
 
     private async Task PassAsync(HttpContext http, RequestDelegate next, Caller caller)
     {
-        var route = (http.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText;
-        var needed = AccessRules.Needed(http.Request.Method, route);
+        var contract = http.GetEndpoint()?.Metadata.GetMetadata<Contract>();
+        var needed = AccessRules.Needed(http.Request, contract);
         if (caller.Level < needed)
         {
             var has = caller.Level == AccessLevel.None ? "has no access" : $"has {Word(caller.Level)} access";
             var subject = caller.Subjects is [var first, ..] ? first : "SUBJECT";
-            host.Journal.Add("access.denied", $"{caller.Who} from {caller.From} was denied {http.Request.Method} {http.Request.Path}: it requires {Word(needed)} access.");
+            journal.Add("access.denied", $"{caller.Who} from {caller.From} was denied {http.Request.Method} {http.Request.Path}: it requires {Word(needed)} access.");
             await NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.Forbidden, "access.denied", $"This requires {Word(needed)} access, but {caller.Who} {has}.", $"Root on a node can grant it: holdfast access grant {subject} {Word(needed)}"));
             return;
         }
 
         http.Features.Set(caller);
-        // What nodes say to each other follows from what somebody asked of one of them, which is on record there.
-        if (needed == AccessLevel.Viewer || http.Request.Path.StartsWithSegments(BetweenNodes) || !AccessRules.IsRecorded(route, Booleans.Parse(http.Request.Query["dryRun"]) is true)) await next(http);
-        else await new AuditTrail(host, time).FollowAsync(http, next, caller);
+        if (!AccessRules.IsAudited(http.Request, contract)) await next(http);
+        else await new AuditTrail(self, journal, time).FollowAsync(http, next, caller);
     }
 
     private static string Word(AccessLevel level) => level.ToString().ToLowerInvariant();

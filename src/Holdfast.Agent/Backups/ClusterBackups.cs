@@ -2,7 +2,8 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
+using Holdfast.Agent.Operations;
 using Holdfast.Agent.Resources.Management;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
@@ -15,11 +16,11 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Backups;
 
 /// <summary>Backs up and restores the cluster's configuration.</summary>
-internal sealed class ClusterBackups(NodeRuntime runtime, EventJournal journal, TimeProvider time)
+internal sealed class ClusterBackups(LocalNode local, ClusterOperations operations, EventJournal journal, TimeProvider time)
 {
     /// <summary>Takes a backup now; the file's bytes.</summary>
     public async Task<byte[]> TakeAsync(CancellationToken cancellationToken) =>
-        BackupFile.Write(ClusterBackup.Of(await runtime.Registry.Store.ReadAsync("", cancellationToken), runtime.Node.Value, time.GetUtcNow()));
+        BackupFile.Write(ClusterBackup.Of(await local.Registry.Store.ReadAsync("", cancellationToken), local.Name.Value, time.GetUtcNow()));
 
     /// <summary>
     /// Makes the configuration that of a backup: in place when it is of this cluster, or as the first configuration of another one.
@@ -29,7 +30,7 @@ internal sealed class ClusterBackups(NodeRuntime runtime, EventJournal journal, 
     public async Task<RestoreResponse> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
         var backup = BackupFile.Read(request.Backup);
-        var present = await runtime.Registry.Store.ReadAsync("", cancellationToken);
+        var present = await local.Registry.Store.ReadAsync("", cancellationToken);
         if (!present.Records.TryGetValue(RegistryKeys.Settings, out var settingsRecord))
             throw new StoreUnavailableException("The cluster store is not initialized yet.");
         var settings = RegistryJson.Decode(settingsRecord.Value, RegistryJson.Default.ClusterSettings);
@@ -46,11 +47,11 @@ internal sealed class ClusterBackups(NodeRuntime runtime, EventJournal journal, 
         var written = 0;
         foreach (var transaction in RestorePlan.Transactions(steps, present))
         {
-            if (await runtime.Registry.Store.CommitAsync(transaction, cancellationToken) is not CommitOutcome.Committed) throw Interrupted(written, steps.Length);
+            if (await local.Registry.Store.CommitAsync(transaction, cancellationToken) is not CommitOutcome.Committed) throw Interrupted(written, steps.Length);
             written += transaction.Writes.Length;
         }
 
-        await runtime.Feed.RefreshAsync(cancellationToken);
+        await local.Feed.RefreshAsync(cancellationToken);
         await RestartManagementAsync(cancellationToken);
         journal.Add("backup.restored", $"The {backup.TakenAt:u} backup of cluster {backup.Cluster.Name} was restored: {steps.Length} record{(steps.Length == 1 ? "" : "s")} changed.");
         return response;
@@ -59,8 +60,8 @@ internal sealed class ClusterBackups(NodeRuntime runtime, EventJournal journal, 
     /// <summary>The management service reads its documents once, at its start. It is restarted also when none of them differed: a restore that was interrupted may have written them.</summary>
     private async Task RestartManagementAsync(CancellationToken cancellationToken)
     {
-        if (!runtime.Operations.Situation().View.Roles.ContainsKey(ManagementRole.Name)) return;
-        await runtime.Operations.UpdateRoleAsync(ManagementRole.Name, role => role with { Resources = [.. role.Resources.Select(resource => resource.Type == ManagementType.TypeName ? resource with { RestartRequests = resource.RestartRequests + 1 } : resource)] }, cancellationToken);
+        if (!operations.Situation().View.Roles.ContainsKey(ManagementRole.Name)) return;
+        await operations.UpdateRoleAsync(ManagementRole.Name, role => role with { Resources = [.. role.Resources.Select(resource => resource.Type == ManagementType.TypeName ? resource with { RestartRequests = resource.RestartRequests + 1 } : resource)] }, cancellationToken);
     }
 
     private static void RequireEmpty(ClusterBackup backup, StoreView present)
@@ -90,7 +91,7 @@ internal sealed class ClusterBackups(NodeRuntime runtime, EventJournal journal, 
         try
         {
             var plain = NodeKeys.Open(old, RegistryJson.Decode(value, RegistryJson.Default.SealedSecret), name);
-            return NodeKeys.SealedRecord(runtime.KeyHere, plain, name);
+            return NodeKeys.SealedRecord(local.SealingKey, plain, name);
         }
         catch (Exception exception) when (exception is CryptographicException or JsonException or ArgumentException)
         {
@@ -102,7 +103,7 @@ internal sealed class ClusterBackups(NodeRuntime runtime, EventJournal journal, 
     private async Task OutgrowAsync(ClusterSettings settings, long revision, int generation, CancellationToken cancellationToken)
     {
         var next = settings with { Generation = Generations.Fresh(Math.Max(settings.Generation, generation), time.GetUtcNow()) };
-        if (await runtime.Registry.PutAsync(RegistryKeys.Settings, next, RegistryJson.Default.ClusterSettings, revision, cancellationToken) is not CommitOutcome.Committed) throw Interrupted(0, 0);
+        if (await local.Registry.PutAsync(RegistryKeys.Settings, next, RegistryJson.Default.ClusterSettings, revision, cancellationToken) is not CommitOutcome.Committed) throw Interrupted(0, 0);
     }
 
     private static HoldfastException Interrupted(int written, int all) => new(

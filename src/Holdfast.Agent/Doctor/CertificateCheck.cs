@@ -19,13 +19,13 @@ internal sealed class CertificateCheck : ICheck
 
     private static IEnumerable<Finding> Look(CheckContext context)
     {
-        if (context.Runtime.Keys is not { } keys) yield break;
+        if (context.Node.Keys is not { } keys) yield break;
         using var own = keys.LoadCertificate();
-        yield return OfTerm(context, "This node's certificate", own.NotAfter, Soon, $"holdfast node renew-certificate {context.Runtime.Node}");
+        yield return OfTerm(context, "This node's certificate", own.NotAfter, Soon, $"holdfast node renew-certificate {context.Node.Name}");
         yield return OfTerm(context, "The cluster's certificate authority", keys.Authority().NotAfter, SoonForAuthority, "Replace it without downtime: holdfast cluster authority replace");
-        if (context.Runtime.Feed.Current is { View: { Authority: { Value: var trusted } } view } && (trusted is not { Next: null, Former: null } || AuthorityChange.Behind(view).Contains(context.Runtime.Node)))
+        if (context.Node.Feed.Current is { View: { Authority: { Value: var trusted } } view } && (trusted is not { Next: null, Former: null } || AuthorityChange.Behind(view).Contains(context.Node.Name)))
             yield return context.Warning(Name, "The certificate authority replacement is unfinished.", "Resume it: holdfast cluster authority replace");
-        if (context.Runtime.Feed.Current is { } state && state.View.Nodes.TryGetValue(context.Runtime.Node, out var record) && !record.Value.IsCertificate(own.GetCertHashString(HashAlgorithmName.SHA256)))
+        if (context.Node.Feed.Current is { } state && state.View.Nodes.TryGetValue(context.Node.Name, out var record) && !record.Value.IsCertificate(own.GetCertHashString(HashAlgorithmName.SHA256)))
             yield return context.Problem(Name, "This node's certificate does not match the registered one, so other nodes reject it.", "Evict this node from another node, then join it again.");
     }
 

@@ -38,9 +38,9 @@ internal sealed class DiskCheck : ICheck
         flushes.Sort();
         var (usual, slow, worst) = (flushes[flushes.Count / 2], flushes[flushes.Count * 9 / 10], flushes[^1]);
         var figures = $"A 4 KiB fsync in {context.StateDirectory} takes {usual.TotalMilliseconds:0.0} ms (median), {slow.TotalMilliseconds:0.0} ms (90th percentile), {worst.TotalMilliseconds:0.0} ms (maximum)";
-        var allowed = context.Runtime.Profile.CommitTime;
-        findings.Add(slow > allowed ? context.Problem(Name, $"{figures}; profile {context.Runtime.Profile.Name} allows {allowed.TotalMilliseconds:0} ms for a whole commit.", "Put the state directory on a faster, dedicated disk, or use a slower timing profile.")
-            : slow > allowed / 2 ? context.Warning(Name, $"{figures}; that is most of the {allowed.TotalMilliseconds:0} ms that profile {context.Runtime.Profile.Name} allows for a commit.", "Put the state directory on a faster, dedicated disk.")
+        var allowed = context.Profile.CommitTime;
+        findings.Add(slow > allowed ? context.Problem(Name, $"{figures}; profile {context.Profile.Name} allows {allowed.TotalMilliseconds:0} ms for a whole commit.", "Put the state directory on a faster, dedicated disk, or use a slower timing profile.")
+            : slow > allowed / 2 ? context.Warning(Name, $"{figures}; that is most of the {allowed.TotalMilliseconds:0} ms that profile {context.Profile.Name} allows for a commit.", "Put the state directory on a faster, dedicated disk.")
             : context.Ok(Name, $"{figures}."));
         return findings;
     }

@@ -1,7 +1,9 @@
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
+using Holdfast.Agent.Membership;
+using Holdfast.Agent.Peers;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
-using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
@@ -10,17 +12,16 @@ using Holdfast.Store.Etcd;
 namespace Holdfast.Agent.Doctor;
 
 /// <summary>Looks at this node, and has the other nodes look at themselves and at their way here.</summary>
-internal sealed class Examination(NodeRuntime runtime, string version, string stateDirectory, TimeProvider time)
+internal sealed class Examination(LocalNode local, LeaseKeeper keeper, PeerClient? peerClient, CertificateKeeper certificates, IReadOnlyList<ICheck> checks, RoleFindings roles, string stateDirectory, TimeProvider time)
 {
     private static readonly TimeSpan PeerLimit = TimeSpan.FromSeconds(20);
-    private static readonly ICheck[] Checks = [new NetworkCheck(), new MtuCheck(), new DiskCheck(), new StoreCheck(), new RecordsCheck(), new TimingCheck(), new FailsafeCheck(), new ResetCheck(), new CertificateCheck(), new NamesCheck(), new PowerCheck(), new ReservationCheck()];
 
     /// <summary>Looks with every node's eyes.</summary>
     public async Task<DoctorReport> OfClusterAsync(CancellationToken cancellationToken)
     {
         var here = OfNodeAsync(cancellationToken);
         var there = Others().Select(other => AskAsync(other, cancellationToken)).ToList();
-        List<Finding> findings = [.. (await Task.WhenAll([here, .. there])).SelectMany(found => found), .. RoleFindings.Of(runtime)];
+        List<Finding> findings = [.. (await Task.WhenAll([here, .. there])).SelectMany(found => found), .. roles.Find()];
         return new DoctorReport(
             findings.All(finding => finding.Level != FindingLevel.Problem),
             [.. findings.OrderByDescending(finding => finding.Level).ThenBy(finding => finding.Node, StringComparer.Ordinal).ThenBy(finding => finding.Check, StringComparer.Ordinal)]);
@@ -29,9 +30,9 @@ internal sealed class Examination(NodeRuntime runtime, string version, string st
     /// <summary>Looks with this node's eyes. One check after the other: those that measure time would measure each other.</summary>
     public async Task<IReadOnlyList<Finding>> OfNodeAsync(CancellationToken cancellationToken)
     {
-        var context = new CheckContext(runtime, Others(), await PulseAsync(cancellationToken), stateDirectory, time);
+        var context = new CheckContext(local, keeper.Profile, Others(), await PulseAsync(cancellationToken), stateDirectory, time);
         List<Finding> findings = [];
-        foreach (var check in Checks)
+        foreach (var check in checks)
         {
             try
             {
@@ -50,7 +51,7 @@ internal sealed class Examination(NodeRuntime runtime, string version, string st
     public async Task<Pulse> PulseAsync(CancellationToken cancellationToken)
     {
         string? etcd = null;
-        if (runtime is { EtcdOptions: { } options, Identity.Voter: true })
+        if (local is { EtcdOptions: { } options, Identity.Voter: true })
         {
             using var member = new EtcdCluster(options) { Timeout = TimeSpan.FromMilliseconds(500) };
             try
@@ -63,13 +64,13 @@ internal sealed class Examination(NodeRuntime runtime, string version, string st
             }
         }
 
-        return new Pulse(time.GetUtcNow(), version, etcd, MtuCheck.Of(runtime.Identity.Address), NodeCertificates.Of(runtime.Keys, runtime.Certificates.Trouble));
+        return new Pulse(time.GetUtcNow(), InstalledBuild.Own, etcd, MtuCheck.Of(local.Identity.Address), NodeCertificates.Of(local.Keys, certificates.Trouble));
     }
 
     private IReadOnlyList<NodeRecord> Others() =>
-        runtime.Feed.Current is not { } state ? [] : [.. state.View.Nodes.Values.Select(node => node.Value).Where(node => node.Name != runtime.Node && node is { Intent: not NodeIntent.Evicted, Kind: not NodeKind.Client })]; // A client machine may be away, which is no finding.
+        local.Feed.Current is not { } state ? [] : [.. state.View.Nodes.Values.Select(node => node.Value).Where(node => node.Name != local.Name && node is { Intent: not NodeIntent.Evicted, Kind: not NodeKind.Client })]; // A client machine may be away, which is no finding.
 
     private async Task<IReadOnlyList<Finding>> AskAsync(NodeRecord other, CancellationToken cancellationToken) =>
-        runtime.Peers is { } peers && await peers.TryAskAsync(other, "v1/peer/doctor", ApiJson.Default.IReadOnlyListFinding, PeerLimit, cancellationToken) is { } findings ? findings
+        peerClient is { } peers && await peers.TryAskAsync(other, "v1/peer/doctor", ApiJson.Default.IReadOnlyListFinding, PeerLimit, cancellationToken) is { } findings ? findings
             : [new Finding(other.Name.Value, "network", FindingLevel.Problem, $"Could not run the health checks on {other.Name}.", $"Run 'holdfast doctor' on {other.Name}.")];
 }

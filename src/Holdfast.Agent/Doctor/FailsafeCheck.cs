@@ -1,20 +1,21 @@
+using Holdfast.Agent.Failsafe;
 using Holdfast.Cluster.Leases;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Doctor;
 
 /// <summary>Whether this node's roles can survive an outage of the cluster store or the network.</summary>
-internal sealed class FailsafeCheck : ICheck
+internal sealed class FailsafeCheck(FailsafePathMonitor? paths, ILeash leash) : ICheck
 {
     private const string Name = "failsafe";
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<Finding>> LookAsync(CheckContext context, CancellationToken cancellationToken)
     {
-        var runtime = context.Runtime;
-        if (runtime is not { Identity.Client: false, FailsafePaths: { } paths, Feed.Current.View: var view })
+        if (paths is null || context.Node is not { Identity.Client: false, Feed.Current.View: var view })
             return [];
-        if (!FailsafeRules.AppliesTo(view, runtime.Node))
+        if (!FailsafeRules.AppliesTo(view, context.Node.Name))
         {
             return
             [
@@ -31,7 +32,7 @@ internal sealed class FailsafeCheck : ICheck
                 context.Warning(Name, warning, "Allow UDP between all nodes on the node API's port.")
             )
             .ToList();
-        if (!(await runtime.Leash.GetStateAsync(cancellationToken)).CanFreeze)
+        if (!(await leash.GetStateAsync(cancellationToken)).CanFreeze)
         {
             findings.Add(
                 context.Warning(

@@ -3,6 +3,7 @@ using Holdfast.Agent.Resources.Names;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Doctor;
 
@@ -10,15 +11,15 @@ namespace Holdfast.Agent.Doctor;
 /// Whether a service whose role has a network name answers under the name of its node: what it tells its clients (banners, links, certificates that it makes
 /// out for itself) is then wrong after the next move. Judged by what its main process sees as the name of its machine.
 /// </summary>
-internal sealed class NamesCheck : ICheck
+internal sealed class NamesCheck(ILeash leash) : ICheck
 {
     private const string Name = "names";
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<Finding>> LookAsync(CheckContext context, CancellationToken cancellationToken)
     {
-        if (context.Runtime.Feed.Current is not { } state) return [];
-        var held = (await context.Runtime.Leash.GetStateAsync(cancellationToken)).Units.Where(unit => unit.ProcessId > 0).ToDictionary(unit => unit.Unit, unit => unit.ProcessId);
+        if (context.Node.Feed.Current is not { } state) return [];
+        var held = (await leash.GetStateAsync(cancellationToken)).Units.Where(unit => unit.ProcessId > 0).ToDictionary(unit => unit.Unit, unit => unit.ProcessId);
         List<Finding> findings = [];
         foreach (var role in state.View.Roles.Values.Select(role => role.Value))
         {
@@ -36,7 +37,7 @@ internal sealed class NamesCheck : ICheck
         resource.Text(ComputerName.Rule.Name) is null && ResourceTypes.TryFind(resource.Type, out var type) && type.Properties.Contains(ComputerName.Rule) && ComputerName.Find(role, resource) is not null;
 
     private static Finding OfNodeName(CheckContext context, RoleSpec role, ResourceSpec resource) =>
-        context.Warning(Name, $"{role.Name}/{resource.Name} uses {context.Runtime.Node} as its host name, but clients know it as {ComputerName.Find(role, resource)}.",
+        context.Warning(Name, $"{role.Name}/{resource.Name} uses {context.Node.Name} as its host name, but clients know it as {ComputerName.Find(role, resource)}.",
             $"'holdfast doctor --repair' sets {ComputerName.Rule.Name} to yes and restarts the resource. Set it to no if this is intended.") with { Repair = $"{role.Name}/{resource.Name}" };
 
     // Namespaces are told apart by the kernel's number for them.

@@ -1,13 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
-using Holdfast.Agent.Etcd;
+using Holdfast.Agent.Local;
+using Holdfast.Agent.Peers;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Doctor;
 
 /// <summary>The way to every other node: its node API over mutual TLS, and the ports of its member of etcd. Each node looks at its own way out, so together both ways are looked at. With the answers also come the others' clocks, versions and MTU.</summary>
-internal sealed class NetworkCheck : ICheck
+internal sealed class NetworkCheck(PeerClient? peers) : ICheck
 {
     private const string Name = "network";
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(3);
@@ -15,24 +16,24 @@ internal sealed class NetworkCheck : ICheck
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<Finding>> LookAsync(CheckContext context, CancellationToken cancellationToken) =>
-        context.Runtime.Peers is null ? [context.Ok(Name, "This cluster has one node.")]
+        peers is null ? [context.Ok(Name, "This cluster has one node.")]
             : [.. (await Task.WhenAll(context.Others.Select(other => LookAtAsync(context, other, cancellationToken)))).SelectMany(findings => findings)];
 
-    private static async Task<IEnumerable<Finding>> LookAtAsync(CheckContext context, NodeRecord other, CancellationToken cancellationToken)
+    private async Task<IEnumerable<Finding>> LookAtAsync(CheckContext context, NodeRecord other, CancellationToken cancellationToken)
     {
         List<Finding> findings = [];
-        foreach (var (port, what) in other.Voter ? new[] { (other.ApiPort, "node API"), (EtcdSupervisor.ClientPort, "etcd client port"), (EtcdSupervisor.PeerPort, "etcd peer port") } : [(other.ApiPort, "node API")])
+        foreach (var (port, what) in other.Voter ? new[] { (other.ApiPort, "node API"), (EtcdAddress.ClientPort, "etcd client port"), (EtcdAddress.PeerPort, "etcd peer port") } : [(other.ApiPort, "node API")])
         {
             if (await TryConnectAsync(context, other.Address, port, cancellationToken) is { } refusal)
-                findings.Add(context.Problem(Name, $"{other.Name} cannot be reached at {other.Address} port {port} ({what}): {refusal}.", $"Check that {other.Name} is up and that no firewall between {context.Runtime.Node} and {other.Name} drops TCP {port}."));
+                findings.Add(context.Problem(Name, $"{other.Name} cannot be reached at {other.Address} port {port} ({what}): {refusal}.", $"Check that {other.Name} is up and that no firewall between {context.Node.Name} and {other.Name} drops TCP {port}."));
         }
 
         if (findings.Count > 0) return findings;
-        if (await PulseMeasure.TakeAsync(context.Runtime.Peers!, other, context.Time, cancellationToken) is not { } measure)
+        if (await PulseMeasure.TakeAsync(peers!, other, context.Time, cancellationToken) is not { } measure)
             return [context.Problem(Name, $"{other.Name} accepts connections but does not respond as a node of this cluster.", $"See 'journalctl -u holdfast' on {other.Name}; if its certificate does not match the registered one, evict it and join it again.")];
         var (best, worst) = (measure.Best, measure.Worst);
-        findings.Add(worst > context.Runtime.Profile.CommitTime
-            ? context.Problem(Name, $"A round trip to {other.Name} takes {best.TotalMilliseconds:0.0} to {worst.TotalMilliseconds:0.0} ms; profile {context.Runtime.Profile.Name} allows {context.Runtime.Profile.CommitTime.TotalMilliseconds:0} ms for a whole commit.", "Reduce network latency, or use a slower timing profile.")
+        findings.Add(worst > context.Profile.CommitTime
+            ? context.Problem(Name, $"A round trip to {other.Name} takes {best.TotalMilliseconds:0.0} to {worst.TotalMilliseconds:0.0} ms; profile {context.Profile.Name} allows {context.Profile.CommitTime.TotalMilliseconds:0} ms for a whole commit.", "Reduce network latency, or use a slower timing profile.")
             : context.Ok(Name, $"{other.Name} responds in {best.TotalMilliseconds:0.0} to {worst.TotalMilliseconds:0.0} ms."));
         findings.Add(OfClock(context, other, measure.Ahead));
         findings.AddRange(OfVersions(context, other, measure.Pulse));

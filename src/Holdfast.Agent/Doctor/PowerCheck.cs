@@ -1,4 +1,5 @@
 using Holdfast.Agent.Fencing;
+using Holdfast.Agent.Planning;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -7,7 +8,7 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.Agent.Doctor;
 
 /// <summary>Whether this node could switch the others off if they were lost, and whether they could do that to it where roles rely on it.</summary>
-internal sealed class PowerCheck : ICheck
+internal sealed class PowerCheck(IPowerSwitches? switches, PlannerLoop planner) : ICheck
 {
     private const string Name = "power";
 
@@ -17,14 +18,14 @@ internal sealed class PowerCheck : ICheck
     /// <inheritdoc/>
     public async Task<IReadOnlyList<Finding>> LookAsync(CheckContext context, CancellationToken cancellationToken)
     {
-        if (context.Runtime.PowerSwitches is not { } switches || context.Runtime.Planner.Situation() is not var (view, seen)) return [];
-        if (!view.Nodes.TryGetValue(context.Runtime.Node, out var own) || own.Value.Kind != NodeKind.Member) return [];
+        if (switches is null || planner.Situation() is not var (view, seen)) return [];
+        if (!view.Nodes.TryGetValue(context.Node.Name, out var own) || own.Value.Kind != NodeKind.Member) return [];
         var tried = await Task.WhenAll(context.Others.Where(node => node.Settings?.Power is not null).Select(async node =>
             await TryAsync(context, switches, node.Name, Planner.IsUp(view, seen, node.Name), cancellationToken) is { } trouble
-                ? context.Problem(Name, $"The fence device of {node.Name} {trouble}.", $"Check the device and its settings: 'holdfast node show {node.Name}'. If {node.Name} failed now, {context.Runtime.Node} could not fence it.")
+                ? context.Problem(Name, $"The fence device of {node.Name} {trouble}.", $"Check the device and its settings: 'holdfast node show {node.Name}'. If {node.Name} failed now, {context.Node.Name} could not fence it.")
                 : context.Ok(Name, $"The fence device of {node.Name} responds.")));
-        return own.Value.Settings?.Power is null && Relying(view, context.Runtime.Node) is { Count: > 0 } roles
-            ? [.. tried, context.Warning(Name, $"This node has no fence device: if it fails, {string.Join(", ", roles)} will wait for manual fencing confirmation.", $"Configure one: 'holdfast node set {context.Runtime.Node} \"power=fence_… …\"'.")]
+        return own.Value.Settings?.Power is null && Relying(view, context.Node.Name) is { Count: > 0 } roles
+            ? [.. tried, context.Warning(Name, $"This node has no fence device: if it fails, {string.Join(", ", roles)} will wait for manual fencing confirmation.", $"Configure one: 'holdfast node set {context.Node.Name} \"power=fence_… …\"'.")]
             : tried;
     }
 

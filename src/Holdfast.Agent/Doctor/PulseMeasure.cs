@@ -1,4 +1,3 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Peers;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Nodes;

@@ -18,7 +18,7 @@ internal sealed class RecordsCheck : ICheck
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<Finding>> LookAsync(CheckContext context, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<Finding>>(context.Runtime.Feed.Current is { View: var view } ? [.. view.Unreadable.Values.Select(record => context.Problem(Name, Describe(record), WhatToDo(view, record)))] : []);
+        Task.FromResult<IReadOnlyList<Finding>>(context.Node.Feed.Current is { View: var view } ? [.. view.Unreadable.Values.Select(record => context.Problem(Name, Describe(record), WhatToDo(view, record)))] : []);
 
     /// <summary>What is wrong, and what is left alone for it.</summary>
     public static string Describe(UnreadableRecord record) => $"The record {record.Key} in the store {(record.Revision == 0 ? "is missing" : "cannot be read")}: {record.Problem.TrimEnd('.')}. " + record switch

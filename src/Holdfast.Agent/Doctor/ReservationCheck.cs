@@ -1,3 +1,4 @@
+using Holdfast.Agent.Planning;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Configuration;
@@ -7,7 +8,7 @@ using Holdfast.Leash.Protocol;
 namespace Holdfast.Agent.Doctor;
 
 /// <summary>Whether this node could take the disks that are reserved for other owners: one whose path passes no reservations on finds that out only when it has to.</summary>
-internal sealed class ReservationCheck : ICheck
+internal sealed class ReservationCheck(PlannerLoop planner) : ICheck
 {
     private const string Name = "reservations";
 
@@ -16,8 +17,8 @@ internal sealed class ReservationCheck : ICheck
     /// <inheritdoc/>
     public async Task<IReadOnlyList<Finding>> LookAsync(CheckContext context, CancellationToken cancellationToken)
     {
-        var node = context.Runtime.Node;
-        if (context.Runtime.Planner.Situation() is not var (view, _) || !view.Nodes.TryGetValue(node, out var own) || own.Value.Kind != NodeKind.Member) return [];
+        var node = context.Node.Name;
+        if (planner.Situation() is not var (view, _) || !view.Nodes.TryGetValue(node, out var own) || own.Value.Kind != NodeKind.Member) return [];
         List<Finding> findings = [];
         foreach (var role in view.Roles.Values.Select(role => role.Value).Where(role => role.PossibleOwners.IsEmpty || role.PossibleOwners.Contains(node)))
         {

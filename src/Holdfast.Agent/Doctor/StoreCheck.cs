@@ -15,14 +15,14 @@ internal sealed class StoreCheck : ICheck
     /// <inheritdoc/>
     public async Task<IReadOnlyList<Finding>> LookAsync(CheckContext context, CancellationToken cancellationToken)
     {
-        var runtime = context.Runtime;
-        if (runtime.Identity.Store == StoreKind.Embedded) return [context.Ok(Name, "The cluster store is a local file.")];
+        var local = context.Node;
+        if (local.Identity.Store == StoreKind.Embedded) return [context.Ok(Name, "The cluster store is a local file.")];
         List<Finding> findings = [];
-        if (runtime.Feed.Trouble is { } trouble) findings.Add(context.Problem(Name, $"The cluster store is unreachable: {trouble}", runtime.EtcdOptions is null ? "Check the database and the network connection to it." : "Bring a node or the witness back online: quorum needs a majority of voters."));
-        else if (runtime.Feed.Current is { } state) findings.Add(OfQuorum(context, StoreQuorum.Of(state.View)));
-        if (runtime is { Identity.Store: StoreKind.Postgres, Keys: { } keys } && PostgresAddress.Parse(keys.LoadStoreAddress()).Exposure is { } exposure)
+        if (local.Feed.Trouble is { } trouble) findings.Add(context.Problem(Name, $"The cluster store is unreachable: {trouble}", local.EtcdOptions is null ? "Check the database and the network connection to it." : "Bring a node or the witness back online: quorum needs a majority of voters."));
+        else if (local.Feed.Current is { } state) findings.Add(OfQuorum(context, StoreQuorum.Of(state.View)));
+        if (local is { Identity.Store: StoreKind.Postgres, Keys: { } keys } && PostgresAddress.Parse(keys.LoadStoreAddress()).Exposure is { } exposure)
             findings.Add(context.Warning(Name, exposure, $"Add sslmode=verify-full to the URL in {context.StateDirectory}/trust/store.url and run 'systemctl restart holdfast', one node at a time. Then change the database password."));
-        if (!runtime.Identity.Voter || runtime.EtcdOptions is not { } options) return findings;
+        if (!local.Identity.Voter || local.EtcdOptions is not { } options) return findings;
         using var etcd = new EtcdCluster(options);
         try
         {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Contracts.Tracing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -14,7 +15,7 @@ namespace Holdfast.Agent.Doors;
 /// What this node shows to people and programs: it passes everything on to the node that owns the management service, so that nobody needs to know which
 /// one that is. By itself it answers only what a load balancer asks.
 /// </summary>
-internal sealed class Door(NodeRuntime runtime, AgentOptions options, Func<WebApplicationBuilder> builder, TimeProvider time, Events.EventJournal journal)
+internal sealed class Door(LocalNode local, AgentOptions options, Func<WebApplicationBuilder> builder, TimeProvider time, Events.EventJournal journal)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
@@ -22,7 +23,7 @@ internal sealed class Door(NodeRuntime runtime, AgentOptions options, Func<WebAp
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         if (options.Listen == AgentOptions.NotListening) return;
-        using var forwarder = new Forwarder(runtime, options);
+        using var forwarder = new Forwarder(local.Keys, options);
         var said = false;
         while (true)
         {
@@ -48,16 +49,16 @@ internal sealed class Door(NodeRuntime runtime, AgentOptions options, Func<WebAp
         {
             kestrel.Limits.MaxRequestBodySize = 16 << 20;
             if (options.Listen is { } text) Listen(kestrel, IPEndPoint.Parse(text));
-            else if (runtime.Keys is null) kestrel.Listen(IPAddress.Loopback, DoorAddress.DefaultPort); // A cluster of one machine has no authority that could vouch for it to others.
+            else if (local.Keys is null) kestrel.Listen(IPAddress.Loopback, DoorAddress.DefaultPort); // A cluster of one machine has no authority that could vouch for it to others.
             else kestrel.ListenAnyIP(DoorAddress.DefaultPort, Secure);
         });
         var app = web.Build();
         // Pages and files of the console begin no trace: there would be nothing in it.
-        var spans = new RequestSpans("door", () => runtime.Node.Value, begins: true);
+        var spans = new RequestSpans("door", () => local.Name.Value, begins: true);
         app.Use((http, next) => http.Request.Path.StartsWithSegments("/api") ? spans.ServeAsync(http, next) : next(http));
         app.Run(http => http.Request.Path.Value switch
         {
-            "/health" => HealthAsync(http, runtime.Feed.Trouble is null, runtime.Feed.Trouble ?? "This node is connected to the cluster store."),
+            "/health" => HealthAsync(http, local.Feed.Trouble is null, local.Feed.Trouble ?? "This node is connected to the cluster store."),
             "/health/leader" => HealthAsync(http, Where() is ManagementPlace.Here, Where() is ManagementPlace.Here ? "This node owns the management service." : "This node does not own the management service."),
             _ => forwarder.PassAsync(http, Where(), http.Request.Path.Value ?? "/", new Said(AddressOf(http.Connection.RemoteIpAddress), null, http.Request.IsHttps)),
         });
@@ -67,7 +68,7 @@ internal sealed class Door(NodeRuntime runtime, AgentOptions options, Func<WebAp
     /// <summary>An address as people write it: a socket for both kinds has IPv4's inside of IPv6's.</summary>
     internal static string AddressOf(IPAddress? address) => (address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)?.ToString() ?? "unknown";
 
-    private ManagementPlace Where() => ManagementPlacement.Where(runtime.Feed.Current?.View, runtime.Node);
+    private ManagementPlace Where() => ManagementPlacement.Where(local.Feed.Current?.View, local.Name);
 
     private void Listen(KestrelServerOptions kestrel, IPEndPoint place)
     {
@@ -78,7 +79,7 @@ internal sealed class Door(NodeRuntime runtime, AgentOptions options, Func<WebAp
     // Without a certificate (one machine alone) nothing but this machine may be spoken to in the clear.
     private void Secure(ListenOptions listen)
     {
-        if (runtime.Keys is not { } keys) throw new IOException("this node has no TLS certificate, so it can listen only on loopback addresses.");
+        if (local.Keys is not { } keys) throw new IOException("this node has no TLS certificate, so it can listen only on loopback addresses.");
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
             OnConnection = _ => ValueTask.FromResult(new SslServerAuthenticationOptions { ServerCertificateContext = keys.DoorCertificate() }), // Each time: it may have been renewed.

@@ -2,6 +2,7 @@ using System.Net;
 using Holdfast.Agent.Access;
 using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Peers;
+using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
@@ -30,10 +31,10 @@ internal sealed class Forwarder : IDisposable
     private readonly HttpMessageInvoker _here;
     private readonly HttpMessageInvoker? _peers;
 
-    public Forwarder(NodeRuntime runtime, AgentOptions options)
+    public Forwarder(NodeKeys? nodeKeys, AgentOptions options)
     {
         _here = new HttpMessageInvoker(new TracedHandler(Plain(UnixHttp.HandlerFor(ManagementRole.SocketIn(options.RunDirectory))), "pass on here"));
-        _peers = runtime.Keys is { } keys ? new HttpMessageInvoker(new TracedHandler(Plain(PeerClient.HandlerFor(keys, ConnectLimit)), "pass on to owner")) : null;
+        _peers = nodeKeys is { } keys ? new HttpMessageInvoker(new TracedHandler(Plain(PeerClient.HandlerFor(keys, ConnectLimit)), "pass on to owner")) : null;
     }
 
     /// <summary>Passes on what another node's forwarder passed on to this one, with what that one says of who asks.</summary>

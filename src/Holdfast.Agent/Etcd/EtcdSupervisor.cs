@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using Holdfast.Agent.Doors;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Trust;
@@ -18,8 +18,6 @@ namespace Holdfast.Agent.Etcd;
 /// </summary>
 internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, string stateDirectory, TimingProfile profile, ILeash leash, TimeProvider time, EventJournal journal)
 {
-    public const int ClientPort = 2379;
-    public const int PeerPort = 2380;
     public const string Unit = "@etcd";
     private const string AsideUnit = "@etcd-aside";
     private const int AsideClientPort = 2381;
@@ -36,12 +34,6 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
     /// <summary>Gets the folder of its data.</summary>
     public string DataDirectory { get; } = Path.Combine(stateDirectory, identity.EtcdFolder ?? "etcd");
 
-    /// <summary>The address that other members reach a node's member at.</summary>
-    public static string PeerUrl(string address) => Url(address, PeerPort);
-
-    /// <summary>The address that clients reach a node's member at.</summary>
-    public static string ClientUrl(string address) => Url(address, ClientPort);
-
     /// <summary>Starts the member as this identity has it from the next start on: it joined again.</summary>
     public void Become(NodeIdentity joined) => identity = joined;
 
@@ -50,7 +42,7 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
     /// <param name="trustAnew">Whether one that was started with other authorities is another one. Only who knows that the store can do without this member for a moment may say so: an agent that starts does not.</param>
     public async Task EnsureRunningAsync(CancellationToken cancellationToken, bool trustAnew = false)
     {
-        var command = Command(DataDirectory, $"{ClientUrl(identity.Address)},{ClientUrl("127.0.0.1")}", PeerUrl(identity.Address));
+        var command = Command(DataDirectory, $"{EtcdAddress.ClientUrl(identity.Address)},{EtcdAddress.ClientUrl("127.0.0.1")}", EtcdAddress.PeerUrl(identity.Address));
         var started = string.Join(' ', command);
         var tag = started + Trusting + keys.Trust(); // Before it starts: what it reads is as new or newer.
         var held = (await leash.GetStateAsync(cancellationToken)).Units.FirstOrDefault(unit => unit.Unit == Unit);
@@ -111,7 +103,7 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
     {
         await StopAsideAsync();
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        string[] command = [.. Command(folder, Url("127.0.0.1", AsideClientPort), Url("127.0.0.1", AsidePeerPort)), .. alone ? ["--force-new-cluster"] : Array.Empty<string>()];
+        string[] command = [.. Command(folder, EtcdAddress.Url("127.0.0.1", AsideClientPort), EtcdAddress.Url("127.0.0.1", AsidePeerPort)), .. alone ? ["--force-new-cluster"] : Array.Empty<string>()];
         await leash.StartAsync(new StartRequest { Unit = AsideUnit, Warrant = new Warrant(null, 0, default), Command = command, LogFile = Path.Combine(stateDirectory, "log", "etcd.log") }, cancellationToken);
     }
 
@@ -119,7 +111,7 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
     public Task StopAsideAsync() => leash.StopAsync(AsideUnit, 15, Grace, CancellationToken.None);
 
     /// <summary>How the member aside is reached.</summary>
-    public EtcdOptions AsideOptions => StoreFollower.OptionsFor(identity, keys, []) with { Endpoints = [new Uri(Url("127.0.0.1", AsideClientPort))] };
+    public EtcdOptions AsideOptions => LocalNode.OptionsFor(identity, keys, []) with { Endpoints = [new Uri(EtcdAddress.Url("127.0.0.1", AsideClientPort))] };
 
     /// <summary>Stops the member for good.</summary>
     public Task StopAsync(CancellationToken cancellationToken) => leash.StopAsync(Unit, 15, Grace, cancellationToken);
@@ -130,8 +122,8 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
     private string[] Command(string folder, string clientUrls, string peerUrl) =>
     [
         "nice", "-n", "-10", "etcd", "--name", identity.Node, "--data-dir", folder,
-        "--listen-client-urls", clientUrls, "--advertise-client-urls", ClientUrl(identity.Address),
-        "--listen-peer-urls", peerUrl, "--initial-advertise-peer-urls", PeerUrl(identity.Address),
+        "--listen-client-urls", clientUrls, "--advertise-client-urls", EtcdAddress.ClientUrl(identity.Address),
+        "--listen-peer-urls", peerUrl, "--initial-advertise-peer-urls", EtcdAddress.PeerUrl(identity.Address),
         "--initial-cluster", identity.EtcdInitialCluster!, "--initial-cluster-state", identity.EtcdInitialState!, "--initial-cluster-token", identity.EtcdToken ?? identity.ClusterId,
         "--client-cert-auth", "--trusted-ca-file", keys.AuthorityFile, "--cert-file", keys.CertificateFile, "--key-file", keys.KeyFile,
         "--peer-client-cert-auth", "--peer-trusted-ca-file", keys.AuthorityFile, "--peer-cert-file", keys.CertificateFile, "--peer-key-file", keys.KeyFile,
@@ -154,8 +146,6 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
     ];
 
     private TimeSpan NextPause() => TimeSpan.FromMilliseconds(Math.Min(5000, 50 * (1 << Math.Min(_exits++, 7))));
-
-    private static string Url(string address, int port) => $"https://{DoorAddress.At(address, port)}";
 
     private static string Milliseconds(TimeSpan duration) => duration.TotalMilliseconds.ToString("0", CultureInfo.InvariantCulture);
 }

@@ -3,16 +3,14 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Agent.Access;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Doctor;
 using Holdfast.Agent.Doors;
 using Holdfast.Agent.Events;
+using Holdfast.Agent.Features;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Logs;
 using Holdfast.Agent.Membership;
-using Holdfast.Agent.Operations;
-using Holdfast.Agent.Peers;
-using Holdfast.Agent.Recovery;
-using Holdfast.Agent.Upgrades;
+using Holdfast.Agent.Status;
 using Holdfast.Cluster;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Tracing;
@@ -53,20 +51,16 @@ public sealed class AgentHost : IAsyncDisposable
     private AgentHost(AgentOptions options, ILoggerFactory loggers)
     {
         (_options, _loggers) = (options, loggers);
-        SingleFailures = new SingleFailures(_time);
         Journal = new EventJournal(Path.Combine(options.StateDirectory, "events.jsonl"), NodeClock.Instance, _time, loggers.CreateLogger<EventJournal>());
     }
 
     private ILeash Leash => _control ?? throw new InvalidOperationException("This agent does not control the leash.");
 
     /// <summary>Gets what this machine runs; null before it belongs to a cluster.</summary>
-    internal NodeRuntime? Runtime { get; private set; }
+    private NodeRuntime? Runtime { get; set; }
 
     /// <summary>Gets the journal.</summary>
-    internal EventJournal Journal { get; }
-
-    /// <summary>Gets what answers the management service about the loss of single nodes.</summary>
-    internal SingleFailures SingleFailures { get; }
+    private EventJournal Journal { get; }
 
     /// <summary>Runs the agent until cancelled: first in waiting, when another one controls.</summary>
     /// <returns>The exit status.</returns>
@@ -90,59 +84,36 @@ public sealed class AgentHost : IAsyncDisposable
         if (Runtime is { } runtime) await runtime.DisposeAsync();
         await Journal.DisposeAsync();
         if (_control is not null) await _control.DisposeAsync(); // Last: soon after that the leash takes this process for lost.
-        SingleFailures.Dispose();
         _membership.Dispose();
     }
 
-    /// <summary>What runs here.</summary>
-    /// <exception cref="HoldfastException">Codes <c>node.unconfigured</c>, <c>node.left-behind</c>, <c>node.suspended</c>, <c>format.too-new</c>.</exception>
-    internal NodeRuntime RequireRuntime() => Runtime is { Suspended: { } why } ? throw new HoldfastException(ErrorKind.Unavailable, "node.suspended", $"Node {Runtime.Node} is not accepting requests: {why}.", "Try again later.")
-        : Runtime is { LeftBehind: { } left }
-        ? throw new HoldfastException(ErrorKind.Conflict, "node.left-behind", left, "Clear this machine's state directory and join it again: 'holdfast cluster token' on a node of the cluster, then 'holdfast node join' here.")
-        : Runtime is { Feed.Outgrown: { } outgrown } ? throw new HoldfastException(outgrown.Kind, outgrown.Code, outgrown.Message, outgrown.Hint)
-        : Runtime is { AddressProblem: { } missing, Keeper.Holds: false } ? throw new HoldfastException(missing.Kind, missing.Code, missing.Message, missing.Hint)
-        : Runtime ?? throw new HoldfastException(ErrorKind.Conflict, "node.unconfigured", "This machine does not belong to a cluster yet.", "Create one with 'holdfast cluster create', or join one with 'holdfast node join'.");
-
-    /// <summary>Gets what looks at this node and its cluster.</summary>
-    /// <exception cref="HoldfastException">Code <c>node.unconfigured</c>.</exception>
-    internal Examination Examination => new(RequireRuntime(), Version, _options.StateDirectory, _time);
-
-    private static string Version => InstalledBuild.Own;
-
-    /// <summary>Who this machine is.</summary>
-    internal AgentInfo Describe()
+    /// <summary>The endpoints of a machine that belongs to no cluster.</summary>
+    private NodeRoutes MachineRoutes()
     {
-        if (Runtime is not { } runtime) return new AgentInfo(Version, null, null, "unconfigured", "This machine does not belong to a cluster yet.");
-        if (runtime.LeftBehind is { } left) return new AgentInfo(Version, runtime.Node.Value, runtime.Identity.ClusterName, "left-behind", left);
-        if (runtime.Feed.Outgrown is { } outgrown) return new AgentInfo(Version, runtime.Node.Value, runtime.Identity.ClusterName, "outdated", outgrown.Message);
-        var (state, reason) = runtime is { MemberWaits: { } waits, Feed.Trouble: not null } ? ("no-quorum", waits)
-            : runtime.Feed.Trouble is { } trouble ? ("no-quorum", trouble)
-            : runtime.Keeper.Holds ? ("member", $"incarnation {runtime.Keeper.Standing.Incarnation}") : ("fenced", runtime.Keeper.Standing.Reason);
-        return new AgentInfo(Version, runtime.Node.Value, runtime.Identity.ClusterName, state, runtime.AddressProblem?.Message ?? reason);
+        var routes = new NodeRoutes(() => { });
+        routes.Map(AgentApi.Get, _ => new AgentInfo(InstalledBuild.Own, null, null, "unconfigured", "This machine does not belong to a cluster yet."));
+        routes.MapProgress(AgentApi.CreateCluster, (http, request, tell) => BecomeAsync(
+            () => new ClusterFounding(_options, Leash, Journal, _time).FoundAsync(request, tell, http.RequestAborted),
+            node => $"Cluster {node.ClusterName} is up with its first node {node.Node}.", http.RequestAborted));
+        routes.MapProgress(AgentApi.Join, (http, request, tell) => BecomeAsync(
+            () => new NodeJoining(_options, Leash, Journal, _time).JoinAsync(request, tell, http.RequestAborted),
+            node => $"Node {node.Node} joined cluster {node.ClusterName}.", http.RequestAborted));
+        new EventQueries(Journal, peers: null).MapEvents(routes);
+        return routes;
     }
-
-    /// <summary>Founds a cluster here.</summary>
-    internal Task<string> FoundAsync(CreateClusterRequest request, Func<string, Task> tell, CancellationToken cancellationToken) => BecomeAsync(
-        async () => await new ClusterFounding(_options, Leash, Journal, _time).FoundAsync(request, tell, cancellationToken),
-        node => $"Cluster {node.ClusterName} is up with its first node {node.Node}.", cancellationToken);
-
-    /// <summary>Joins a cluster.</summary>
-    internal Task<string> JoinAsync(JoinRequest request, Func<string, Task> tell, CancellationToken cancellationToken) => BecomeAsync(
-        async () => await new NodeJoining(_options, Leash, Journal, _time).JoinAsync(request, tell, cancellationToken),
-        node => $"Node {node.Node} joined cluster {node.ClusterName}.", cancellationToken);
 
     private async Task<string> BecomeAsync(Func<Task<NodeIdentity>> become, Func<NodeIdentity, string> say, CancellationToken cancellationToken)
     {
         await _membership.WaitAsync(cancellationToken);
         try
         {
-            if (Runtime is { } already)
-                throw new HoldfastException(ErrorKind.Conflict, "node.configured", $"This machine is already node {already.Node} of cluster {already.Identity.ClusterName}.", $"To move it to another cluster, run 'holdfast node evict {already.Node}' on another node, if there is one. Then, on this machine, run 'systemctl stop holdfast', empty {_options.StateDirectory} and run 'systemctl start holdfast'.");
+            if (Runtime?.Node.Local.Identity is { } already)
+                throw new HoldfastException(ErrorKind.Conflict, "node.configured", $"This machine is already node {already.Node} of cluster {already.ClusterName}.", $"To move it to another cluster, run 'holdfast node evict {already.Node}' on another node, if there is one. Then, on this machine, run 'systemctl stop holdfast', empty {_options.StateDirectory} and run 'systemctl start holdfast'.");
             var identity = await become();
-            Begin(new StoreFollower(identity, _options));
+            Begin(new LocalNode(identity, _options));
             await _listening.Task.WaitAsync(ReadyLimit, _time, cancellationToken); // Others may be told to join at once.
             using var limit = new CancellationTokenSource(ReadyLimit, _time);
-            while (!Runtime!.Keeper.Holds && !limit.IsCancellationRequested) await Task.Delay(TimeSpan.FromMilliseconds(10), _time, cancellationToken);
+            while (!Runtime!.HoldsLease && !limit.IsCancellationRequested) await Task.Delay(TimeSpan.FromMilliseconds(10), _time, cancellationToken);
             return say(identity);
         }
         finally
@@ -151,58 +122,20 @@ public sealed class AgentHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes the cluster go on without the voters that it lost; then this agent ends, and the next one finds the new store.</summary>
-    /// <param name="endAfter">Called when this agent has to end once the answer is out.</param>
-    internal Task<string> RecoverAsync(Func<string, Task> tell, Action endAfter, CancellationToken cancellationToken) => AloneAsync(async () =>
+    private void Begin(LocalNode local)
     {
-        var result = await new ClusterRecovery(RequireRuntime(), _options, Leash, Journal, NodeClock.Instance, _time).RecoverAsync(tell, cancellationToken);
-        endAfter();
-        return result;
-    }, cancellationToken);
-
-    /// <summary>Moves a cluster of one machine to a store that others can share; then this agent ends, and the next one finds the new store, or the old one.</summary>
-    internal Task<string> MoveStoreAsync(MoveStoreRequest request, Func<string, Task> tell, Action endAfter, CancellationToken cancellationToken) => AloneAsync(async () =>
-    {
-        var move = new StoreMove(RequireRuntime(), _options, Leash, Journal, NodeClock.Instance, _time);
-        move.Require(request);
-        endAfter();
-        return await move.MoveAsync(request, tell, cancellationToken);
-    }, cancellationToken);
-
-    private async Task<string> AloneAsync(Func<Task<string>> act, CancellationToken cancellationToken)
-    {
-        await _membership.WaitAsync(cancellationToken);
-        try
-        {
-            return await act();
-        }
-        catch (LeashRefusedException refused)
-        {
-            throw new HoldfastException(ErrorKind.Unavailable, "store.not-started", $"etcd could not be started: {refused.Message}", "Install the package etcd-server and disable its own service; etcd's log is STATE/log/etcd.log.", refused);
-        }
-        finally
-        {
-            _membership.Release();
-        }
-    }
-
-    /// <summary>Ends this agent, once whoever asked has their answer: what it is made of was changed, and the leash starts the next one.</summary>
-    internal void End() => _ending?.Cancel();
-
-    private void Begin(StoreFollower follower)
-    {
-        Runtime = new NodeRuntime(follower, _options, Leash, Journal, _loggers);
+        Runtime = new NodeRuntime(new NodeContext(local, _options, Leash, Journal, NodeClock.Instance, _time, _loggers), () => _ending?.Cancel());
         _started.TrySetResult(Runtime);
     }
 
-    private async Task<int> ServeAsync(ILeash leash, StoreFollower? followed, CancellationToken cancellationToken)
+    private async Task<int> ServeAsync(ILeash leash, LocalNode? followed, CancellationToken cancellationToken)
     {
         _control = leash;
         using var ending = _ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         // The lease first: after a restart of the agent there is only the rest of one lease to take it up again, and the roles
         // that run meanwhile depend on it. Whoever wants to talk to this node can wait a little longer.
         if (followed is not null) Begin(followed);
-        else if (NodeIdentity.Load(_options.StateDirectory) is { } identity) Begin(new StoreFollower(identity, _options));
+        else if (NodeIdentity.Load(_options.StateDirectory) is { } identity) Begin(new LocalNode(identity, _options));
         var running = RunNodeAsync(ending.Token);
         using var ended = new CancellationTokenSource(); // Roles that stop during the shutdown still need the leash's events.
         var events = DispatchAsync(ending, ended.Token);
@@ -213,10 +146,10 @@ public sealed class AgentHost : IAsyncDisposable
             ResetCheck.Announce(_options.StateDirectory, Journal);
             await using var local = await StartLocalAsync(_options.AgentSocket, ending.Token);
             var runtime = await _started.Task.WaitAsync(ending.Token);
-            await using var remote = runtime.Keys is null || !await WaitForAddressAsync(runtime, running, ending.Token) ? null : BuildRemote(runtime);
+            await using var remote = runtime.Node.Local.Keys is null || !await WaitForAddressAsync(runtime, running, ending.Token) ? null : BuildRemote(runtime);
             if (remote is not null) await remote.StartAsync(ending.Token);
             _listening.TrySetResult();
-            var door = new Door(runtime, _options, Builder, _time, Journal).RunAsync(ending.Token);
+            var door = new Door(runtime.Node.Local, _options, Builder, _time, Journal).RunAsync(ending.Token);
             await running;
             await ending.CancelAsync(); // What it is made of may have changed beneath it; the next agent begins with that.
             await door;
@@ -234,17 +167,17 @@ public sealed class AgentHost : IAsyncDisposable
     /// <summary>Waits until this machine has its cluster address; false when the node ended first.</summary>
     private async Task<bool> WaitForAddressAsync(NodeRuntime runtime, Task running, CancellationToken cancellationToken)
     {
-        var identity = runtime.Identity;
+        var identity = runtime.Node.Local.Identity;
         while (NodeAddressCheck.FindProblem(identity.Node, identity.Address, _options.StateDirectory) is { } problem)
         {
-            if (runtime.AddressProblem is null) Journal.Add("node.address-missing", $"{problem.Message} {problem.Hint}");
-            runtime.AddressProblem = problem;
+            if (runtime.Node.Condition.AddressProblem is null) Journal.Add("node.address-missing", $"{problem.Message} {problem.Hint}");
+            runtime.Node.Condition.AddressProblem = problem;
             await Task.WhenAny(running, Task.Delay(TimeSpan.FromMilliseconds(500), _time, cancellationToken));
             if (running.IsCompleted || cancellationToken.IsCancellationRequested) return false;
         }
 
-        if (runtime.AddressProblem is not null) Journal.Add("node.address-restored", $"Node {identity.Node} has its address {identity.Address} again.");
-        runtime.AddressProblem = null;
+        if (runtime.Node.Condition.AddressProblem is not null) Journal.Add("node.address-restored", $"Node {identity.Node} has its address {identity.Address} again.");
+        runtime.Node.Condition.AddressProblem = null;
         return true;
     }
 
@@ -262,7 +195,7 @@ public sealed class AgentHost : IAsyncDisposable
             await foreach (var happened in Leash.Events.ReadAllAsync(ended))
             {
                 if (happened is LeashEvent.Disconnected) break;
-                Runtime?.On(happened);
+                Runtime?.OnLeashEvent(happened);
             }
 
             await ending.CancelAsync(); // Without its leash an agent can do nothing; the leash starts the next one.
@@ -302,23 +235,15 @@ public sealed class AgentHost : IAsyncDisposable
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenUnixSocket(socket, listen => listen.Protocols = HttpProtocols.Http1));
         var app = builder.Build();
         app.Use(Spans().ServeAsync);
-        app.Use(new Gate(this, _time).LocalAsync);
-        app.Use(NodeRequestFilter.InvokeAsync);
-        new MachineEndpoints(this).Map(app);
-        new JournalEndpoint(this).Map(app);
-        new ClusterEndpoints(this, _time).Map(app);
-        new AnswerEndpoints(this).Map(app);
-        new UpgradeEndpoints(this, _time).Map(app);
-        new AccessEndpoints(this).Map(app);
-        new JobEndpoints(this, _time).Map(app);
-        new ManagementEndpoints(this, _options, _time).Map(app);
+        app.Use(Gate().LocalAsync);
+        Dispatcher().MapSocket(app);
         await app.StartAsync(cancellationToken);
         Open(socket);
         return app;
     }
 
     /// <summary>
-    /// Anybody on the machine may ask, and is answered by who the kernel says they are (<see cref="Gate"/>). Of the folder they see nothing else:
+    /// Anybody on the machine may ask, and is answered by who the kernel says they are (<see cref="Access.Gate"/>). Of the folder they see nothing else:
     /// they cannot list it, and the leash's socket stays closed. In development it is its user's alone.
     /// </summary>
     private void Open(string socket)
@@ -332,9 +257,9 @@ public sealed class AgentHost : IAsyncDisposable
     private WebApplication BuildRemote(NodeRuntime runtime)
     {
         var builder = Builder();
-        var gate = new Gate(this, _time);
-        var keys = runtime.Keys!;
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Parse(runtime.Identity.Address), runtime.Identity.ApiPort, listen => listen.UseHttps(new TlsHandshakeCallbackOptions
+        var gate = Gate();
+        var keys = runtime.Node.Local.Keys!;
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Parse(runtime.Node.Local.Identity.Address), runtime.Node.Local.Identity.ApiPort, listen => listen.UseHttps(new TlsHandshakeCallbackOptions
         {
             // The own certificate is asked for each time: it may have been renewed. A joining node has none yet; what it may ask is decided below.
             // One of another authority is refused here, unless access was granted to it: then it is known by its fingerprint, whoever signed it.
@@ -343,23 +268,15 @@ public sealed class AgentHost : IAsyncDisposable
         var app = builder.Build();
         app.Use(Spans().ServeAsync);
         app.Use(gate.RemoteAsync);
-        app.Use(NodeRequestFilter.InvokeAsync);
-        new PeerEndpoints(this).Map(app);
-        new JournalEndpoint(this).Map(app);
-        new ClusterEndpoints(this, _time).Map(app);
-        new AnswerEndpoints(this).Map(app);
-        var upgrade = new UpgradeEndpoints(this, _time);
-        upgrade.Map(app);
-        upgrade.MapBetweenNodes(app);
-        var jobs = new JobEndpoints(this, _time);
-        jobs.Map(app);
-        jobs.MapPeer(app);
-        new AccessEndpoints(this).Map(app);
-        new ManagementEndpoints(this, _options, _time).MapPeer(app);
+        Dispatcher().MapPort(app);
         return app;
     }
 
-    private RequestSpans Spans() => new("agent", () => Runtime?.Node.Value);
+    private Gate Gate() => new(() => Runtime?.Node.Local, Journal, _time);
+
+    private NodeDispatcher Dispatcher() => new(MachineRoutes(), () => Runtime?.Routes);
+
+    private RequestSpans Spans() => new("agent", () => Runtime?.Node.Name.Value);
 
     private WebApplicationBuilder Builder() => Builder(_loggers);
 

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Trust;
 using Holdfast.Leash.Protocol;
-using Holdfast.Store;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Hosting;
@@ -14,13 +15,13 @@ internal sealed class StandbyAgent(AgentOptions options, TimeProvider time, Func
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
     private Stamp _seen;
-    private StoreFollower? _follower;
+    private LocalNode? _follower;
     private bool _settled;
 
     /// <summary>Waits for control.</summary>
     /// <returns>The leash, and what was followed already; null when the machine belongs to no cluster, or its store has room for one agent only.</returns>
     /// <exception cref="HoldfastException">The leash refused it.</exception>
-    public async Task<(LeashClient Leash, StoreFollower? Follower)> WaitForControlAsync(CancellationToken cancellationToken)
+    public async Task<(LeashClient Leash, LocalNode? Follower)> WaitForControlAsync(CancellationToken cancellationToken)
     {
         var control = LeashClient.ConnectAsync(options.RunDirectory, observe: false, cancellationToken);
         try
@@ -54,7 +55,7 @@ internal sealed class StandbyAgent(AgentOptions options, TimeProvider time, Func
         try
         {
             // The embedded store locks its folder: it is opened when the agent before has gone.
-            if (NodeIdentity.Load(options.StateDirectory) is { Store: not StoreKind.Embedded } identity) _follower = new StoreFollower(identity, options);
+            if (NodeIdentity.Load(options.StateDirectory) is { Store: not StoreKind.Embedded } identity) _follower = new LocalNode(identity, options);
             _seen = stamp;
         }
         catch (Exception exception) when (exception is HoldfastException or IOException or CryptographicException)
@@ -75,7 +76,7 @@ internal sealed class StandbyAgent(AgentOptions options, TimeProvider time, Func
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
     }
 
-    private static async Task RenewAsync(StoreFollower? follower, CancellationToken cancellationToken)
+    private static async Task RenewAsync(LocalNode? follower, CancellationToken cancellationToken)
     {
         try
         {
@@ -92,7 +93,7 @@ internal sealed class StandbyAgent(AgentOptions options, TimeProvider time, Func
     {
         public static Stamp Of(AgentOptions options)
         {
-            var keys = new Trust.NodeKeys(StoreFollower.TrustFolder(options));
+            var keys = new Trust.NodeKeys(LocalNode.TrustFolder(options));
             return new(At(NodeIdentity.PathIn(options.StateDirectory)), At(keys.AuthorityFile), At(keys.CertificateFile), At(keys.KeyFile), At(keys.StoreAddressFile));
         }
 

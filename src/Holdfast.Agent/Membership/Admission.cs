@@ -1,16 +1,16 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
+using Holdfast.Agent.Operations;
+using Holdfast.Agent.Peers;
 using Holdfast.Agent.Trust;
-using Holdfast.Agent.Upgrades;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
-using Holdfast.Cluster.Planning;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Etcd;
@@ -19,7 +19,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Membership;
 
 /// <summary>The cluster's side of joining and leaving: tokens, certificates, members of etcd.</summary>
-internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeProvider time)
+internal sealed class Admission(LocalNode local, LocalMember etcdMember, ClusterOperations operations, ClusterKeyKeeper clusterKeys, EventJournal journal, TimeProvider time)
 {
     /// <summary>How many members vote; witnesses always do.</summary>
     private const int Voters = 3;
@@ -30,9 +30,9 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
         if (lifetime < TimeSpan.FromMinutes(1) || lifetime > TimeSpan.FromDays(7))
             throw new HoldfastException(ErrorKind.Invalid, "token.lifetime", $"A token lifetime of {lifetime} is out of range.", "Use from one minute to seven days.");
         var keys = RequireKeys();
-        var token = JoinToken.Create(ClusterAuthority.FingerprintOf(keys.Authority()), runtime.Identity.Address, runtime.Identity.ApiPort);
+        var token = JoinToken.Create(ClusterAuthority.FingerprintOf(keys.Authority()), local.Identity.Address, local.Identity.ApiPort);
         var expires = time.GetUtcNow() + lifetime;
-        await RequireCommittedAsync(runtime.Registry.PutAsync(RegistryKeys.Tokens + token.Id, token.ToRecord(expires), RegistryJson.Default.TokenRecord, 0, cancellationToken));
+        await RequireCommittedAsync(local.Registry.PutAsync(RegistryKeys.Tokens + token.Id, token.ToRecord(expires), RegistryJson.Default.TokenRecord, 0, cancellationToken));
         return new TokenResponse(token.ToString(), expires);
     }
 
@@ -45,13 +45,13 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
     {
         var node = new NodeName(request.Node);
         var keys = RequireKeys();
-        var (clusterKey, keyRevision) = await runtime.ClusterKey.CurrentAsync(cancellationToken);
-        await runtime.Feed.RefreshAsync(cancellationToken); // Two nodes that join through different members must not get the same place.
-        var view = runtime.Operations.Situation().View;
+        var (clusterKey, keyRevision) = await clusterKeys.CurrentAsync(cancellationToken);
+        await local.Feed.RefreshAsync(cancellationToken); // Two nodes that join through different members must not get the same place.
+        var view = operations.Situation().View;
         if (view.Settings is { } settings && request.Format < settings.Format)
             throw new HoldfastException(ErrorKind.Conflict, "node.outdated", $"Node {node} supports record formats up to {request.Format}, but this cluster uses format {settings.Format}.", $"Install {InstalledBuild.Own} or later on it, then join it.");
         var tokenKey = RegistryKeys.Tokens + request.TokenId;
-        var token = await runtime.Registry.FindAsync(tokenKey, RegistryJson.Default.TokenRecord, cancellationToken);
+        var token = await local.Registry.FindAsync(tokenKey, RegistryJson.Default.TokenRecord, cancellationToken);
         var known = view.Nodes.GetValueOrDefault(node);
         var used = TokenUse.By(node, token?.Value, request.TokenSecret, ClusterAuthority.KeyOf(request.CertificateRequest), known.Value, time.GetUtcNow());
         var others = view.Nodes.Values.Select(other => other.Value).Where(other => other.Name != node && other.Intent != NodeIntent.Evicted).ToList();
@@ -65,7 +65,7 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
         var publicKey = Convert.ToBase64String(ClusterAuthority.KeyOf(request.CertificateRequest));
         using var certificate = authority.Sign(request.CertificateRequest, node, request.Address, time.GetUtcNow());
         var voters = others.Where(other => other.Voter).ToList();
-        var shared = runtime.Identity.Store == StoreKind.Postgres;
+        var shared = local.Identity.Store == StoreKind.Postgres;
         if (shared && request.Witness)
             throw new HoldfastException(ErrorKind.Conflict, "node.no-votes", "This cluster uses a database as its store, so it has no voters and needs no witness.", "Omit --witness to join as a member.");
         if (request is { Witness: true, Client: true })
@@ -79,15 +79,15 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
         };
         // A repeated join is given a new certificate; the one before may have reached the machine all the same.
         var (revoked, unchanged, revoking) = await RevokeAsync(known.Value is { Intent: not NodeIntent.Evicted } before ? before.Serials() : [], authority, cancellationToken);
-        await RequireCommittedAsync(runtime.Registry.Store.CommitAsync(
+        await RequireCommittedAsync(local.Registry.Store.CommitAsync(
             new(
                 [new(tokenKey, token!.Value.Revision), new(RegistryKeys.Node(node), known.Revision), new(RegistryKeys.ClusterKey, keyRevision), new(RegistryKeys.Settings, view.SettingsRevision), new(RegistryKeys.Authority, view.Authority?.Revision ?? 0), .. unchanged], // A key that is rotated at this moment would be kept from it, a format raised at this moment might be none that it reads, and an authority that steps back at this moment would have signed for it.
-                [new(tokenKey, RegistryJson.Encode(used, RegistryJson.Default.TokenRecord)), new(RegistryKeys.Node(node), RegistryJson.Encode(record, RegistryJson.Default.NodeRecord)), new(RegistryKeys.Trust(node), null), PlannerMark.Write(runtime.Node), .. revoking]), // So that who raises the format, or has an authority step back, at this moment judges this node too; and not by what another machine of its name said.
+                [new(tokenKey, RegistryJson.Encode(used, RegistryJson.Default.TokenRecord)), new(RegistryKeys.Node(node), RegistryJson.Encode(record, RegistryJson.Default.NodeRecord)), new(RegistryKeys.Trust(node), null), PlannerMark.Write(local.Name), .. revoking]), // So that who raises the format, or has an authority step back, at this moment judges this node too; and not by what another machine of its name said.
             cancellationToken));
-        await runtime.Feed.RefreshAsync(cancellationToken);
+        await local.Feed.RefreshAsync(cancellationToken);
         var initialCluster = votes ? await AnnounceMemberAsync(node, request.Address, cancellationToken) : null;
         return new PeerJoinResponse(
-            runtime.Identity.ClusterId, runtime.Identity.ClusterName, view.Settings!.Profile, view.Authority is { } trusted ? NodeKeys.PemOf(trusted.Value) : authority.Certificate.ExportCertificatePem(), certificate.ExportCertificatePem(), clusterKey,
+            local.Identity.ClusterId, local.Identity.ClusterName, view.Settings!.Profile, view.Authority is { } trusted ? NodeKeys.PemOf(trusted.Value) : authority.Certificate.ExportCertificatePem(), certificate.ExportCertificatePem(), clusterKey,
             votes, initialCluster, [.. voters.Select(voter => voter.Address).Append(votes ? request.Address : null).OfType<string>()], revoked?.List, shared ? keys.LoadStoreAddress() : null);
     }
 
@@ -95,9 +95,9 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
     /// <exception cref="HoldfastException">Code <c>etcd.no-member</c>; or the store has no quorum without it.</exception>
     public async Task<PeerRejoinResponse> RejoinAsync(NodeName node, CancellationToken cancellationToken)
     {
-        await runtime.Feed.RefreshAsync(cancellationToken);
-        var view = runtime.Operations.Situation().View;
-        var record = runtime.Operations.FindNode(node).Value;
+        await local.Feed.RefreshAsync(cancellationToken);
+        var view = operations.Situation().View;
+        var record = operations.FindNode(node).Value;
         if (!record.Voter || record.Intent == NodeIntent.Evicted) throw new HoldfastException(ErrorKind.Conflict, "etcd.no-member", $"Node {node} is not a voter.", "Evict the node and join it again.");
         var voters = view.Nodes.Values.Select(other => other.Value).Where(other => other is { Voter: true, Intent: not NodeIntent.Evicted });
         return new(await AnnounceMemberAsync(node, record.Address, cancellationToken), [.. voters.Select(voter => voter.Address)]);
@@ -106,8 +106,8 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
     /// <summary>Lets a node's etcd member vote, as soon as it has caught up.</summary>
     public async Task PromoteAsync(NodeName node, CancellationToken cancellationToken)
     {
-        using var etcd = new EtcdCluster(runtime.EtcdOptions!);
-        var address = runtime.Operations.FindNode(node).Value.Address;
+        using var etcd = new EtcdCluster(local.EtcdOptions!);
+        var address = operations.FindNode(node).Value.Address;
         var member = await FindMemberAsync(etcd, address, cancellationToken);
         if (member is null) throw new HoldfastException(ErrorKind.NotFound, "etcd.no-member", $"Node {node} has no etcd member.", "Evict the node and join it again.");
         if (!member.IsLearner) return;
@@ -130,16 +130,16 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
     public async Task VoteAsync(CancellationToken cancellationToken)
     {
         // A member that does not vote answers nothing itself.
-        var others = runtime.Identity.Voters.Where(address => address != runtime.Identity.Address).ToList();
-        if (runtime.Etcd is null || others.Count == 0) return;
-        using var etcd = new EtcdCluster(StoreFollower.OptionsFor(runtime.Identity with { Voter = false }, RequireKeys(), others));
+        var others = local.Identity.Voters.Where(address => address != local.Identity.Address).ToList();
+        if (etcdMember.Supervisor is null || others.Count == 0) return;
+        using var etcd = new EtcdCluster(LocalNode.OptionsFor(local.Identity with { Voter = false }, RequireKeys(), others));
         while (true)
         {
             try
             {
-                if (await FindMemberAsync(etcd, runtime.Identity.Address, cancellationToken) is not { IsLearner: true } learner) return;
+                if (await FindMemberAsync(etcd, local.Identity.Address, cancellationToken) is not { IsLearner: true } learner) return;
                 await etcd.PromoteAsync(learner.Id, cancellationToken);
-                journal.Add("node.votes", $"The etcd member of node {runtime.Node} has caught up and is now a voter.");
+                journal.Add("node.votes", $"The etcd member of node {local.Name} has caught up and is now a voter.");
                 return;
             }
             catch (HoldfastException)
@@ -167,7 +167,7 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
             async (record, stop) =>
             {
                 var (unchanged, writes) = await RevokeAsync(record, stop);
-                var (keyUnchanged, keyWrites) = await runtime.ClusterKey.RotateAsync(node, stop);
+                var (keyUnchanged, keyWrites) = await clusterKeys.RotateAsync(node, stop);
                 return ([.. unchanged, .. keyUnchanged], [.. writes, .. keyWrites]);
             },
             " The cluster key was rotated. If the certificate authority's key may have been copied, also run: holdfast cluster authority replace", cancellationToken);
@@ -175,10 +175,10 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
 
     private async Task<string> PutOutAsync(NodeName node, Func<NodeRecord, CancellationToken, Task<(StoreCondition[] Unchanged, StoreWrite[] Writes)>> revoke, string more, CancellationToken cancellationToken)
     {
-        var record = runtime.Operations.FindNode(node).Value;
-        if (node == runtime.Node) throw new HoldfastException(ErrorKind.Conflict, "node.self", $"Node {node} cannot evict itself.", "Run the command on another node.");
-        await runtime.Operations.CondemnAsync(node, revoke, cancellationToken);
-        if (record.Voter && runtime.EtcdOptions is { } options)
+        var record = operations.FindNode(node).Value;
+        if (node == local.Name) throw new HoldfastException(ErrorKind.Conflict, "node.self", $"Node {node} cannot evict itself.", "Run the command on another node.");
+        await operations.CondemnAsync(node, revoke, cancellationToken);
+        if (record.Voter && local.EtcdOptions is { } options)
         {
             try
             {
@@ -198,21 +198,21 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
     /// <summary>A new certificate for this node.</summary>
     public async Task<X509Certificate2> SignAsync(byte[] certificateRequest, CancellationToken cancellationToken)
     {
-        var authority = await LoadAuthorityAsync(RequireKeys(), (await runtime.ClusterKey.CurrentAsync(cancellationToken)).Key, cancellationToken);
-        return authority.Sign(certificateRequest, runtime.Node, runtime.Identity.Address, time.GetUtcNow());
+        var authority = await LoadAuthorityAsync(RequireKeys(), (await clusterKeys.CurrentAsync(cancellationToken)).Key, cancellationToken);
+        return authority.Sign(certificateRequest, local.Name, local.Identity.Address, time.GetUtcNow());
     }
 
     /// <summary>Changes which certificate a node may present, and revokes another of it in the same commit.</summary>
     /// <param name="revoked">The serial number to revoke, told from the record as it is; empty for none.</param>
     public async Task ReplaceCertificateAsync(NodeName node, Func<NodeRecord, NodeRecord> change, Func<NodeRecord, string> revoked, CancellationToken cancellationToken)
     {
-        var authority = await LoadAuthorityAsync(RequireKeys(), (await runtime.ClusterKey.CurrentAsync(cancellationToken)).Key, cancellationToken);
-        await runtime.Feed.RefreshAsync(cancellationToken);
-        var record = runtime.Operations.FindNode(node);
+        var authority = await LoadAuthorityAsync(RequireKeys(), (await clusterKeys.CurrentAsync(cancellationToken)).Key, cancellationToken);
+        await local.Feed.RefreshAsync(cancellationToken);
+        var record = operations.FindNode(node);
         var (_, unchanged, writes) = await RevokeAsync(revoked(record.Value) is { Length: > 0 } serial ? [serial] : [], authority, cancellationToken);
-        await RequireCommittedAsync(runtime.Registry.Store.CommitAsync(
+        await RequireCommittedAsync(local.Registry.Store.CommitAsync(
             new([new(RegistryKeys.Node(node), record.Revision), .. unchanged], [new(RegistryKeys.Node(node), RegistryJson.Encode(change(record.Value), RegistryJson.Default.NodeRecord)), .. writes]), cancellationToken));
-        await runtime.Feed.RefreshAsync(cancellationToken);
+        await local.Feed.RefreshAsync(cancellationToken);
     }
 
     /// <summary>The certificate of the authority that vouches for this node, which anybody may see: a joining node compares it with its token's fingerprint.</summary>
@@ -221,30 +221,30 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
     public string AuthorityPem(string? wanted)
     {
         var authority = RequireKeys().Authority();
-        if (wanted is not null && wanted != ClusterAuthority.FingerprintOf(authority) && runtime.Feed.Current?.View.Authority is { } record && record.Value.Knows(wanted)) throw JoinToken.AuthorityReplaced();
+        if (wanted is not null && wanted != ClusterAuthority.FingerprintOf(authority) && local.Feed.Current?.View.Authority is { } record && record.Value.Knows(wanted)) throw JoinToken.AuthorityReplaced();
         return authority.ExportCertificatePem();
     }
 
     private static async Task<EtcdMember?> FindMemberAsync(EtcdCluster etcd, string address, CancellationToken cancellationToken)
     {
-        var url = new Uri(EtcdSupervisor.PeerUrl(address));
+        var url = new Uri(EtcdAddress.PeerUrl(address));
         return (await etcd.MembersAsync(cancellationToken)).FirstOrDefault(member => member.PeerAddresses.Contains(url));
     }
 
-    private NodeKeys RequireKeys() => runtime.Keys
+    private NodeKeys RequireKeys() => local.Keys
         ?? throw new HoldfastException(ErrorKind.Conflict, "cluster.single-node", "Nodes cannot join a single-node cluster with an embedded store.", "Migrate the store with 'holdfast cluster move-store', or create a cluster with 'holdfast cluster create --address …'.");
 
     private async Task<(StoreCondition[] Unchanged, StoreWrite[] Writes)> RevokeAsync(NodeRecord node, CancellationToken cancellationToken)
     {
-        if (runtime.Keys is not { } keys) return ([], []);
-        var (_, unchanged, writes) = await RevokeAsync(node.Serials(), await LoadAuthorityAsync(keys, (await runtime.ClusterKey.CurrentAsync(cancellationToken)).Key, cancellationToken), cancellationToken);
+        if (local.Keys is not { } keys) return ([], []);
+        var (_, unchanged, writes) = await RevokeAsync(node.Serials(), await LoadAuthorityAsync(keys, (await clusterKeys.CurrentAsync(cancellationToken)).Key, cancellationToken), cancellationToken);
         return (unchanged, writes);
     }
 
     /// <summary>What is revoked once these serial numbers are too, and what a commit of that compares and writes; nothing to write when there is none.</summary>
     private async Task<(RevocationRecord? Revoked, StoreCondition[] Unchanged, StoreWrite[] Writes)> RevokeAsync(IReadOnlyList<string> serials, ClusterAuthority authority, CancellationToken cancellationToken)
     {
-        var found = await runtime.Registry.FindAsync(RegistryKeys.Revoked, RegistryJson.Default.RevocationRecord, cancellationToken);
+        var found = await local.Registry.FindAsync(RegistryKeys.Revoked, RegistryJson.Default.RevocationRecord, cancellationToken);
         if (serials.Count == 0) return (found?.Value, [], []);
         var next = authority.Revoke(found?.Value, serials, time.GetUtcNow());
         return (next, [new(RegistryKeys.Revoked, found?.Revision ?? 0)], [new(RegistryKeys.Revoked, RegistryJson.Encode(next, RegistryJson.Default.RevocationRecord))]);
@@ -252,7 +252,7 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
 
     private async Task<ClusterAuthority> LoadAuthorityAsync(NodeKeys keys, byte[] clusterKey, CancellationToken cancellationToken)
     {
-        var secret = await runtime.Registry.FindAsync(RegistryKeys.AuthorityKey, RegistryJson.Default.SealedSecret, cancellationToken)
+        var secret = await local.Registry.FindAsync(RegistryKeys.AuthorityKey, RegistryJson.Default.SealedSecret, cancellationToken)
             ?? throw new HoldfastException(ErrorKind.Unavailable, "trust.no-authority", "The certificate authority's key is missing from the cluster store.", "Restore the store from a backup.");
         return keys.OpenAuthority(clusterKey, secret.Value);
     }
@@ -260,8 +260,8 @@ internal sealed class Admission(NodeRuntime runtime, EventJournal journal, TimeP
     /// <summary>Adds a learner, after whatever an earlier attempt for the same address left, and returns etcd's initial cluster for it.</summary>
     private async Task<string> AnnounceMemberAsync(NodeName node, string address, CancellationToken cancellationToken)
     {
-        using var etcd = new EtcdCluster(runtime.EtcdOptions!);
-        var url = new Uri(EtcdSupervisor.PeerUrl(address));
+        using var etcd = new EtcdCluster(local.EtcdOptions!);
+        var url = new Uri(EtcdAddress.PeerUrl(address));
         foreach (var stale in (await etcd.MembersAsync(cancellationToken)).Where(member => member.PeerAddresses.Contains(url))) await etcd.RemoveMemberAsync(stale.Id, cancellationToken);
         var (added, all) = await etcd.AddLearnerAsync(url, cancellationToken);
         return string.Join(',', all.SelectMany(member => member.PeerAddresses.Select(peer => $"{(member.Id == added.Id ? node.Value : member.Name)}={peer.GetLeftPart(UriPartial.Authority)}")));

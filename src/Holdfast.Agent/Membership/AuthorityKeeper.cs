@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Nodes;
@@ -16,7 +17,7 @@ namespace Holdfast.Agent.Membership;
 /// This node's own part when the cluster's authority is replaced (<see cref="AuthorityChange"/>): it trusts whom the record names, shows a certificate of the one that signs, and says so in the store,
 /// where it counts also while this node is away. Only its member of etcd it leaves to whoever sees to it that one restarts at a time.
 /// </summary>
-internal sealed class AuthorityKeeper(NodeRuntime runtime, EventJournal journal, TimeProvider time)
+internal sealed class AuthorityKeeper(LocalNode local, LeaseKeeper keeper, CertificateKeeper certificates, MemberTrust memberTrust, EventJournal journal, TimeProvider time)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private string? _trouble;
@@ -27,7 +28,7 @@ internal sealed class AuthorityKeeper(NodeRuntime runtime, EventJournal journal,
         while (!cancellationToken.IsCancellationRequested)
         {
             await time.PauseAsync(Period, cancellationToken);
-            if (runtime.Keys is not { } keys || runtime.Feed.Current?.View is not { } view || !runtime.Keeper.MayActOn(view) || cancellationToken.IsCancellationRequested) continue;
+            if (local.Keys is not { } keys || local.Feed.Current?.View is not { } view || !keeper.MayActOn(view) || cancellationToken.IsCancellationRequested) continue;
             try
             {
                 await FollowAsync(view, keys, cancellationToken);
@@ -35,7 +36,7 @@ internal sealed class AuthorityKeeper(NodeRuntime runtime, EventJournal journal,
             }
             catch (Exception exception) when (exception is HoldfastException or CryptographicException or IOException or UnauthorizedAccessException or LeashRefusedException)
             {
-                if (_trouble != exception.Message) journal.Add("authority.not-followed", $"Node {runtime.Node} could not complete its step of the certificate authority replacement: {exception.Message} Retrying.");
+                if (_trouble != exception.Message) journal.Add("authority.not-followed", $"Node {local.Name} could not complete its step of the certificate authority replacement: {exception.Message} Retrying.");
                 _trouble = exception.Message;
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -47,12 +48,12 @@ internal sealed class AuthorityKeeper(NodeRuntime runtime, EventJournal journal,
 
     private async Task FollowAsync(ClusterView view, NodeKeys keys, CancellationToken cancellationToken)
     {
-        if (view.Authority is not { Value: var record } || !view.Nodes.TryGetValue(runtime.Node, out var own) || own.Value.Intent == NodeIntent.Evicted) return;
-        if (keys.InstallAuthorities(record)) journal.Add("authority.trusted", $"Node {runtime.Node} now trusts {(record.Trusted().Count() == 1 ? "only the new certificate authority" : "both certificate authorities")}.");
-        if (SignerOf(keys) != record.Present.Fingerprint) await runtime.Certificates.RenewAsync(cancellationToken);
-        var said = view.Trusts.GetValueOrDefault(runtime.Node);
-        var mine = new NodeTrust { Node = runtime.Node, Agent = keys.Trust(), Member = await runtime.MemberTrust.TellAsync(said.Value?.Member, cancellationToken), SignedBy = SignerOf(keys) };
-        if (said.Value != mine) await runtime.Registry.PutAsync(RegistryKeys.Trust(runtime.Node), mine, RegistryJson.Default.NodeTrust, said.Revision, cancellationToken); // When that is lost, it is said again.
+        if (view.Authority is not { Value: var record } || !view.Nodes.TryGetValue(local.Name, out var own) || own.Value.Intent == NodeIntent.Evicted) return;
+        if (keys.InstallAuthorities(record)) journal.Add("authority.trusted", $"Node {local.Name} now trusts {(record.Trusted().Count() == 1 ? "only the new certificate authority" : "both certificate authorities")}.");
+        if (SignerOf(keys) != record.Present.Fingerprint) await certificates.RenewAsync(cancellationToken);
+        var said = view.Trusts.GetValueOrDefault(local.Name);
+        var mine = new NodeTrust { Node = local.Name, Agent = keys.Trust(), Member = await memberTrust.TellAsync(said.Value?.Member, cancellationToken), SignedBy = SignerOf(keys) };
+        if (said.Value != mine) await local.Registry.PutAsync(RegistryKeys.Trust(local.Name), mine, RegistryJson.Default.NodeTrust, said.Revision, cancellationToken); // When that is lost, it is said again.
     }
 
     private static string SignerOf(NodeKeys keys) => ClusterAuthority.FingerprintOf(keys.Authority());

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster;
 using Holdfast.Store;
 
@@ -11,7 +12,7 @@ namespace Holdfast.Agent.Membership;
 /// that the certificate is one file that is replaced as one; etcd, and every connection that is made from then on, take the new one. Until
 /// <see cref="Overlap"/> later the node may present either; then the old one is revoked.
 /// </summary>
-internal sealed class CertificateKeeper(NodeRuntime runtime, EventJournal journal, TimeProvider time)
+internal sealed class CertificateKeeper(LocalNode local, LeaseKeeper keeper, Admission admission, EventJournal journal, TimeProvider time)
 {
     /// <summary>How long the old certificate stays good: longer than any connection between nodes is kept.</summary>
     public static readonly TimeSpan Overlap = TimeSpan.FromMinutes(5);
@@ -31,7 +32,7 @@ internal sealed class CertificateKeeper(NodeRuntime runtime, EventJournal journa
         while (!cancellationToken.IsCancellationRequested)
         {
             await time.PauseAsync(LookPeriod, cancellationToken);
-            if (runtime.Keys is null || !runtime.Keeper.Holds || runtime.Feed.Current is not { } state || !state.View.Nodes.TryGetValue(runtime.Node, out var record)) continue;
+            if (local.Keys is null || !keeper.Holds || local.Feed.Current is not { } state || !state.View.Nodes.TryGetValue(local.Name, out var record)) continue;
             try
             {
                 if (record.Value.FormerFingerprint != former) (former, since) = (record.Value.FormerFingerprint, time.GetTimestamp());
@@ -41,7 +42,7 @@ internal sealed class CertificateKeeper(NodeRuntime runtime, EventJournal journa
             catch (Exception exception) when (exception is HoldfastException or CryptographicException or IOException)
             {
                 Trouble = exception.Message;
-                journal.Add("certificate.not-renewed", $"The certificate of node {runtime.Node} could not be renewed: {exception.Message} Retrying.");
+                journal.Add("certificate.not-renewed", $"The certificate of node {local.Name} could not be renewed: {exception.Message} Retrying.");
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {
@@ -56,11 +57,11 @@ internal sealed class CertificateKeeper(NodeRuntime runtime, EventJournal journa
         await _one.WaitAsync(cancellationToken);
         try
         {
-            var keys = runtime.Keys ?? throw new HoldfastException(ErrorKind.Conflict, "cluster.single-node", "A single-node cluster with an embedded store has no certificates.", "No action is needed.");
+            var keys = local.Keys ?? throw new HoldfastException(ErrorKind.Conflict, "cluster.single-node", "A single-node cluster with an embedded store has no certificates.", "No action is needed.");
             using var old = keys.LoadCertificate();
-            using var certificate = await runtime.Admission.SignAsync(keys.Request(runtime.Node), cancellationToken);
+            using var certificate = await admission.SignAsync(keys.Request(local.Name), cancellationToken);
             // One that was still being replaced is not waited for.
-            await runtime.Admission.ReplaceCertificateAsync(runtime.Node, record => record with
+            await admission.ReplaceCertificateAsync(local.Name, record => record with
             {
                 CertificateFingerprint = certificate.GetCertHashString(HashAlgorithmName.SHA256), CertificateSerial = certificate.SerialNumber,
                 FormerFingerprint = old.GetCertHashString(HashAlgorithmName.SHA256), FormerSerial = old.SerialNumber,
@@ -68,8 +69,8 @@ internal sealed class CertificateKeeper(NodeRuntime runtime, EventJournal journa
             await time.PauseAsync(HearingTime, cancellationToken); // The others hear of it before they are shown it.
             keys.InstallCertificate(certificate.ExportCertificatePem());
             Trouble = null;
-            journal.Add("certificate.renewed", $"The certificate of node {runtime.Node} was renewed and is valid until {certificate.NotAfter.ToUniversalTime():yyyy-MM-dd}.");
-            return $"The certificate of node {runtime.Node} was renewed; it is valid until {certificate.NotAfter.ToUniversalTime():yyyy-MM-dd}.";
+            journal.Add("certificate.renewed", $"The certificate of node {local.Name} was renewed and is valid until {certificate.NotAfter.ToUniversalTime():yyyy-MM-dd}.");
+            return $"The certificate of node {local.Name} was renewed; it is valid until {certificate.NotAfter.ToUniversalTime():yyyy-MM-dd}.";
         }
         finally
         {
@@ -80,7 +81,7 @@ internal sealed class CertificateKeeper(NodeRuntime runtime, EventJournal journa
     /// <summary>The part of the certificate's life that is left.</summary>
     private double RestOfLife()
     {
-        using var certificate = runtime.Keys!.LoadCertificate();
+        using var certificate = local.Keys!.LoadCertificate();
         return (certificate.NotAfter.ToUniversalTime() - time.GetUtcNow()) / (certificate.NotAfter - certificate.NotBefore);
     }
 
@@ -90,11 +91,11 @@ internal sealed class CertificateKeeper(NodeRuntime runtime, EventJournal journa
         await _one.WaitAsync(cancellationToken);
         try
         {
-            using var own = runtime.Keys!.LoadCertificate();
+            using var own = local.Keys!.LoadCertificate();
             if (own.GetCertHashString(HashAlgorithmName.SHA256) == former)
-                await runtime.Admission.ReplaceCertificateAsync(runtime.Node, record => record with { CertificateFingerprint = former, CertificateSerial = own.SerialNumber, FormerFingerprint = null, FormerSerial = null }, before => before.CertificateSerial == own.SerialNumber ? "" : before.CertificateSerial, cancellationToken);
+                await admission.ReplaceCertificateAsync(local.Name, record => record with { CertificateFingerprint = former, CertificateSerial = own.SerialNumber, FormerFingerprint = null, FormerSerial = null }, before => before.CertificateSerial == own.SerialNumber ? "" : before.CertificateSerial, cancellationToken);
             else
-                await runtime.Admission.ReplaceCertificateAsync(runtime.Node, record => record.FormerFingerprint == former ? record with { FormerFingerprint = null, FormerSerial = null } : record, before => before.FormerFingerprint == former ? before.FormerSerial ?? "" : "", cancellationToken);
+                await admission.ReplaceCertificateAsync(local.Name, record => record.FormerFingerprint == former ? record with { FormerFingerprint = null, FormerSerial = null } : record, before => before.FormerFingerprint == former ? before.FormerSerial ?? "" : "", cancellationToken);
         }
         finally
         {

@@ -4,6 +4,7 @@ using Holdfast.Agent.Doors;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
@@ -45,7 +46,7 @@ internal sealed class ClusterFounding(AgentOptions options, ILeash leash, EventJ
         {
             ClusterId = Guid.NewGuid().ToString("N"), ClusterName = request.Name, Node = node.Value, Address = request.Address,
             Store = kind, Voter = kind != StoreKind.Postgres, Voters = kind == StoreKind.Postgres ? [] : [request.Address], Profile = request.Profile,
-            EtcdInitialCluster = kind == StoreKind.Etcd ? $"{node}={EtcdSupervisor.PeerUrl(request.Address)}" : null, EtcdInitialState = kind == StoreKind.Etcd ? "new" : null,
+            EtcdInitialCluster = kind == StoreKind.Etcd ? $"{node}={EtcdAddress.PeerUrl(request.Address)}" : null, EtcdInitialState = kind == StoreKind.Etcd ? "new" : null,
         };
         try
         {
@@ -67,7 +68,7 @@ internal sealed class ClusterFounding(AgentOptions options, ILeash leash, EventJ
     {
         NodeIdentity.Delete(options.StateDirectory);
         await RemoveMemberAsync(options, leash);
-        Remove(StoreFollower.TrustFolder(options));
+        Remove(LocalNode.TrustFolder(options));
     }
 
     /// <summary>Ends the member of etcd that an unfinished create left here, and removes its data.</summary>
@@ -112,7 +113,7 @@ internal sealed class ClusterFounding(AgentOptions options, ILeash leash, EventJ
         await tell("created the cluster's certificate authority");
 
         await new EtcdSupervisor(identity, keys, options.StateDirectory, profile, leash, time, journal).EnsureRunningAsync(cancellationToken);
-        await using var store = new EtcdClusterStore(StoreFollower.OptionsFor(identity, keys, identity.Voters));
+        await using var store = new EtcdClusterStore(LocalNode.OptionsFor(identity, keys, identity.Voters));
         await WaitForStoreAsync(store, time, StoreLimit, cancellationToken);
         await tell("started the first etcd member");
 
@@ -140,7 +141,7 @@ internal sealed class ClusterFounding(AgentOptions options, ILeash leash, EventJ
     /// <returns>The keys, the certificate, and what the store has to hold of it.</returns>
     public static (NodeKeys Keys, X509Certificate2 Certificate, StoreWrite[] Records) MakeTrust(AgentOptions options, NodeIdentity identity, DateTimeOffset now, byte[]? sealedWith = null)
     {
-        var (keys, node) = (new NodeKeys(StoreFollower.TrustFolder(options)), new NodeName(identity.Node));
+        var (keys, node) = (new NodeKeys(LocalNode.TrustFolder(options)), new NodeName(identity.Node));
         var authority = ClusterAuthority.Create(identity.ClusterName, now);
         var certificate = authority.Sign(keys.Request(node), node, identity.Address, now);
         var clusterKey = sealedWith ?? RandomNumberGenerator.GetBytes(32);

@@ -1,13 +1,14 @@
 using Holdfast.Agent.Doors;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Store;
 using Holdfast.Store.Etcd;
+using Holdfast.Store.Etcd.Grpc;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Membership;
@@ -16,7 +17,7 @@ namespace Holdfast.Agent.Membership;
 /// Keeps evicted nodes out of this voter's etcd: once their members are out, their certificates are refused. In this order,
 /// because a member that was cut off first would still count for the quorum that has to agree to its leaving.
 /// </summary>
-internal sealed class EvictionKeeper(NodeRuntime runtime, EventJournal journal, TimeProvider time)
+internal sealed class EvictionKeeper(LocalNode local, LocalMember etcdMember, EventJournal journal, TimeProvider time)
 {
     private static readonly TimeSpan CutLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
@@ -31,12 +32,12 @@ internal sealed class EvictionKeeper(NodeRuntime runtime, EventJournal journal, 
         var (done, begun, since) = (-1L, -1L, 0L);
         while (!cancellationToken.IsCancellationRequested)
         {
-            var state = runtime.Feed.Current;
+            var state = local.Feed.Current;
             // Whatever revokes a certificate writes its node's record too.
             var revision = state?.View.Nodes.Values.Select(node => node.Revision).DefaultIfEmpty().Max() ?? done;
-            if (revision == done || runtime is not { Etcd: not null, Keys: { } keys, EtcdOptions: { } options })
+            if (revision == done || etcdMember.Supervisor is null || local is not { Keys: { } keys, EtcdOptions: { } options })
             {
-                await runtime.Feed.WaitForNewsAsync(state, cancellationToken);
+                await local.Feed.WaitForNewsAsync(state, cancellationToken);
                 continue;
             }
 
@@ -45,7 +46,7 @@ internal sealed class EvictionKeeper(NodeRuntime runtime, EventJournal journal, 
             {
                 if (await AreOutAsync(options, time.GetElapsedTime(since), cancellationToken))
                 {
-                    if (await runtime.Registry.FindAsync(RegistryKeys.Revoked, RegistryJson.Default.RevocationRecord, cancellationToken) is { } revoked && keys.InstallRevocations(revoked.Value.List)) await CutAsync(cancellationToken);
+                    if (await local.Registry.FindAsync(RegistryKeys.Revoked, RegistryJson.Default.RevocationRecord, cancellationToken) is { } revoked && keys.InstallRevocations(revoked.Value.List)) await CutAsync(cancellationToken);
                     done = revision;
                     continue;
                 }
@@ -65,21 +66,21 @@ internal sealed class EvictionKeeper(NodeRuntime runtime, EventJournal journal, 
     /// </summary>
     private async Task CutAsync(CancellationToken cancellationToken)
     {
-        var cut = await Tool.RunAsync("ss", ["--kill", "--tcp", "--numeric", "--no-header", "state", "connected", $"( sport = :{EtcdSupervisor.ClientPort} and not dst 127.0.0.0/8 and not dst {DoorAddress.HostOf(runtime.Identity.Address)} )"], CutLimit, time, cancellationToken);
+        var cut = await Tool.RunAsync("ss", ["--kill", "--tcp", "--numeric", "--no-header", "state", "connected", $"( sport = :{EtcdAddress.ClientPort} and not dst 127.0.0.0/8 and not dst {DoorAddress.HostOf(local.Identity.Address)} )"], CutLimit, time, cancellationToken);
         if (cut is not { ExitCode: 0 })
-            journal.Add("etcd.connections-left", $"Could not close existing cluster store connections on node {runtime.Node} after a certificate was revoked (ss --kill{(cut is null ? " is not installed or timed out" : $" exited with {cut.ExitCode}")}). The revoked node may still be connected: restart this node's agent and leash.");
+            journal.Add("etcd.connections-left", $"Could not close existing cluster store connections on node {local.Name} after a certificate was revoked (ss --kill{(cut is null ? " is not installed or timed out" : $" exited with {cut.ExitCode}")}). The revoked node may still be connected: restart this node's agent and leash.");
     }
 
     private async Task<bool> AreOutAsync(EtcdOptions options, TimeSpan waited, CancellationToken cancellationToken)
     {
-        if (runtime.Feed.Current?.View.Nodes.Values.All(node => node.Value.Intent != NodeIntent.Evicted) == true) return true;
+        if (local.Feed.Current?.View.Nodes.Values.All(node => node.Value.Intent != NodeIntent.Evicted) == true) return true;
         using var etcd = new EtcdCluster(options);
         var members = await etcd.MembersAsync(cancellationToken);
-        await runtime.Feed.RefreshAsync(cancellationToken); // After the members: one that joins again has its record before its member.
-        if (runtime.Feed.Current is not { } state) return false;
+        await local.Feed.RefreshAsync(cancellationToken); // After the members: one that joins again has its record before its member.
+        if (local.Feed.Current is not { } state) return false;
         var gone = PeerUrls(state.View, node => node.Intent == NodeIntent.Evicted).Except(PeerUrls(state.View, node => node.Intent != NodeIntent.Evicted)).ToList();
         var left = members.Where(member => member.PeerAddresses.Any(gone.Contains)).ToList();
-        var turn = 1 + state.View.Nodes.Values.Count(node => node.Value is { Voter: true, Intent: not NodeIntent.Evicted } && node.Value.Name.CompareTo(runtime.Node) < 0);
+        var turn = 1 + state.View.Nodes.Values.Count(node => node.Value is { Voter: true, Intent: not NodeIntent.Evicted } && node.Value.Name.CompareTo(local.Name) < 0);
         if (waited >= Patience * turn)
         {
             foreach (var member in left) await etcd.RemoveMemberAsync(member.Id, cancellationToken);
@@ -89,5 +90,5 @@ internal sealed class EvictionKeeper(NodeRuntime runtime, EventJournal journal, 
     }
 
     private static IEnumerable<Uri> PeerUrls(ClusterView view, Func<NodeRecord, bool> which) =>
-        view.Nodes.Values.Select(node => node.Value).Where(which).Select(node => new Uri(EtcdSupervisor.PeerUrl(node.Address)));
+        view.Nodes.Values.Select(node => node.Value).Where(which).Select(node => new Uri(EtcdAddress.PeerUrl(node.Address)));
 }

@@ -1,7 +1,7 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
@@ -34,7 +34,7 @@ internal sealed class NodeJoining(AgentOptions options, ILeash leash, EventJourn
         LocalAddress.Require(request.Address);
         using var http = await PeerClient.ForJoiningAsync(token, cancellationToken);
         await tell($"reached the cluster at {token.Address}");
-        var keys = new NodeKeys(StoreFollower.TrustFolder(options));
+        var keys = new NodeKeys(LocalNode.TrustFolder(options));
         NodeIdentity identity;
         try
         {
@@ -102,7 +102,7 @@ internal sealed class NodeJoining(AgentOptions options, ILeash leash, EventJourn
             await new EtcdSupervisor(identity, keys, options.StateDirectory, profile, leash, time, journal).EnsureRunningAsync(CancellationToken.None);
             using var http = PeerClient.ForNode(keys, TimeSpan.FromSeconds(5)); // From here on it speaks as a node.
             await PeerClient.SendAsync(http, new Uri($"https://{token.Address}/v1/peer/promote"), new PeerPromoteRequest(identity.Node), PeerJson.Default.PeerPromoteRequest, ApiJson.Default.Done, CancellationToken.None);
-            await using var store = new EtcdClusterStore(StoreFollower.OptionsFor(identity, keys, identity.Voters));
+            await using var store = new EtcdClusterStore(LocalNode.OptionsFor(identity, keys, identity.Voters));
             await ClusterFounding.WaitForStoreAsync(store, time, TimeSpan.FromSeconds(30), CancellationToken.None);
             await tell("started this node's etcd member as a voter");
         }

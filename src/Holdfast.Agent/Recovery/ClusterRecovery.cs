@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Membership;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
@@ -20,7 +22,7 @@ namespace Holdfast.Agent.Recovery;
 /// Lets the cluster go on when the majority of its voters is gone for good: this voter's copy of the store begins anew as another
 /// store, with this node as its only voter (leases rule 17; docs/design/recovery.md). Until the last step nothing of the old store is changed.
 /// </summary>
-internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options, ILeash leash, EventJournal journal, INodeClock clock, TimeProvider time)
+internal sealed class ClusterRecovery(LocalNode local, LocalMember etcdMember, LeaseKeeper keeper, LeftBehind leftBehind, AgentOptions options, ILeash leash, EventJournal journal, INodeClock clock, TimeProvider time)
 {
     /// <summary>How long the store must have been silent: an election, or a member that starts, must not look like the end.</summary>
     private static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(5);
@@ -32,15 +34,15 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
     /// <exception cref="HoldfastException">Codes <c>recover.*</c>: why it must not be done, or not here.</exception>
     public async Task<string> RecoverAsync(Func<string, Task> tell, CancellationToken cancellationToken)
     {
-        if (runtime is { Identity.Store: StoreKind.Postgres, Keys: { } trusted }) return await RecoverDatabaseAsync(new PostgresOptions { Address = PostgresAddress.Parse(trusted.LoadStoreAddress()) }, tell, cancellationToken);
-        if (runtime is not { Etcd: { } etcd, Keys: { } keys })
-            throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {runtime.Node} has no copy of the store.", $"Run this on a voter: {string.Join(", ", runtime.Identity.Voters)}.");
+        if (local is { Identity.Store: StoreKind.Postgres, Keys: { } trusted }) return await RecoverDatabaseAsync(new PostgresOptions { Address = PostgresAddress.Parse(trusted.LoadStoreAddress()) }, tell, cancellationToken);
+        if (etcdMember.Supervisor is not { } etcd || local.Keys is not { } keys)
+            throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {local.Name} has no copy of the store.", $"Run this on a voter: {string.Join(", ", local.Identity.Voters)}.");
         await RequireLostAsync(cancellationToken);
         await tell($"the store did not respond for {SilentFor.TotalSeconds:0} s");
         await EndIncarnationAsync(cancellationToken);
         await tell("confirmed that no resources are running on this node");
 
-        await runtime.MemberTurn.WaitAsync(cancellationToken); // Not given back when it succeeds: nobody may start a member of the old store any more.
+        await etcdMember.Turn.WaitAsync(cancellationToken); // Not given back when it succeeds: nobody may start a member of the old store any more.
         var ran = await etcd.IsRunningAsync(CancellationToken.None);
         await etcd.StopAsync(CancellationToken.None);
         var shutSince = clock.Now;
@@ -52,30 +54,30 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
             var settings = view.Settings ?? throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", "This node's copy of the store contains no cluster.", "Recover on another voter, or create a new cluster and restore a backup into it.");
             await tell($"read this node's copy of the store, {old.Records.Count} records as of revision {old.Revision}");
 
-            var lost = view.Nodes.Values.Select(node => node.Value).Where(node => node is { Voter: true, Intent: not NodeIntent.Evicted } && node.Name != runtime.Node).ToList();
-            var generation = Generations.Fresh(Math.Max(settings.Generation, runtime.Identity.Generation), time.GetUtcNow());
+            var lost = view.Nodes.Values.Select(node => node.Value).Where(node => node is { Voter: true, Intent: not NodeIntent.Evicted } && node.Name != local.Name).ToList();
+            var generation = Generations.Fresh(Math.Max(settings.Generation, local.Identity.Generation), time.GetUtcNow());
             var revoked = Revoke(old, keys, lost);
-            var rebirth = new StoreRebirth(runtime.Node, generation)
+            var rebirth = new StoreRebirth(local.Name, generation)
             {
                 Lost = [.. lost.Select(node => node.Name)],
                 Replaced = ImmutableDictionary<string, ReadOnlyMemory<byte>>.Empty.Add(RegistryKeys.Revoked, RegistryJson.Encode(revoked, RegistryJson.Default.RevocationRecord)),
             };
-            var shutFor = StoreRebirth.ShutFor(old, runtime.Profile);
+            var shutFor = StoreRebirth.ShutFor(old, keeper.Profile);
             while (clock.Now.ObservedSince(shutSince) < shutFor) await Task.Delay(Poll, time, cancellationToken);
             await tell($"waited {shutFor.TotalMilliseconds:0} ms for all leases to expire");
 
-            var identity = FreshEtcd.IdentityOf(runtime.Identity, generation);
-            await new FreshEtcd(options, leash, journal, time).FillAsync(identity, keys, runtime.Profile, rebirth, old, cancellationToken);
+            var identity = FreshEtcd.IdentityOf(local.Identity, generation);
+            await new FreshEtcd(options, leash, journal, time).FillAsync(identity, keys, keeper.Profile, rebirth, old, cancellationToken);
             keys.InstallRevocations(revoked.List);
             identity.Save(options.StateDirectory); // From here on this is the store.
             journal.Add("cluster.recovered", $"The cluster was recovered from this node's copy of the store, in generation {generation}, without {Names(lost)}.");
-            return $"The cluster was recovered with {runtime.Node} as its only voter, in generation {generation}. {Names(lost)} {(lost.Count == 1 ? "is" : "are")} evicted: clear their state directories and join them again. Roles that need manual fencing confirmation wait for 'holdfast node confirm-down'.";
+            return $"The cluster was recovered with {local.Name} as its only voter, in generation {generation}. {Names(lost)} {(lost.Count == 1 ? "is" : "are")} evicted: clear their state directories and join them again. Roles that need manual fencing confirmation wait for 'holdfast node confirm-down'.";
         }
         catch
         {
             await etcd.StopAsideAsync();
             if (ran) await etcd.EnsureRunningAsync(CancellationToken.None); // As if nothing had been asked.
-            runtime.MemberTurn.Release();
+            etcdMember.Turn.Release();
             throw;
         }
         finally
@@ -96,14 +98,14 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
         var old = await PostgresDatabase.ReadRefusedAsync(database, cancellationToken);
         if (ViewBuilder.From(old).Settings is not { } settings)
             throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", $"The database {database.Address} contains no cluster.", "Restore the database from a database backup, or create a new cluster and restore a configuration backup into it.");
-        var generation = Generations.Fresh(Math.Max(settings.Generation, runtime.Identity.Generation), time.GetUtcNow());
-        if (runtime.Identity.Client && ViewBuilder.From(old).Leases.Values.Any(lease => lease.Value.Promisers is not null))
-            throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {runtime.Node} is a client and cannot end failsafe mode on the members.", "Run this command on a member.");
-        var shutFor = StoreRebirth.ShutFor(old, runtime.Profile);
+        var generation = Generations.Fresh(Math.Max(settings.Generation, local.Identity.Generation), time.GetUtcNow());
+        if (local.Identity.Client && ViewBuilder.From(old).Leases.Values.Any(lease => lease.Value.Promisers is not null))
+            throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {local.Name} is a client and cannot end failsafe mode on the members.", "Run this command on a member.");
+        var shutFor = StoreRebirth.ShutFor(old, keeper.Profile);
         while (clock.Now.ObservedSince(shutSince) < shutFor) await Task.Delay(Poll, time, cancellationToken);
         await tell($"waited {shutFor.TotalMilliseconds:0} ms for all leases to expire");
 
-        await PostgresDatabase.AdoptAsync(database, old, new StoreRebirth(runtime.Node, generation).Records(old), cancellationToken);
+        await PostgresDatabase.AdoptAsync(database, old, new StoreRebirth(local.Name, generation).Records(old), cancellationToken);
         journal.Add("cluster.recovered", $"The cluster was recovered from the current contents of database {database.Address}, in generation {generation}.");
         return $"The cluster was recovered from the current database contents, in generation {generation}. Roles that need manual fencing confirmation wait for 'holdfast node confirm-down'.";
     }
@@ -115,7 +117,7 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
         {
             try
             {
-                await runtime.Registry.Store.ReadAsync(RegistryKeys.Settings, cancellationToken);
+                await local.Registry.Store.ReadAsync(RegistryKeys.Settings, cancellationToken);
                 throw new HoldfastException(ErrorKind.Conflict, "recover.not-needed", "The cluster store is available, so no recovery is needed.", "To remove a failed node, use 'holdfast node evict'.");
             }
             catch (StoreUnavailableException)
@@ -126,16 +128,16 @@ internal sealed class ClusterRecovery(NodeRuntime runtime, AgentOptions options,
         while (time.GetElapsedTime(since) < SilentFor);
 
         // A node that is cut off from the store must not take the others for lost when only etcd's ports are in the way.
-        var (answers, replacedAt) = await LeftBehind.AskAsync(runtime, TimeSpan.FromSeconds(3), cancellationToken);
+        var (answers, replacedAt) = await leftBehind.AskAsync(TimeSpan.FromSeconds(3), cancellationToken);
         if (answers.FirstOrDefault(answer => answer.Standing.Quorate).Address is { } quorate)
-            throw new HoldfastException(ErrorKind.Conflict, "recover.cut-off", $"The voter at {quorate} still has quorum; this node is partitioned from it.", $"Restore connectivity to {quorate}, ports {EtcdSupervisor.ClientPort} and {EtcdSupervisor.PeerPort}.");
-        if (LeftBehind.Explain(runtime, replacedAt) is { } without)
+            throw new HoldfastException(ErrorKind.Conflict, "recover.cut-off", $"The voter at {quorate} still has quorum; this node is partitioned from it.", $"Restore connectivity to {quorate}, ports {EtcdAddress.ClientPort} and {EtcdAddress.PeerPort}.");
+        if (leftBehind.Explain(replacedAt) is { } without)
             throw new HoldfastException(ErrorKind.Conflict, "recover.locked-out", without, "If that cluster no longer exists, shut down the node at that address and try again.");
     }
 
     private async Task EndIncarnationAsync(CancellationToken cancellationToken)
     {
-        runtime.Keeper.StopPromising(); // The other nodes' leases must run out while the store is shut (leases rule 17).
+        keeper.StopPromising(); // The other nodes' leases must run out while the store is shut (leases rule 17).
         var held = await leash.GetStateAsync(cancellationToken);
         if (held.Incarnation != 0 && !held.Expired) await leash.ExpireAsync(held.Incarnation, "the cluster is being recovered", cancellationToken);
         using var limit = new CancellationTokenSource(StartLimit, time);

@@ -1,6 +1,7 @@
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Membership;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
@@ -26,7 +27,7 @@ internal sealed class FreshEtcd(AgentOptions options, ILeash leash, EventJournal
         Store = StoreKind.Etcd, Voter = true, Voters = [before.Address], Generation = generation, StoreId = null,
         // Another token makes other ids of members and of the store: nobody who followed the old one can take this for it.
         EtcdToken = $"{before.ClusterId}-{generation}", EtcdFolder = $"etcd-{generation}",
-        EtcdInitialCluster = $"{before.Node}={EtcdSupervisor.PeerUrl(before.Address)}", EtcdInitialState = "new",
+        EtcdInitialCluster = $"{before.Node}={EtcdAddress.PeerUrl(before.Address)}", EtcdInitialState = "new",
     };
 
     /// <summary>Makes it and fills it; nothing of it is left when that fails.</summary>

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Membership;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
@@ -17,7 +19,7 @@ namespace Holdfast.Agent.Recovery;
 /// Moves a cluster of one machine from its embedded store to one that other nodes can share, with its configuration: roles stop here,
 /// and start again from the new store, which begins like any other that follows an older record (leases rule 17).
 /// </summary>
-internal sealed class StoreMove(NodeRuntime runtime, AgentOptions options, ILeash leash, EventJournal journal, INodeClock clock, TimeProvider time)
+internal sealed class StoreMove(LocalNode local, NodeCondition condition, LeaseKeeper keeper, AgentOptions options, ILeash leash, EventJournal journal, INodeClock clock, TimeProvider time)
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(20);
 
@@ -25,8 +27,8 @@ internal sealed class StoreMove(NodeRuntime runtime, AgentOptions options, ILeas
     /// <exception cref="HoldfastException">Codes <c>store.not-embedded</c>, <c>store.development</c>, <c>address.*</c>, <c>store.address-invalid</c>.</exception>
     public void Require(MoveStoreRequest request)
     {
-        if (runtime.Identity.Store != StoreKind.Embedded)
-            throw new HoldfastException(ErrorKind.Conflict, "store.not-embedded", $"Cluster {runtime.Identity.ClusterName} already has a shared store.", "Back it up, create a cluster on the other store, and restore the backup there.");
+        if (local.Identity.Store != StoreKind.Embedded)
+            throw new HoldfastException(ErrorKind.Conflict, "store.not-embedded", $"Cluster {local.Identity.ClusterName} already has a shared store.", "Back it up, create a cluster on the other store, and restore the backup there.");
         if (options.Development)
             throw new HoldfastException(ErrorKind.Conflict, "store.development", "The store of a 'holdfast dev' cluster cannot be moved.", "Back it up, create a cluster, and restore the backup there.");
         LocalAddress.Require(request.Address);
@@ -36,37 +38,37 @@ internal sealed class StoreMove(NodeRuntime runtime, AgentOptions options, ILeas
     /// <summary>Moves the store; <paramref name="tell"/> is given each step that was done. This agent has to end afterwards, whatever came of it: it holds no lease any more.</summary>
     public async Task<string> MoveAsync(MoveStoreRequest request, Func<string, Task> tell, CancellationToken cancellationToken)
     {
-        runtime.Suspend("its store is being moved");
-        await runtime.Keeper.EndCleanAsync(cancellationToken);
+        condition.Suspend("its store is being moved");
+        await keeper.EndCleanAsync(cancellationToken);
         var shutSince = clock.Now;
         await tell("stopped all roles on this node");
 
-        var before = await runtime.Registry.Store.ReadAsync("", cancellationToken);
+        var before = await local.Registry.Store.ReadAsync("", cancellationToken);
         var view = ViewBuilder.From(before);
         var settings = view.Settings ?? throw new StoreUnavailableException("The cluster store is not initialized yet.");
         var generation = Generations.Fresh(settings.Generation, time.GetUtcNow());
-        var at = runtime.Identity with { Address = request.Address };
+        var at = local.Identity with { Address = request.Address };
         var identity = request.Store is null ? FreshEtcd.IdentityOf(at, generation) : at with { Store = StoreKind.Postgres, Voter = false, Voters = [], Generation = generation, StoreId = null };
-        var trust = StoreFollower.TrustFolder(options);
+        var trust = LocalNode.TrustFolder(options);
         try
         {
-            var (keys, certificate, records) = ClusterFounding.MakeTrust(options, identity, time.GetUtcNow(), runtime.KeyHere); // So that backups from before open too.
+            var (keys, certificate, records) = ClusterFounding.MakeTrust(options, identity, time.GetUtcNow(), local.SealingKey); // So that backups from before open too.
             using (certificate)
             {
-                var rebirth = new StoreRebirth(runtime.Node, generation)
+                var rebirth = new StoreRebirth(local.Name, generation)
                 {
                     Lossless = true,
-                    Replaced = records.Append(new(RegistryKeys.Node(runtime.Node), RegistryJson.Encode(ClusterFounding.FirstNode(identity, certificate) with { Settings = view.Nodes.GetValueOrDefault(runtime.Node).Value?.Settings }, RegistryJson.Default.NodeRecord)))
+                    Replaced = records.Append(new(RegistryKeys.Node(local.Name), RegistryJson.Encode(ClusterFounding.FirstNode(identity, certificate) with { Settings = view.Nodes.GetValueOrDefault(local.Name).Value?.Settings }, RegistryJson.Default.NodeRecord)))
                         .ToImmutableDictionary(write => write.Key, write => write.Value!.Value),
                 };
                 await tell("created the cluster's certificate authority");
-                var shutFor = StoreRebirth.ShutFor(before, runtime.Profile);
+                var shutFor = StoreRebirth.ShutFor(before, keeper.Profile);
                 while (clock.Now.ObservedSince(shutSince) < shutFor) await Task.Delay(Poll, time, cancellationToken);
 
-                if (request.Store is null) await new FreshEtcd(options, leash, journal, time).FillAsync(identity, keys, runtime.Profile, rebirth, before, cancellationToken);
+                if (request.Store is null) await new FreshEtcd(options, leash, journal, time).FillAsync(identity, keys, keeper.Profile, rebirth, before, cancellationToken);
                 else await FillDatabaseAsync(PostgresAddress.Parse(request.Store), rebirth, before, cancellationToken);
                 if (request.Store is { } database) keys.InstallStoreAddress(database);
-                if ((await runtime.Registry.Store.ReadAsync("", cancellationToken)).Revision != before.Revision)
+                if ((await local.Registry.Store.ReadAsync("", cancellationToken)).Revision != before.Revision)
                     throw new HoldfastException(ErrorKind.Conflict, "store.conflict", "The configuration changed during the migration. The store was not moved.", "Try again.");
             }
 

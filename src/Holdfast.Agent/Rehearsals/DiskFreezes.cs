@@ -1,6 +1,6 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Leases;
+using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;

@@ -1,6 +1,8 @@
 using System.Text.Json;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
+using Holdfast.Agent.Operations;
+using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster;
@@ -18,7 +20,7 @@ namespace Holdfast.Agent.Rehearsals;
 /// Rehearses a role on this node: one unit of the leash with a network, a process table and a file system of its own, all of which end with it,
 /// also when the agent does not live to end it. What the role's programs write goes to memory; what they listen on nobody else can reach.
 /// </summary>
-internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
+internal sealed class RehearsalStage(LocalNode local, ClusterOperations operations, PeerClient? peerClient, ILeash leash, AgentOptions options)
 {
     /// <summary>What the units are called.</summary>
     public const string UnitPrefix = "@rehearsal-";
@@ -71,16 +73,16 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
     public async Task<RehearsalAnswer> RunAsync(RoleName name, TimeSpan? freeze, CancellationToken cancellationToken)
     {
         if (options.Development) throw new HoldfastException(ErrorKind.Conflict, "rehearsal.needs-root", "A rehearsal needs root to create network and mount namespaces.", "Rehearse on a real node.");
-        var (view, _) = runtime.Operations.Situation();
+        var (view, _) = operations.Situation();
         if (!view.Roles.TryGetValue(name, out var role)) throw new HoldfastException(ErrorKind.NotFound, "role.not-found", $"There is no role {name}.", "See 'holdfast role list'.");
         var placement = view.Placements.TryGetValue(name, out var placed) ? placed.Value : Placement.Unplaced(name);
-        if (!placement.IsFree && placement.Owner == runtime.Node)
-            throw new HoldfastException(ErrorKind.Conflict, "rehearsal.owner", $"{runtime.Node} already owns {name}. A rehearsal runs on a standby node.", $"Choose another node with --on. 'holdfast role standby {name}' lists them.");
-        if (!await _one.WaitAsync(0, cancellationToken)) throw new HoldfastException(ErrorKind.Conflict, "rehearsal.busy", $"A rehearsal is already running on {runtime.Node}.", "Retry later.");
+        if (!placement.IsFree && placement.Owner == local.Name)
+            throw new HoldfastException(ErrorKind.Conflict, "rehearsal.owner", $"{local.Name} already owns {name}. A rehearsal runs on a standby node.", $"Choose another node with --on. 'holdfast role standby {name}' lists them.");
+        if (!await _one.WaitAsync(0, cancellationToken)) throw new HoldfastException(ErrorKind.Conflict, "rehearsal.busy", $"A rehearsal is already running on {local.Name}.", "Retry later.");
         try
         {
             // Without a disk, or without an owner, nobody has to wait.
-            var owner = freeze is null || placement.IsFree || role.Value.Resources.All(resource => resource.Type != "disk") ? null : runtime.Operations.FindNode(placement.Owner!.Value).Value;
+            var owner = freeze is null || placement.IsFree || role.Value.Resources.All(resource => resource.Type != "disk") ? null : operations.FindNode(placement.Owner!.Value).Value;
             var (outcome, frozen) = await PlayAsync(role.Value, placement, owner, freeze ?? default, cancellationToken);
             return Answer(view, role.Value, placement, outcome, frozen);
         }
@@ -94,11 +96,11 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
     {
         var whole = outcome.Resources.All(resource => resource.Outcome == "online");
         // As if it had been measured in a takeover, which is what the forecast is told from.
-        var measured = new TakeoverMeasure(runtime.Node, ChangeKind.NodeLost, TimeSpan.FromMilliseconds(outcome.StartMs), null);
-        var status = new RoleStatus { Role = role.Name, Node = runtime.Node, Epoch = placement.Epoch, State = OnlineState.Online, Reason = "", Takeovers = [measured] };
-        var forecast = TakeoverForecast.OfLoss(view with { Statuses = view.Statuses.SetItem(role.Name, new(status, 0)) }, role.Name, runtime.Node);
+        var measured = new TakeoverMeasure(local.Name, ChangeKind.NodeLost, TimeSpan.FromMilliseconds(outcome.StartMs), null);
+        var status = new RoleStatus { Role = role.Name, Node = local.Name, Epoch = placement.Epoch, State = OnlineState.Online, Reason = "", Takeovers = [measured] };
+        var forecast = TakeoverForecast.OfLoss(view with { Statuses = view.Statuses.SetItem(role.Name, new(status, 0)) }, role.Name, local.Name);
         return new RehearsalAnswer(
-            role.Name.Value, runtime.Node.Value, outcome.Resources.All(resource => resource.Outcome != "failed"), whole, outcome.StartMs,
+            role.Name.Value, local.Name.Value, outcome.Resources.All(resource => resource.Outcome != "failed"), whole, outcome.StartMs,
             whole && !placement.IsFree ? forecast.Expected?.TotalMilliseconds : null, outcome.Resources, frozen?.TookMs);
     }
 
@@ -119,8 +121,8 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
         HoldfastException? problem;
         try
         {
-            var script = new RehearsalScript(role, runtime.Node.Value, await DisksAsync(role, placement, owner is not null, cancellationToken), owner is not null);
-            result = await runtime.Leash.RunAsync(
+            var script = new RehearsalScript(role, local.Name.Value, await DisksAsync(role, placement, owner is not null, cancellationToken), owner is not null);
+            result = await leash.RunAsync(
                 new RunRequest
                 {
                     Unit = unit, Warrant = new Warrant(null, 0, default), Timeout = Limit,
@@ -135,7 +137,7 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
             await disturbed;
             (frozen, problem) = await held;
             if (owner is not null) thawed = await ThawAsync(owner, role.Name);
-            await runtime.Leash.StopAsync(unit, 9, TimeSpan.Zero, CancellationToken.None);
+            await leash.StopAsync(unit, 9, TimeSpan.Zero, CancellationToken.None);
         }
 
         if (problem is not null) throw problem;
@@ -158,7 +160,7 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
         try
         {
             await door.WaitAsync(over);
-            var peers = runtime.Peers ?? throw new HoldfastException(ErrorKind.Conflict, "rehearsal.no-freeze", "This node has no peers.");
+            var peers = peerClient ?? throw new HoldfastException(ErrorKind.Conflict, "rehearsal.no-freeze", "This node has no peers.");
             await peers.FreezeAsync(owner, role, new PeerFreezeRequest(placement.Epoch.ToString(), limit.TotalMilliseconds), over);
             frozen = true;
             door.Open();
@@ -175,7 +177,7 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
         catch (Exception failed) when (failed is HoldfastException or OperationCanceledException)
         {
             // What goes on would read a disk that is being written.
-            await runtime.Leash.StopAsync(unit, 9, TimeSpan.Zero, CancellationToken.None);
+            await leash.StopAsync(unit, 9, TimeSpan.Zero, CancellationToken.None);
             return (frozen, frozen ? null : failed as HoldfastException ?? new HoldfastException(ErrorKind.Unavailable, "rehearsal.no-freeze", $"{owner.Name} did not freeze the disks of {role} in time.", "Check that node's log and retry."));
         }
     }
@@ -186,7 +188,7 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
         try
         {
             using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(FreezeRequest.KeptForSeconds), TimeProvider.System);
-            return await runtime.Peers!.ThawAsync(owner, role, limit.Token);
+            return await peerClient!.ThawAsync(owner, role, limit.Token);
         }
         catch (Exception failed) when (failed is HoldfastException or OperationCanceledException)
         {
@@ -210,14 +212,14 @@ internal sealed class RehearsalStage(NodeRuntime runtime, AgentOptions options)
         {
             while (true)
             {
-                var state = runtime.Feed.Current;
+                var state = local.Feed.Current;
                 if (state is not null && state.View.Placements.TryGetValue(role, out var now) && !now.Value.IsFree && (now.Value.Epoch != before.Epoch || before.IsFree))
                 {
-                    await runtime.Leash.StopAsync(unit, 9, TimeSpan.Zero, CancellationToken.None);
+                    await leash.StopAsync(unit, 9, TimeSpan.Zero, CancellationToken.None);
                     return;
                 }
 
-                await runtime.Feed.WaitForChangeAsync(state, over);
+                await local.Feed.WaitForChangeAsync(state, over);
             }
         }
         catch (OperationCanceledException) when (over.IsCancellationRequested)

@@ -1,5 +1,10 @@
 using System.Security.Cryptography.X509Certificates;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Etcd;
+using Holdfast.Agent.Events;
+using Holdfast.Agent.Local;
+using Holdfast.Agent.Membership;
+using Holdfast.Agent.Operations;
+using Holdfast.Agent.Peers;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
@@ -14,14 +19,12 @@ namespace Holdfast.Agent.Upgrades;
 /// <summary>
 /// Replaces the cluster's certificate authority while everything runs, step by step (<see cref="AuthorityChange"/>). Where it stands is in the store, so it may be interrupted and asked for again, on any node.
 /// </summary>
-internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProvider time)
+internal sealed class AuthorityReplacement(LocalNode local, LocalMember etcdMember, ClusterOperations operations, PeerClient? peerClient, ClusterKeyKeeper clusterKeys, MemberTrust memberTrust, Fleet fleet, EventJournal journal, TimeProvider time)
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
 
     /// <summary>How long nodes that are up may take for their part, and the store for an answer.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
-
-    private NodeRuntime Runtime => fleet.Here;
 
     /// <summary>Which authorities there are, and who has still to follow.</summary>
     /// <exception cref="HoldfastException">Code <c>cluster.single-node</c>.</exception>
@@ -55,7 +58,7 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
             }
         }
 
-        host.Journal.Add("cluster.authority-replaced", "The cluster's certificate authority was replaced; certificates issued by the old one are now rejected.");
+        journal.Add("cluster.authority-replaced", "The cluster's certificate authority was replaced; certificates issued by the old one are now rejected.");
         return $"The cluster has a new certificate authority, valid until {keys.Authority().NotAfter.ToUniversalTime():yyyy-MM-dd}. Certificates and join tokens issued by the old one are now rejected.{Late(AuthorityChange.Behind(fleet.View))}";
     }
 
@@ -63,7 +66,7 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
     private async Task<bool?> StepAsync(Func<string, Task> tell, TimeSpan waited, CancellationToken cancellationToken)
     {
         var view = fleet.View;
-        switch (AuthorityChange.Next(view, await Runtime.StoreLeaderAsync(cancellationToken) is { } leader ? new NodeName(leader) : null))
+        switch (AuthorityChange.Next(view, await etcdMember.LeaderAsync(cancellationToken) is { } leader ? new NodeName(leader) : null))
         {
             case AuthorityStep.Member member:
                 if (!await TryRestartMemberAsync(member.Node, view.Authority!.Value, cancellationToken)) return false;
@@ -87,9 +90,9 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
     {
         var view = fleet.View;
         foreach (var voter in fleet.Nodes.Where(node => node.Voter)) AuthorityChange.RequireSpare(view, voter.Name); // Before there is anything to be finished.
-        var (clusterKey, keyRevision) = await Runtime.ClusterKey.CurrentAsync(cancellationToken);
+        var (clusterKey, keyRevision) = await clusterKeys.CurrentAsync(cancellationToken);
         var present = await FindKeyAsync(RegistryKeys.AuthorityKey, cancellationToken);
-        var next = ClusterAuthority.Create(Runtime.Identity.ClusterName, time.GetUtcNow());
+        var next = ClusterAuthority.Create(local.Identity.ClusterName, time.GetUtcNow());
         var record = (view.Authority?.Value ?? new AuthorityRecord { Present = keys.OpenAuthority(clusterKey, present.Value).Described }) with { Next = next.Described, Restarting = null };
         var isBegun = await TryCommitAsync(
             [new(RegistryKeys.Authority, view.Authority?.Revision ?? 0), new(RegistryKeys.ClusterKey, keyRevision), new(RegistryKeys.AuthorityKey, present.Revision)],
@@ -110,7 +113,7 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
         List<StoreWrite> writes = [new(RegistryKeys.Authority, RegistryJson.Encode(record, RegistryJson.Default.AuthorityRecord))];
         if (view.Authority.Value.Value.Next is not null)
         {
-            var (clusterKey, keyRevision) = await Runtime.ClusterKey.CurrentAsync(cancellationToken);
+            var (clusterKey, keyRevision) = await clusterKeys.CurrentAsync(cancellationToken);
             var next = await FindKeyAsync(RegistryKeys.NextAuthorityKey, cancellationToken);
             var key = NodeKeys.Open(clusterKey, next.Value, RegistryKeys.NextAuthorityName);
             judged.AddRange([new(RegistryKeys.ClusterKey, keyRevision), new(RegistryKeys.NextAuthorityKey, next.Revision)]);
@@ -122,13 +125,13 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
 
     private async Task<bool> TryCommitAsync(StoreCondition[] judged, StoreWrite[] writes, CancellationToken cancellationToken)
     {
-        var outcome = await Runtime.Registry.Store.CommitAsync(new([.. judged], [.. writes]), cancellationToken);
+        var outcome = await local.Registry.Store.CommitAsync(new([.. judged], [.. writes]), cancellationToken);
         if (outcome is CommitOutcome.Unknown unknown) throw new StoreUnavailableException($"The change may or may not have been saved: {unknown.Reason}");
-        await Runtime.Feed.RefreshAsync(cancellationToken);
+        await local.Feed.RefreshAsync(cancellationToken);
         return outcome is CommitOutcome.Committed;
     }
 
-    private async Task<Versioned<SealedSecret>> FindKeyAsync(string key, CancellationToken cancellationToken) => await Runtime.Registry.FindAsync(key, RegistryJson.Default.SealedSecret, cancellationToken)
+    private async Task<Versioned<SealedSecret>> FindKeyAsync(string key, CancellationToken cancellationToken) => await local.Registry.FindAsync(key, RegistryJson.Default.SealedSecret, cancellationToken)
         ?? throw new HoldfastException(ErrorKind.Unavailable, "trust.no-authority", "The certificate authority's key is missing from the cluster store.", "Restore the store from a backup.");
 
     /// <summary>Restarts a member of etcd, unless somebody else begins with another one at the same moment.</summary>
@@ -136,8 +139,8 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
     {
         var record = authority.Value with { Restarting = node };
         if (authority.Value.Restarting != node && !await TryCommitAsync([new(RegistryKeys.Authority, authority.Revision)], [new(RegistryKeys.Authority, RegistryJson.Encode(record, RegistryJson.Default.AuthorityRecord))], cancellationToken)) return false;
-        if (node == Runtime.Node) await Runtime.MemberTrust.RenewAsync(cancellationToken);
-        else if (Runtime.Peers is { } peers) await peers.UseStoreTrustAsync(Runtime.Operations.FindNode(node).Value, cancellationToken);
+        if (node == local.Name) await memberTrust.RenewAsync(cancellationToken);
+        else if (peerClient is { } peers) await peers.UseStoreTrustAsync(operations.FindNode(node).Value, cancellationToken);
         else throw Fleet.Unreachable(node);
         await fleet.UntilAsync(() => Task.FromResult(fleet.View.Trusts.TryGetValue(node, out var said) && said.Value.Member == record.Trust()), Limit, () => NotFollowed([node]), cancellationToken);
         return true;
@@ -177,5 +180,5 @@ internal sealed class AuthorityReplacement(AgentHost host, Fleet fleet, TimeProv
         return new(authority.Fingerprint, certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
     }
 
-    private NodeKeys RequireKeys() => Runtime.Keys ?? throw new HoldfastException(ErrorKind.Conflict, "cluster.single-node", "A single-node cluster with an embedded store has no certificate authority.", "No action is needed.");
+    private NodeKeys RequireKeys() => local.Keys ?? throw new HoldfastException(ErrorKind.Conflict, "cluster.single-node", "A single-node cluster with an embedded store has no certificate authority.", "No action is needed.");
 }

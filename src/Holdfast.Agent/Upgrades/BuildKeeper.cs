@@ -1,4 +1,5 @@
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
@@ -6,7 +7,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Upgrades;
 
 /// <summary>Says in the store which build this node runs, and ends the node's part when that build cannot read the store any more.</summary>
-internal sealed class BuildKeeper(NodeRuntime runtime, Events.EventJournal journal, TimeProvider time)
+internal sealed class BuildKeeper(LocalNode local, LeaseKeeper keeper, Events.EventJournal journal, TimeProvider time)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(20);
@@ -14,21 +15,21 @@ internal sealed class BuildKeeper(NodeRuntime runtime, Events.EventJournal journ
     /// <summary>Says it as soon as this node has a lease, until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var mine = new NodeBuild { Node = runtime.Node, Version = InstalledBuild.Own, Format = RecordFormat.Newest };
+        var mine = new NodeBuild { Node = local.Name, Version = InstalledBuild.Own, Format = RecordFormat.Newest };
         while (!cancellationToken.IsCancellationRequested)
         {
-            if (runtime.Feed.Outgrown is { } outgrown)
+            if (local.Feed.Outgrown is { } outgrown)
             {
                 await StandDownAsync(outgrown.Message);
                 await Task.Delay(Timeout.InfiniteTimeSpan, time, cancellationToken);
             }
 
-            var (state, holds) = (runtime.Feed.Current, runtime.Keeper.Holds);
-            if (holds && state is not null && (!state.View.Builds.TryGetValue(runtime.Node, out var said) || said.Value != mine))
+            var (state, holds) = (local.Feed.Current, keeper.Holds);
+            if (holds && state is not null && (!state.View.Builds.TryGetValue(local.Name, out var said) || said.Value != mine))
             {
                 try
                 {
-                    await runtime.Registry.PutAsync(RegistryKeys.Build(runtime.Node), mine, RegistryJson.Default.NodeBuild, said.Revision, cancellationToken);
+                    await local.Registry.PutAsync(RegistryKeys.Build(local.Name), mine, RegistryJson.Default.NodeBuild, said.Revision, cancellationToken);
                 }
                 catch (StoreUnavailableException)
                 {
@@ -36,7 +37,7 @@ internal sealed class BuildKeeper(NodeRuntime runtime, Events.EventJournal journ
                 }
             }
 
-            if (runtime.Feed.Outgrown is null) await runtime.WaitForTurnAsync(state, holds, cancellationToken);
+            if (local.Feed.Outgrown is null) await local.Feed.WaitForTurnAsync(state, holds, cancellationToken);
         }
     }
 
@@ -46,15 +47,15 @@ internal sealed class BuildKeeper(NodeRuntime runtime, Events.EventJournal journ
     /// </summary>
     private async Task StandDownAsync(string why)
     {
-        journal.Add("node.outdated", $"{why} Node {runtime.Node} is releasing its roles.");
+        journal.Add("node.outdated", $"{why} Node {local.Name} is releasing its roles.");
         using var limit = new CancellationTokenSource(EndLimit, time);
         try
         {
-            await runtime.Keeper.EndCleanAsync(limit.Token);
+            await keeper.EndCleanAsync(limit.Token);
         }
         catch (Exception exception) when (exception is OperationCanceledException or StoreUnavailableException or Leash.Protocol.LeashRefusedException)
         {
-            journal.Add("node.outdated", $"The lease of node {runtime.Node} could not be marked as ended ({exception.Message}); it will expire.");
+            journal.Add("node.outdated", $"The lease of node {local.Name} could not be marked as ended ({exception.Message}); it will expire.");
         }
     }
 }

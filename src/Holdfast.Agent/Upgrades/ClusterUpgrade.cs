@@ -1,7 +1,10 @@
-using Holdfast.Agent.Api;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Doctor;
+using Holdfast.Agent.Etcd;
+using Holdfast.Agent.Events;
+using Holdfast.Agent.Local;
+using Holdfast.Agent.Operations;
+using Holdfast.Agent.Peers;
 using Holdfast.Cluster;
-using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -14,15 +17,13 @@ namespace Holdfast.Agent.Upgrades;
 /// <summary>
 /// Restarts node after node on the build that is installed there, each emptied by planned moves before. It keeps nothing: whoever asks again, on any node, goes on where it ended.
 /// </summary>
-internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider time)
+internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, ClusterOperations operations, PeerClient? peerClient, Fleet fleet, Examination examination, EventJournal journal, TimeProvider time)
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan DoctorLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan EmptyLimit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan BackLimit = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan WellLimit = TimeSpan.FromMinutes(1);
-
-    private NodeRuntime Runtime => fleet.Here;
 
     /// <summary>What every node runs and has installed.</summary>
     public async Task<UpgradeStatus> StatusAsync(CancellationToken cancellationToken)
@@ -43,17 +44,17 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
     /// <exception cref="HoldfastException">Codes <c>upgrade.*</c>, <c>node.not-found</c>, <c>node.unreachable</c>.</exception>
     public async Task<string?> RunAsync(NodeName? only, bool finish, Func<string, Task> tell, CancellationToken cancellationToken)
     {
-        var wanted = InstalledBuild.Look().Installed ?? throw new HoldfastException(ErrorKind.Conflict, "upgrade.unknown", $"Cannot determine which version is installed on {Runtime.Node}.", "Install the new version on this node first.");
+        var wanted = InstalledBuild.Look().Installed ?? throw new HoldfastException(ErrorKind.Conflict, "upgrade.unknown", $"Cannot determine which version is installed on {local.Name}.", "Install the new version on this node first.");
         var nodes = await RequireInstalledAsync(only, wanted, cancellationToken);
         var online = Online(fleet.View).ToHashSet();
         // Perhaps they have just come back, from this walk or one that was interrupted.
-        foreach (var back in nodes.Where(node => node.Runs(wanted) && (node.Node == Runtime.Node || !IsMember(node.Node)))) await SettleAsync(back.Node, wanted, tell, cancellationToken);
+        foreach (var back in nodes.Where(node => node.Runs(wanted) && (node.Node == local.Name || !IsMember(node.Node)))) await SettleAsync(back.Node, wanted, tell, cancellationToken);
         while (true)
         {
-            var leader = await Runtime.StoreLeaderAsync(cancellationToken) is { } name ? new NodeName(name) : (NodeName?)null;
-            if (UpgradeRules.Next(fleet.View, nodes, wanted, Runtime.Node, leader) is not { } node) break;
+            var leader = await etcdMember.LeaderAsync(cancellationToken) is { } name ? new NodeName(name) : (NodeName?)null;
+            if (UpgradeRules.Next(fleet.View, nodes, wanted, local.Name, leader) is not { } node) break;
             await EmptyAsync(node, nodes.First(known => known.Node == node).Running, wanted, tell, cancellationToken);
-            if (node == Runtime.Node)
+            if (node == local.Name)
             {
                 await tell($"{node}: restarting; the upgrade resumes when it is back");
                 return null;
@@ -76,21 +77,21 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
     /// <exception cref="HoldfastException">Code <c>upgrade.not-empty</c>.</exception>
     public void RequireEmpty()
     {
-        if (MustLeave(Runtime.Node).ToList() is { Count: > 0 } roles)
-            throw new HoldfastException(ErrorKind.Conflict, "upgrade.not-empty", $"Node {Runtime.Node} still owns {string.Join(", ", roles)}.", $"Drain it first: holdfast node drain {Runtime.Node}");
+        if (MustLeave(local.Name).ToList() is { Count: > 0 } roles)
+            throw new HoldfastException(ErrorKind.Conflict, "upgrade.not-empty", $"Node {local.Name} still owns {string.Join(", ", roles)}.", $"Drain it first: holdfast node drain {local.Name}");
     }
 
     private async Task<string> FinishAsync(string wanted, CancellationToken cancellationToken)
     {
-        var raised = await Runtime.Operations.RaiseFormatAsync(RecordFormat.Newest, cancellationToken);
-        if (raised) host.Journal.Add("cluster.format-raised", $"The cluster now uses record format {RecordFormat.Newest}, which older versions cannot read.");
+        var raised = await operations.RaiseFormatAsync(RecordFormat.Newest, cancellationToken);
+        if (raised) journal.Add("cluster.format-raised", $"The cluster now uses record format {RecordFormat.Newest}, which older versions cannot read.");
         return raised ? $"Every node runs {Short(wanted)}, and the cluster now uses record format {RecordFormat.Newest}. Versions that do not support it are rejected." : $"Every node runs {Short(wanted)}; the cluster already uses record format {RecordFormat.Newest}.";
     }
 
     private async Task EmptyAsync(NodeName node, string running, string wanted, Func<string, Task> tell, CancellationToken cancellationToken)
     {
         var roles = MustLeave(node).ToList();
-        await Runtime.Operations.DrainForRestartAsync(node, cancellationToken);
+        await operations.DrainForRestartAsync(node, cancellationToken);
         await tell($"{node}: {Short(running)} to {Short(wanted)}; {(roles.Count == 0 ? "no roles need to move" : $"{string.Join(", ", roles)} {(roles.Count == 1 ? "moves" : "move")} away")}");
         await fleet.UntilAsync(() => Task.FromResult(!MustLeave(node).Any()), EmptyLimit, () => new HoldfastException(ErrorKind.Conflict, "upgrade.not-empty",
             $"{string.Join(", ", MustLeave(node))} did not move off {node}, so the node was not restarted.", $"See 'holdfast role explain'. To stop draining {node}: holdfast node resume {node}"), cancellationToken);
@@ -98,8 +99,8 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
 
     private async Task RestartAsync(NodeName node, CancellationToken cancellationToken)
     {
-        if (Runtime.Peers is not { } peers) throw new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"Node {node} is unreachable.", "This cluster has one node.");
-        await peers.RestartAsync(Runtime.Operations.FindNode(node).Value, cancellationToken);
+        if (peerClient is not { } peers) throw new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"Node {node} is unreachable.", "This cluster has one node.");
+        await peers.RestartAsync(operations.FindNode(node).Value, cancellationToken);
     }
 
     /// <summary>Waits until a node is back on the build, is a full member again, and finds nothing wrong with itself.</summary>
@@ -107,7 +108,7 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
     {
         NodeBuildAnswer? last = null;
         await fleet.UntilAsync(
-            async () => (last = await fleet.BuildOfAsync(Runtime.Operations.FindNode(node).Value, cancellationToken)) is { Holds: true } build && build.Running == wanted && build.Guard == wanted && IsMember(node),
+            async () => (last = await fleet.BuildOfAsync(operations.FindNode(node).Value, cancellationToken)) is { Holds: true } build && build.Running == wanted && build.Guard == wanted && IsMember(node),
             BackLimit, () => new HoldfastException(ErrorKind.Unavailable, "upgrade.not-back", $"Node {node} did not come back on {Short(wanted)}{(last is { } seen ? $": its agent is {Short(seen.Running)}, its leash {Short(seen.Guard)}{(seen.Holds ? "" : ", and it holds no lease")}" : ": its agent is not responding")}. The upgrade has stopped.",
                 $"Check 'journalctl -u holdfast' on {node}, fix the cause and run the command again."), cancellationToken);
         IReadOnlyList<Finding> problems = [];
@@ -120,7 +121,7 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
 
     private IEnumerable<RoleName> MustLeave(NodeName node)
     {
-        var (view, seen) = Runtime.Operations.Situation();
+        var (view, seen) = operations.Situation();
         return UpgradeRules.MustLeave(view, seen, node);
     }
 
@@ -128,19 +129,19 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
 
     private async Task<IReadOnlyList<Finding>> ExamineAsync(NodeName node, CancellationToken cancellationToken)
     {
-        if (node == Runtime.Node) return await host.Examination.OfNodeAsync(cancellationToken);
-        return Runtime.Peers is { } peers && await peers.TryAskAsync(Runtime.Operations.FindNode(node).Value, "v1/peer/doctor", ApiJson.Default.IReadOnlyListFinding, DoctorLimit, cancellationToken) is { } findings ? findings
+        if (node == local.Name) return await examination.OfNodeAsync(cancellationToken);
+        return peerClient is { } peers && await peers.TryAskAsync(operations.FindNode(node).Value, "v1/peer/doctor", ApiJson.Default.IReadOnlyListFinding, DoctorLimit, cancellationToken) is { } findings ? findings
             : [new Finding(node.Value, "network", FindingLevel.Problem, $"Could not run the health checks on {node}.", $"Run 'holdfast doctor' on {node}.")];
     }
 
     private async Task<IReadOnlyList<NodeUpgradeState>> RequireInstalledAsync(NodeName? only, string wanted, CancellationToken cancellationToken)
     {
-        var nodes = only is { } one ? [Runtime.Operations.FindNode(one).Value] : fleet.Nodes;
+        var nodes = only is { } one ? [operations.FindNode(one).Value] : fleet.Nodes;
         var asked = await Task.WhenAll(nodes.Select(async node => (node.Name, Build: await PatientlyAsync(node, cancellationToken))));
         if (asked.Where(node => node.Build is null).Select(node => node.Name).ToList() is { Count: > 0 } silent)
             throw Fleet.Unreachable(silent);
         if (asked.Where(node => node.Build!.Installed != wanted).ToList() is { Count: > 0 } others)
-            throw new HoldfastException(ErrorKind.Conflict, "upgrade.not-installed", $"{string.Join(", ", others.Select(node => $"{node.Name} has {Short(node.Build!.Installed)} installed"))}, but {Runtime.Node} has {Short(wanted)}. This command restarted no nodes.", "Install the same build on every node (./install, or the package), then run the command again.");
+            throw new HoldfastException(ErrorKind.Conflict, "upgrade.not-installed", $"{string.Join(", ", others.Select(node => $"{node.Name} has {Short(node.Build!.Installed)} installed"))}, but {local.Name} has {Short(wanted)}. This command restarted no nodes.", "Install the same build on every node (./install, or the package), then run the command again.");
         return [.. asked.Select(node => new NodeUpgradeState(node.Name, node.Build!.Running, node.Build.Guard, node.Build.Installed))];
     }
 
@@ -151,7 +152,7 @@ internal sealed class ClusterUpgrade(AgentHost host, Fleet fleet, TimeProvider t
         while (true)
         {
             if (await fleet.BuildOfAsync(node, cancellationToken) is { } build) return build;
-            if (!Runtime.Operations.FindNode(node.Name).Value.ShuttingDown || time.GetElapsedTime(begun) > BackLimit) return null;
+            if (!operations.FindNode(node.Name).Value.ShuttingDown || time.GetElapsedTime(begun) > BackLimit) return null;
             await Task.Delay(Look, time, cancellationToken);
         }
     }

@@ -1,23 +1,23 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Doctor;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Etcd;
+using Holdfast.Agent.Events;
+using Holdfast.Agent.Local;
+using Holdfast.Agent.Operations;
+using Holdfast.Agent.Peers;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
-using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 
 namespace Holdfast.Agent.Upgrades;
 
 /// <summary>Takes the cluster from one timing profile to another, step by step (<see cref="TimingChange"/>). Where it stands is told from the settings and from the nodes, so it may be interrupted and asked for again.</summary>
-internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider time)
+internal sealed class ProfileChange(LocalNode local, LocalMember etcdMember, ClusterOperations operations, PeerClient? peerClient, Fleet fleet, TimingCheck timing, EventJournal journal)
 {
     private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan LapseLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LeaseLimit = TimeSpan.FromMinutes(1);
-
-    private NodeRuntime Runtime => fleet.Here;
 
     /// <summary>Changes the profile.</summary>
     /// <param name="name">The profile.</param>
@@ -27,7 +27,7 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
     public async Task<string> RunAsync(string name, Func<string, Task> tell, CancellationToken cancellationToken)
     {
         var target = TimingProfile.Find(name);
-        target.RequireFormat(Runtime.Operations.Format);
+        target.RequireFormat(operations.Format);
         if (target.BrokenRules() is [var broken, ..]) throw new HoldfastException(ErrorKind.Invalid, "profile.impossible", broken, "Choose another profile.");
         var misfits = await RequireFitAsync(target, cancellationToken);
         await tell(misfits.Count == 0 ? $"every node is fast enough for profile {name}" : $"warning: {string.Join(" ", misfits)}");
@@ -38,7 +38,7 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
             switch (TimingChange.Next(LeasesNow(), members, target))
             {
                 case TimingStep.Leases:
-                    await Runtime.Operations.UseProfileAsync(target.Name, cancellationToken);
+                    await operations.UseProfileAsync(target.Name, cancellationToken);
                     await UntilLeasesAsync(target, cancellationToken);
                     await tell($"every node's lease duration is {target.LeaseDuration.TotalMilliseconds:0} ms");
                     break;
@@ -47,7 +47,7 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
                     await tell($"{member.Node}: its etcd member runs with a heartbeat of {target.EtcdHeartbeat.TotalMilliseconds:0} ms and an election timeout of {target.EtcdElection.TotalMilliseconds:0} ms");
                     break;
                 default:
-                    host.Journal.Add("cluster.profile-changed", $"The cluster's timing profile is {name}.");
+                    journal.Add("cluster.profile-changed", $"The cluster's timing profile is {name}.");
                     return $"The cluster's timing profile is {name}.";
             }
         }
@@ -55,9 +55,9 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
 
     /// <summary>What makes a profile unfit for this node, from what is measured now.</summary>
     public async Task<IReadOnlyList<string>> MisfitsHereAsync(string name, CancellationToken cancellationToken) =>
-        TimingFit.Misfits(TimingProfile.Find(name), await TimingCheck.MeasureAsync(Runtime, time, cancellationToken));
+        TimingFit.Misfits(TimingProfile.Find(name), await timing.MeasureAsync( cancellationToken));
 
-    private TimingProfile LeasesNow() => TimingProfile.Find(fleet.View.Settings?.Profile ?? Runtime.Identity.Profile);
+    private TimingProfile LeasesNow() => TimingProfile.Find(fleet.View.Settings?.Profile ?? local.Identity.Profile);
 
     private async Task<List<string>> RequireFitAsync(TimingProfile target, CancellationToken cancellationToken)
     {
@@ -65,8 +65,8 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
         // One node after the other: together they would measure each other.
         foreach (var node in fleet.Nodes)
         {
-            var found = node.Name == Runtime.Node ? await MisfitsHereAsync(target.Name, cancellationToken)
-                : Runtime.Peers is { } peers ? await peers.TryAskAsync(node, $"v1/peer/timing?profile={target.Name}", PeerJson.Default.IReadOnlyListString, AskLimit, cancellationToken) : null;
+            var found = node.Name == local.Name ? await MisfitsHereAsync(target.Name, cancellationToken)
+                : peerClient is { } peers ? await peers.TryAskAsync(node, $"v1/peer/timing?profile={target.Name}", PeerJson.Default.IReadOnlyListString, AskLimit, cancellationToken) : null;
             misfits.AddRange((found ?? throw Fleet.Unreachable(node.Name)).Select(misfit => $"{node.Name}: {misfit}"));
         }
 
@@ -85,9 +85,9 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
 
     private async Task<ImmutableArray<(NodeName Node, TimingProfile Profile)>> MembersAsync(CancellationToken cancellationToken)
     {
-        var leader = await Runtime.StoreLeaderAsync(cancellationToken);
+        var leader = await etcdMember.LeaderAsync(cancellationToken);
         var members = ImmutableArray.CreateBuilder<(NodeName, TimingProfile)>();
-        foreach (var node in fleet.Nodes.Where(node => node.Voter && Runtime.EtcdOptions is not null).OrderBy(node => node.Name.Value == leader).ThenBy(node => node.Name))
+        foreach (var node in fleet.Nodes.Where(node => node.Voter && local.EtcdOptions is not null).OrderBy(node => node.Name.Value == leader).ThenBy(node => node.Name))
         {
             var build = await fleet.BuildOfAsync(node, cancellationToken) ?? throw Fleet.Unreachable(node.Name);
             members.Add((node.Name, TimingProfile.Find(build.StoreProfile)));
@@ -100,8 +100,8 @@ internal sealed class ProfileChange(AgentHost host, Fleet fleet, TimeProvider ti
     {
         if (StoreQuorum.Of(fleet.View, node) is { Holds: false, Voters: > 1 } quorum)
             throw new HoldfastException(ErrorKind.Conflict, "profile.quorum", $"The etcd member on {node} cannot be restarted now: without it {quorum}", "Bring back the voters that are down, then run the command again.");
-        if (node == Runtime.Node) await Runtime.UseStoreProfileAsync(target, cancellationToken);
-        else if (Runtime.Peers is { } peers) await peers.UseStoreProfileAsync(Runtime.Operations.FindNode(node).Value, target.Name, cancellationToken);
+        if (node == local.Name) await etcdMember.UseProfileAsync(target, cancellationToken);
+        else if (peerClient is { } peers) await peers.UseStoreProfileAsync(operations.FindNode(node).Value, target.Name, cancellationToken);
         else throw Fleet.Unreachable(node);
     }
 

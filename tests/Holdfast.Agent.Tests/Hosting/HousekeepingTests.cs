@@ -1,5 +1,7 @@
 using Holdfast.Agent.Events;
+using Holdfast.Agent.Features;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Simulation.Engine;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -36,7 +38,7 @@ public sealed class HousekeepingTests : IDisposable
     public async Task What_could_not_be_written_of_an_identity_is_not_taken_for_known()
     {
         var options = new AgentOptions { StateDirectory = _state, RunDirectory = _state };
-        await using var follower = new StoreFollower(new NodeIdentity { ClusterId = "id", ClusterName = "office", Node = "a", Address = "", Store = StoreKind.Embedded, Voter = true, Voters = [], Profile = "lan" }, options);
+        await using var follower = new LocalNode(new NodeIdentity { ClusterId = "id", ClusterName = "office", Node = "a", Address = "", Store = StoreKind.Embedded, Voter = true, Voters = [], Profile = "lan" }, options);
         var obstacle = Directory.CreateDirectory(NodeIdentity.PathIn(_state) + ".new");
 
         Assert.ThrowsAny<Exception>(() => follower.Keep(known => known with { Generation = 7 }, _state));

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Naming;
 using Holdfast.Store;
@@ -81,7 +82,7 @@ public sealed class StandbyAgentTests : IDisposable
     public async Task A_standby_is_told_when_the_shared_database_has_another_address_or_password()
     {
         Join();
-        var keys = new NodeKeys(StoreFollower.TrustFolder(Options));
+        var keys = new NodeKeys(LocalNode.TrustFolder(Options));
         keys.InstallStoreAddress("postgres://holdfast:old@127.0.0.1:1/shop");
         Identity(StoreKind.Postgres).Save(_folder);
         var waiting = Standby().WaitForControlAsync(default);
@@ -108,7 +109,7 @@ public sealed class StandbyAgentTests : IDisposable
 
     private void Join()
     {
-        var (keys, now) = (new NodeKeys(StoreFollower.TrustFolder(Options)), TimeProvider.System.GetUtcNow());
+        var (keys, now) = (new NodeKeys(LocalNode.TrustFolder(Options)), TimeProvider.System.GetUtcNow());
         var authority = ClusterAuthority.Create("shop", now);
         using var certificate = authority.Sign(keys.Request(new NodeName("a")), new NodeName("a"), "127.0.0.1", now);
         keys.Install(authority.Certificate.ExportCertificatePem(), certificate.ExportCertificatePem(), new byte[32], authority.Revoke(null, [], now).List);

@@ -1,4 +1,3 @@
-using Holdfast.Agent.Api;
 using Holdfast.Agent.Recovery;
 
 namespace Holdfast.Agent.Tests.Recovery;

@@ -4,7 +4,7 @@ using Holdfast.Store.Registry;
 
 namespace Holdfast.Simulation.Machines;
 
-/// <summary>An agent before it has control, as <c>StoreFollower</c> is: a process that follows the store and does nothing else.</summary>
+/// <summary>An agent before it has control, as <c>LocalNode</c> is: a process that follows the store and does nothing else.</summary>
 /// <param name="Actor">The process.</param>
 /// <param name="Connection">Its own way to the store.</param>
 /// <param name="Feed">What it knows.</param>

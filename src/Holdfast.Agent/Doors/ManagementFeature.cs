@@ -1,0 +1,51 @@
+using Holdfast.Agent.Access;
+using Holdfast.Agent.Features;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
+using Microsoft.AspNetCore.Http;
+using static Holdfast.Contracts.Http.NodeApi;
+
+namespace Holdfast.Agent.Doors;
+
+/// <summary>Stores the management service's documents, and forwards requests to the node that runs it.</summary>
+internal sealed class ManagementFeature(NodeContext node) : IAgentFeature, IDisposable
+{
+    private readonly DocumentStore _documents = new(node.Registry);
+    private readonly Lazy<Forwarder> _forwarder = new(() => new Forwarder(node.Local.Keys, node.Options));
+
+    public void MapEndpoints(NodeRoutes routes)
+    {
+        routes.Map(DocumentApi.List, http => _documents.ListAsync(http.RequestAborted));
+        routes.Map(DocumentApi.Put, PutAsync);
+        routes.MapManagementProxy(ForwardAsync);
+        routes.MapPeer(Forwarder.PeerPrefix + "/{**path}", http => _forwarder.Value.FromPeerAsync(http, "/" + Part(http, "path")));
+    }
+
+    public void Dispose()
+    {
+        if (_forwarder.IsValueCreated)
+            _forwarder.Value.Dispose();
+    }
+
+    private async Task<DocumentRevision> PutAsync(HttpContext http, DocumentPut put)
+    {
+        var revision = await _documents.PutAsync(Part(http, "name"), put, http.RequestAborted);
+
+        // The service authenticated the user; this node can only vouch for the service.
+        if (put.Audit is { } audit)
+        {
+            var entry = new AuditEntry(node.Time.GetUtcNow(), audit.Who, audit.From, node.Journal.Node, audit.What, "done");
+            node.Journal.Add("audit", $"{audit.Who} from {audit.From}: {audit.What}: done.", data: new JournalData(Change: entry));
+        }
+
+        return revision;
+    }
+
+    private Task ForwardAsync(HttpContext http)
+    {
+        var caller = http.Features.Get<Caller>() ?? throw new InvalidOperationException("The request has no authenticated caller.");
+        var owner = ManagementPlacement.Where(node.Feed.Current?.View, node.Name);
+        var origin = new Said(caller.From, CallerText.Write(caller.Level, caller.From, caller.Who));
+        return _forwarder.Value.PassAsync(http, owner, "/" + Part(http, "path"), origin);
+    }
+}

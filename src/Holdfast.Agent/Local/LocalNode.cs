@@ -1,0 +1,136 @@
+using System.Collections.Immutable;
+using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Tracing;
+using Holdfast.Agent.Trust;
+using Holdfast.Cluster.Leases;
+using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Tracing;
+using Holdfast.Store;
+using Holdfast.Store.Embedded;
+using Holdfast.Store.Etcd;
+using Holdfast.Store.Postgres;
+using Holdfast.Store.Registry;
+
+namespace Holdfast.Agent.Local;
+
+/// <summary>
+/// This node's identity and keys, its connections to the store, and the feed. It is all that an agent has of its
+/// node while it stands by: the features, which commit, renew, plan and run, are created when it takes control.
+/// </summary>
+internal sealed class LocalNode : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _ending = new();
+    private readonly string _stateDirectory;
+
+    /// <summary>Opens the store of this identity and follows it until disposed.</summary>
+    public LocalNode(NodeIdentity identity, AgentOptions options)
+    {
+        Identity = identity;
+        Name = new NodeName(identity.Node);
+        _stateDirectory = options.StateDirectory;
+        if (identity.Store == StoreKind.Etcd)
+        {
+            Keys = new NodeKeys(TrustFolder(options));
+            EtcdOptions = OptionsFor(identity, Keys, identity.Voters);
+            Store = new EtcdClusterStore(EtcdOptions) { LeaderChange = TimingProfile.Find(identity.Profile).LeaderChange };
+        }
+        else if (identity.Store == StoreKind.Postgres)
+        {
+            Keys = new NodeKeys(TrustFolder(options));
+            Store = new PostgresClusterStore(new PostgresOptions { Address = PostgresAddress.Parse(Keys.LoadStoreAddress()) });
+        }
+        else
+        {
+            Store = SqliteClusterStore.Open(options.StateDirectory);
+        }
+
+        Registry = new ClusterRegistry(Traces.IsOn ? new TracedStore(Store) : Store);
+        Feed = new ClusterFeed(Store, NodeClock.Instance, TimeProvider.System);
+        Feed.StoreWentBack += Doubt;
+        Following = Feed.RunAsync(_ending.Token);
+    }
+
+    public NodeIdentity Identity { get; private set; }
+
+    /// <summary>Gets this node's keys; null with the embedded store, which speaks to nobody.</summary>
+    public NodeKeys? Keys { get; }
+
+    public EtcdOptions? EtcdOptions { get; }
+
+    public IClusterStore Store { get; }
+
+    public ClusterFeed Feed { get; }
+
+    public ClusterRegistry Registry { get; }
+
+    public NodeName Name { get; }
+
+    /// <summary>Gets the timing of this node's member of etcd; between the steps of a change it may be another one than that of the leases.</summary>
+    public TimingProfile StoreProfile => TimingProfile.Find(Identity.Profile);
+
+    /// <summary>Gets the key that secrets are sealed with, as this node has it: the cluster's, or of a cluster of one machine its own.</summary>
+    public byte[] SealingKey => Keys?.LoadClusterKey() ?? OwnKey.Of(_stateDirectory);
+
+    /// <summary>Gets the feed's loop; it ends only when this is disposed, or fails.</summary>
+    public Task Following { get; }
+
+    /// <summary>Gets which incarnation of this node was registered in a store that is not the present one, and why that is known (leases rule 17).</summary>
+    public (long Incarnation, string Reason)? Doubted { get; private set; }
+
+    /// <summary>Where the keys are.</summary>
+    public static string TrustFolder(AgentOptions options) => Path.Combine(options.StateDirectory, "trust");
+
+    /// <summary>How etcd is reached from a node: its own member first, then the other voters.</summary>
+    public static EtcdOptions OptionsFor(NodeIdentity identity, NodeKeys keys, IEnumerable<string> voters) => new()
+    {
+        Endpoints = Endpoints(identity, voters),
+        CurrentCertificate = () => keys.CurrentCertificate().TargetCertificate,
+        CurrentAuthorities = keys.Authorities,
+    };
+
+    /// <summary>Keeps a change of this node's identity, here and in its file.</summary>
+    /// <exception cref="IOException">It could not be written, and is as before.</exception>
+    public void Keep(Func<NodeIdentity, NodeIdentity> change)
+    {
+        lock (_ending)
+        {
+            var next = change(Identity);
+            next.Save(_stateDirectory); // First: what is not in the file is found to differ again.
+            Identity = next;
+            if (Store is EtcdClusterStore etcd) etcd.LeaderChange = TimingProfile.Find(next.Profile).LeaderChange;
+        }
+    }
+
+    /// <summary>Reaches the store through these voters from now on.</summary>
+    public void UseVoters(IEnumerable<string> voters)
+    {
+        if (Store is EtcdClusterStore etcd) etcd.UseEndpoints(Endpoints(Identity, voters));
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        await _ending.CancelAsync();
+        try
+        {
+            await Following;
+        }
+        finally
+        {
+            await Store.DisposeAsync();
+            _ending.Dispose();
+        }
+    }
+
+    private static ImmutableArray<Uri> Endpoints(NodeIdentity identity, IEnumerable<string> voters)
+    {
+        var others = voters.Where(address => !identity.Voter || address != identity.Address).Select(address => new Uri(EtcdAddress.ClientUrl(address)));
+        return identity.Voter ? [new Uri(EtcdAddress.ClientUrl("127.0.0.1")), .. others] : [.. others];
+    }
+
+    /// <summary>The agent that controls sees it too, unless it dies before: then this is the only one that knows.</summary>
+    private void Doubt(string reason)
+    {
+        if (Feed.Current is { } before && before.View.Leases.TryGetValue(Name, out var lease)) Doubted = (lease.Value.Incarnation, reason);
+    }
+}

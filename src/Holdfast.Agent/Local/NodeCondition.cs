@@ -1,0 +1,42 @@
+using Holdfast.Agent.Recovery;
+
+namespace Holdfast.Agent.Local;
+
+/// <summary>The reasons why this node cannot take full part in its cluster. Each is null when it does not apply.</summary>
+internal sealed class NodeCondition(LocalNode local)
+{
+    private string? _suspended;
+
+    /// <summary>Gets or sets why the cluster was recovered without this node.</summary>
+    public string? LeftBehind { get; set; } = local.Identity.LeftBehind;
+
+    /// <summary>
+    /// Gets or sets that a voter says that the certificate authority was replaced without this node. The voter cannot
+    /// prove it, so it is a reason to wait and report, and for nothing irreversible. Silence does not clear it.
+    /// </summary>
+    public string? LockedOut { get; set; }
+
+    /// <summary>Gets or sets why this voter's etcd member is not started.</summary>
+    public string? CopyProblem { get; set; }
+
+    /// <summary>Gets or sets why the node API is not listening on the cluster address.</summary>
+    public HoldfastException? AddressProblem { get; set; }
+
+    /// <summary>Gets why this node has no etcd member to talk to.</summary>
+    public string? MemberWaits => LockedOut ?? CopyProblem;
+
+    /// <summary>Refuses requests until the next agent starts.</summary>
+    public void Suspend(string reason) => _suspended = reason;
+
+    /// <summary>Throws unless this node may serve requests about the cluster.</summary>
+    /// <exception cref="HoldfastException">Codes <c>node.suspended</c>, <c>node.left-behind</c>, <c>format.too-new</c>.</exception>
+    public void RequireAvailable(bool holdsLease)
+    {
+        if (_suspended is { } reason)
+            throw new HoldfastException(ErrorKind.Unavailable, "node.suspended", $"Node {local.Name} is not accepting requests: {reason}.", "Try again later.");
+        if (LeftBehind is { } left)
+            throw new HoldfastException(ErrorKind.Conflict, "node.left-behind", left, "Clear this machine's state directory and join it again: 'holdfast cluster token' on a node of the cluster, then 'holdfast node join' here.");
+        if ((local.Feed.Outgrown ?? (holdsLease ? null : AddressProblem)) is { } problem)
+            throw new HoldfastException(problem.Kind, problem.Code, problem.Message, problem.Hint);
+    }
+}

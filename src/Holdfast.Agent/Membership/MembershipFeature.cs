@@ -1,0 +1,74 @@
+using Holdfast.Agent.Etcd;
+using Holdfast.Agent.Features;
+using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
+using Holdfast.Agent.Operations;
+using Holdfast.Agent.Peers;
+using Holdfast.Cluster.Nodes;
+
+namespace Holdfast.Agent.Membership;
+
+/// <summary>Admits and evicts nodes, and keeps this node's certificate and cluster key current.</summary>
+internal sealed class MembershipFeature : IAgentFeature
+{
+    private readonly NodeContext _node;
+    private readonly LocalMember _member;
+    private readonly LeaseKeeper _keeper;
+    private readonly ClusterOperations _operations;
+    private readonly PeerFeature _peers;
+
+    public MembershipFeature(NodeContext node, EtcdFeature etcd, LeaseFeature leases, OperationsFeature operations, PeerFeature peers)
+    {
+        (_node, _member, _keeper, _operations, _peers) = (node, etcd.Member, leases.Keeper, operations.Cluster, peers);
+        ClusterKeys = new ClusterKeyKeeper(node.Local, _operations, node.Time);
+        Admission = new Admission(node.Local, _member, _operations, ClusterKeys, node.Journal, node.Time);
+        Certificates = new CertificateKeeper(node.Local, _keeper, Admission, node.Journal, node.Time);
+        MemberTrust = new MemberTrust(node.Local, _member, _operations);
+        NodeSettings = new NodeSettingsOperations(_operations, node.Registry, node.Journal, node.Local.Keys is null ? null : ClusterKeys.CurrentAsync);
+    }
+
+    public ClusterKeyKeeper ClusterKeys { get; }
+
+    public Admission Admission { get; }
+
+    public CertificateKeeper Certificates { get; }
+
+    public MemberTrust MemberTrust { get; }
+
+    public NodeSettingsOperations NodeSettings { get; }
+
+    public void AddLoops(NodeLoops loops)
+    {
+        var (local, journal, time) = (_node.Local, _node.Journal, _node.Time);
+        loops.Add("reactivation after restart", ReactivateAsync);
+        loops.Add("evicted node cleanup", new EvictionKeeper(local, _member, journal, time).RunAsync);
+        loops.Add("cluster key update", ClusterKeys.RunAsync);
+        loops.Add("certificate renewal", Certificates.RunAsync);
+        loops.Add("certificate authority update", new AuthorityKeeper(local, _keeper, Certificates, MemberTrust, journal, time).RunAsync);
+        loops.AddOnce(Admission.VoteAsync);
+    }
+
+    public void MapEndpoints(NodeRoutes routes)
+    {
+        new NodeEndpoints(_operations, Admission, Certificates, NodeSettings, _peers, _node.Journal).Map(routes);
+        new JoinEndpoints(_node.Feed, Admission, _node.Journal).Map(routes);
+    }
+
+    /// <summary>A node drains itself at an orderly shutdown. Back, it may host roles again.</summary>
+    private async Task ReactivateAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var (state, holds) = (_node.Feed.Current, _keeper.Holds);
+            if (holds && state is not null && state.View.Nodes.TryGetValue(_node.Name, out var record))
+            {
+                if (record.Value is { ShuttingDown: false, StoppingSince: null }) break;
+                await _operations.UpdateNodeAsync(_node.Name, node => node with { ShuttingDown = false, StoppingSince = null, Intent = node.ShuttingDown ? NodeIntent.Active : node.Intent }, cancellationToken);
+            }
+
+            await _node.Feed.WaitForTurnAsync(state, holds, cancellationToken);
+        }
+
+        await Task.Delay(Timeout.InfiniteTimeSpan, _node.Time, cancellationToken);
+    }
+}

@@ -1,0 +1,97 @@
+using Holdfast.Agent.Etcd;
+using Holdfast.Agent.Features;
+using Holdfast.Agent.Leases;
+using Holdfast.Agent.Membership;
+using Holdfast.Agent.Peers;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Leash.Protocol;
+using Holdfast.Store.Postgres;
+using Microsoft.AspNetCore.Http;
+using static Holdfast.Contracts.Http.NodeApi;
+
+namespace Holdfast.Agent.Recovery;
+
+/// <summary>Detects a stale or replaced store, restores quorum, and moves an embedded store.</summary>
+/// <remarks>After a recovery or a move this agent ends, and the next one opens the new store.</remarks>
+internal sealed class RecoveryFeature : IAgentFeature, IDisposable
+{
+    private readonly SemaphoreSlim _exclusive = new(1, 1);
+    private readonly NodeContext _node;
+    private readonly LeaseKeeper _keeper;
+    private readonly Action _endAgent;
+    private readonly LeftBehind _leftBehind;
+    private readonly MemberStart? _memberStart;
+    private readonly ClusterRecovery _recovery;
+    private readonly StoreMove _move;
+
+    public RecoveryFeature(NodeContext node, EtcdFeature etcd, LeaseFeature leases, MembershipFeature membership, Action endAgent)
+    {
+        (_node, _keeper, _endAgent) = (node, leases.Keeper, endAgent);
+        var (local, condition, journal, time) = (node.Local, node.Condition, node.Journal, node.Time);
+        _leftBehind = new LeftBehind(local, condition, etcd.Member, node.Leash, journal, time, node.Logger<LeftBehind>());
+        _recovery = new ClusterRecovery(local, etcd.Member, leases.Keeper, _leftBehind, node.Options, node.Leash, journal, node.Clock, time);
+        _move = new StoreMove(local, condition, leases.Keeper, node.Options, node.Leash, journal, node.Clock, time);
+        if (etcd.Member.Mark is { } mark)
+            _memberStart = new MemberStart(local, condition, etcd.Member, membership.Admission, _leftBehind, mark, journal, time);
+    }
+
+    /// <summary>Starts this voter's etcd member, now or as soon as its copy of the store is proven current.</summary>
+    public Task StartMemberAsync(CancellationToken cancellationToken) => _memberStart?.BeginAsync(cancellationToken) ?? Task.CompletedTask;
+
+    public void AddLoops(NodeLoops loops)
+    {
+        loops.Add("membership check", _leftBehind.RunAsync);
+        if (_node.Local is { Identity.Client: false, Store: PostgresClusterStore store, Keys: { } keys } && PostgresAddress.Parse(keys.LoadStoreAddress()) is { IsFenced: true } address)
+        {
+            var promoted = new PromotedDatabase(store, new PostgresOptions { Address = address }, () => _node.Feed.Current is null ? null : _node.Feed.Position, stop => _recovery.RecoverAsync(_ => Task.CompletedTask, stop), _node.Journal, _node.Time);
+            loops.Add("store database monitoring", promoted.RunAsync);
+        }
+    }
+
+    public void MapEndpoints(NodeRoutes routes)
+    {
+        routes.MapProgress(AgentApi.Recover, async (http, report) => await ExclusiveAsync(() => RecoverAsync(http, report), http.RequestAborted));
+        routes.MapProgress(AgentApi.MoveStore, (http, request, report) => ExclusiveAsync(() => MoveAsync(http, request, report), http.RequestAborted));
+        routes.MapPeer("GET /v1/peer/standing", () => PeerJson.Default.PeerStanding, http => Task.FromResult(_leftBehind.StandingOf(http.Query("node") ?? "")));
+    }
+
+    public void Dispose() => _exclusive.Dispose();
+
+    private async Task<string> RecoverAsync(HttpContext http, Func<string, Task> report)
+    {
+        var result = await _recovery.RecoverAsync(report, http.RequestAborted);
+        EndAfterResponse(http);
+        return result;
+    }
+
+    private Task<string> MoveAsync(HttpContext http, MoveStoreRequest request, Func<string, Task> report)
+    {
+        _move.Require(request);
+        EndAfterResponse(http); // Also when the move fails: the lease has ended by then.
+        return _move.MoveAsync(request, report, http.RequestAborted);
+    }
+
+    private void EndAfterResponse(HttpContext http) => http.Response.OnCompleted(() =>
+    {
+        _endAgent();
+        return Task.CompletedTask;
+    });
+
+    private async Task<string> ExclusiveAsync(Func<Task<string>> change, CancellationToken cancellationToken)
+    {
+        await _exclusive.WaitAsync(cancellationToken);
+        try
+        {
+            _node.Condition.RequireAvailable(_keeper.Holds); // The change that was waited for may have suspended the node.
+            return await change();
+        }
+        catch (LeashRefusedException refused)
+        {
+            throw new HoldfastException(ErrorKind.Unavailable, "store.not-started", $"etcd could not be started: {refused.Message}", "Install the package etcd-server and disable its own service; etcd's log is STATE/log/etcd.log.", refused);
+        }
+        finally
+        {
+            _exclusive.Release();
+        }
+    }
+}

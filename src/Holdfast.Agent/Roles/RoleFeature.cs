@@ -1,0 +1,72 @@
+using Holdfast.Agent.Etcd;
+using Holdfast.Agent.Features;
+using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Leases;
+using Holdfast.Agent.Operations;
+using Holdfast.Agent.Peers;
+using Holdfast.Agent.Planning;
+using Holdfast.Agent.Probes;
+using Holdfast.Agent.Rehearsals;
+using Holdfast.Agent.Resources;
+using Holdfast.Agent.Resources.Addresses;
+using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.Names;
+using Holdfast.Agent.Scheduling;
+using Holdfast.Leash.Protocol;
+using static Holdfast.Contracts.Http.NodeApi;
+
+namespace Holdfast.Agent.Roles;
+
+/// <summary>Runs the roles that are placed on this node.</summary>
+internal sealed class RoleFeature : IAgentFeature, IDisposable
+{
+    private readonly NodeContext _node;
+    private readonly ProbeRunner _probes;
+    private readonly RoleRunner _runner;
+    private readonly NodeShutdown _shutdown;
+    private bool _adoptedAny;
+
+    public RoleFeature(NodeContext node, LeaseFeature leases, PlanningFeature planning, OperationsFeature operations, JobFeature jobs, RehearsalFeature rehearsals, PeerFeature peers)
+    {
+        _node = node;
+        _probes = new ProbeRunner(node.Time);
+        var context = new RoleRunContext(node.Name, node.Leash, peers.TakeoverClient ?? (IPeers)LonelyPeers.Instance, _probes, node.LogDirectory, node.Clock, node.Time, node.Journal, node.Logger<RoleRun>(), jobs.Desk, node.Options.RunDirectory, rehearsals.Freezes) { WasSuspendedSince = leases.Keeper.WasSuspendedSince };
+        _runner = new RoleRunner(node.Registry, node.Feed, leases.Keeper, planning.Planner, context, leases.Progress, node.Logger<RoleRunner>());
+        _shutdown = new NodeShutdown(node.Name, operations.Cluster, node.Feed, leases.Keeper, _runner, node.Time, node.Logger<NodeShutdown>());
+    }
+
+    public Task AdoptAsync(LeashState held, CancellationToken cancellationToken)
+    {
+        _runner.Adopt(held.Units);
+        _adoptedAny = held.Units.Any(unit => unit.Role is not null);
+        return Task.CompletedTask;
+    }
+
+    public void AddLoops(NodeLoops loops)
+    {
+        loops.AddCritical(_runner.RunAsync);
+        if (Environment.IsPrivilegedProcess) // A development cluster leaves the machine as it is.
+            loops.Add("/etc/hosts", new HostsFile("/etc/hosts", _node.Feed, _node.Logger<HostsFile>()).RunAsync);
+        if (!_node.Local.Identity.Client && !_adoptedAny) // Adopting a role has the same effect.
+            loops.AddOnce(_ => _runner.WarmUpAsync());
+    }
+
+    public void OnLeashEvent(LeashEvent happened)
+    {
+        if (happened is LeashEvent.UnitExited { Unit: not EtcdSupervisor.Unit } exited)
+            _runner.OnExit(exited);
+        else if (happened is LeashEvent.Expired expired)
+            _runner.OnExpired(expired.Incarnation);
+    }
+
+    public void MapEndpoints(NodeRoutes routes)
+    {
+        routes.Always.MapPeer("GET /v1/peer/mounts/{uuid}", () => PeerJson.Default.MountAnswer, http => Task.FromResult(new MountAnswer(MountTable.WhereIsMounted(Part(http, "uuid")))));
+        routes.Always.MapPeer("GET /v1/peer/link", () => PeerJson.Default.LinkAnswer, http => Task.FromResult(new LinkAnswer(InterfaceTable.HasLink(http.Query("address") ?? "", http.Query("interface") ?? ""))));
+    }
+
+    /// <summary>Hands the roles over or stops them, and ends the lease. The loops must still be running.</summary>
+    public Task ShutDownAsync() => _shutdown.RunAsync(hasPeers: _node.Local.Identity.Store != StoreKind.Embedded);
+
+    public void Dispose() => _probes.Dispose();
+}
