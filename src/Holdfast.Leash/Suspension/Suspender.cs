@@ -26,7 +26,7 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
     /// <summary>Loads the code that a suspension needs, which would take too long at the deadline.</summary>
     public void WarmUp()
     {
-        UnmanagedMounts.FindProblem(new List<int> { Environment.ProcessId });
+        UnmanagedMounts.TryCheck(new List<int> { Environment.ProcessId }, out _);
         SuspensionMarker.Write(Shell.Settings.RunDirectory, default);
     }
 
@@ -77,8 +77,9 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
             return true;
         if (problem is null && AnyAddress(units, static address => !address.IsWithdrawn))
             return false;
+        if (problem is null && !UnmanagedMounts.TryCheck(InitProcesses(units), out problem))
+            return false;
 
-        problem ??= UnmanagedMounts.FindProblem(InitProcesses(units));
         lock (Shell.Gate)
         {
             if (Shell.Core.Deadline != deadline)

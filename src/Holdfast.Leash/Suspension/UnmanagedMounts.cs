@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Leash.Mounts;
+using Holdfast.Leash.Native;
 
 namespace Holdfast.Leash.Suspension;
 
@@ -23,22 +24,34 @@ internal static class UnmanagedMounts
         "ocfs2",
     ];
 
-    /// <summary>Returns why the units with these init processes cannot be suspended; null when they can.</summary>
-    public static string? FindProblem(IEnumerable<int> initProcesses)
+    /// <summary>Checks the units with these init processes.</summary>
+    /// <param name="initProcesses">The init process of each unit.</param>
+    /// <param name="problem">Why the units cannot be suspended; null when they can.</param>
+    /// <returns>
+    /// False while a unit is exiting. Its mounts can no longer be listed, but may be written until it is gone.
+    /// </returns>
+    public static bool TryCheck(IEnumerable<int> initProcesses, out string? problem)
     {
+        problem = null;
         try
         {
             var host = MountTable.Read();
-            return initProcesses
+            problem = initProcesses
                 .Select(pid => Find(host, MountTable.Read(pid.ToString(CultureInfo.InvariantCulture))))
                 .OfType<MountTable.Entry>()
                 .Select(mount => $"suspended roles could still write to {mount.Target} ({mount.FileSystem})")
                 .FirstOrDefault();
         }
+        catch (IOException error) when (IsExiting(error))
+        {
+            return false;
+        }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return $"the mounts of a role could not be checked: {error.Message}";
+            problem = $"the mounts of a role could not be checked: {error.Message}";
         }
+
+        return true;
     }
 
     /// <summary>Returns a writable network file system, or a block device that only the unit has mounted.</summary>
@@ -50,6 +63,10 @@ internal static class UnmanagedMounts
                 || (IsOnDevice(mount) && !host.Exists(known => known.Number == mount.Number))
             )
         );
+
+    // The kernel answers EINVAL once the process has left its namespaces, and ENOENT once it is reaped.
+    private static bool IsExiting(IOException error) =>
+        error is FileNotFoundException or DirectoryNotFoundException or { HResult: Libc.EINVAL };
 
     // Major number 0 is for virtual file systems, but btrfs and ZFS use it too.
     private static bool IsOnDevice(MountTable.Entry mount) =>

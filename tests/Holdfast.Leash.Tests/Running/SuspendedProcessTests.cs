@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Globalization;
 using Holdfast.Leash.Mounts;
 using Holdfast.Leash.Protocol;
 using Holdfast.Leash.Suspension;
@@ -68,6 +70,46 @@ public sealed class SuspendedProcessTests
         await RunningLeash.EventuallyAsync(() => !RunningLeash.IsAlive(pid));
     }
 
+    [RootFact]
+    public async Task A_unit_that_is_exiting_delays_the_suspension_without_ending_the_lease()
+    {
+        await using var leash = await (await RunningLeash.StartAsync()).ArmedAsync();
+        var daemon = await leash.StartDaemonisingAsync();
+        var main = await leash.StartShellAsync("orders/batch", "exec sleep 1000");
+        var init = int.Parse(File.ReadAllText($"/proc/{main}/stat").Split(' ')[3], CultureInfo.InvariantCulture);
+
+        // The init cannot finish exiting until this process reaps the child that it has in the unit's namespace.
+        const string Script = "$| = 1; fork or exit; print qq(forked\\n); <STDIN>; wait";
+        using var parent = Process.Start(
+            new ProcessStartInfo("nsenter", [$"--target={init}", "--pid", "--no-fork", "perl", "-e", Script])
+            {
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+            }
+        )!;
+        try
+        {
+            Assert.Equal("forked", await parent.StandardOutput.ReadLineAsync());
+            await leash.ToolAsync("sh", "-c", $"kill -KILL {main}");
+            await RunningLeash.EventuallyAsync(() => new FileInfo($"/proc/{init}/ns/mnt").LinkTarget is null);
+
+            await ReachDeadlineAsync(leash);
+
+            // The group counts as frozen only after the init is gone, so wait for the request instead.
+            await RunningLeash.EventuallyAsync(() => GroupHas(init, "cgroup.freeze", "1"));
+            var state = await leash.Client.GetStateAsync(default);
+            Assert.Equal((false, false), (state.Expired, state.Silent));
+        }
+        finally
+        {
+            parent.StandardInput.Close();
+            await parent.WaitForExitAsync();
+        }
+
+        await leash.SaysAsync("processes are frozen");
+        Assert.True(RunningLeash.IsAlive(daemon));
+    }
+
     [Theory]
     [InlineData("nfs4", true, true)]
     [InlineData("nfs4", false, false)]
@@ -88,17 +130,24 @@ public sealed class SuspendedProcessTests
 
     private static async Task SuspendAsync(RunningLeash leash, string expected = "processes are frozen")
     {
-        await leash.Client.SetKillTimeAsync(TimeSpan.FromSeconds(30), default);
-        await leash.Client.SetSuspensionAsync(new(TimeSpan.FromMinutes(5), []), default);
-        await leash.Client.CapAsync(leash.Incarnation, RunningLeash.In(TimeSpan.Zero), default);
+        await ReachDeadlineAsync(leash);
         await leash.SaysAsync(expected);
     }
 
-    private static bool IsFrozen(int pid)
+    private static async Task ReachDeadlineAsync(RunningLeash leash)
+    {
+        await leash.Client.SetKillTimeAsync(TimeSpan.FromSeconds(30), default);
+        await leash.Client.SetSuspensionAsync(new(TimeSpan.FromMinutes(5), []), default);
+        await leash.Client.CapAsync(leash.Incarnation, RunningLeash.In(TimeSpan.Zero), default);
+    }
+
+    private static bool IsFrozen(int pid) => GroupHas(pid, "cgroup.events", "frozen 1");
+
+    private static bool GroupHas(int pid, string name, string setting)
     {
         var group = File.ReadLines($"/proc/{pid}/cgroup")
             .Single(line => line.StartsWith("0::", StringComparison.Ordinal))[3..];
-        string[] files = [$"/sys/fs/cgroup{group}/cgroup.events", $"/sys/fs/cgroup/unified{group}/cgroup.events"];
-        return files.Where(File.Exists).Any(file => File.ReadLines(file).Contains("frozen 1"));
+        string[] files = [$"/sys/fs/cgroup{group}/{name}", $"/sys/fs/cgroup/unified{group}/{name}"];
+        return files.Where(File.Exists).Any(file => File.ReadLines(file).Contains(setting));
     }
 }
