@@ -92,7 +92,10 @@ internal sealed class PromiseExchange(
             return;
         if (RosterOf(terms) is not { } roster)
         {
+            // No answer can extend the lease, but a request restarts the others' wait (leases rule 28).
             Problem = "a node was already down";
+            foreach (var peer in terms.PromiserNames())
+                _ = network.AskAsync(peer, new(FailsafeRequestKind.Promise), terms.Duration, cancellationToken);
             return;
         }
 

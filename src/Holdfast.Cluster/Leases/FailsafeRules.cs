@@ -41,6 +41,15 @@ public static class FailsafeRules
     public static TimeSpan AskInterval(TimingProfile profile) => profile.LeaseDuration / 8;
 
     /// <summary>
+    /// Returns how long a node may go without an acknowledged renewal before it defers takeovers (leases rule 28).
+    /// A store that always took longer would let the lease lapse, so a slow store does not defer them indefinitely.
+    /// </summary>
+    public static TimeSpan OutageAfter(TimingProfile profile) => profile.LeaseDuration / 2;
+
+    /// <summary>Returns how long takeovers stay deferred after such an outage: two requests for promises.</summary>
+    public static TimeSpan TakeoverDeferral(TimingProfile profile) => AskInterval(profile) * 2;
+
+    /// <summary>
     /// Whether the role's next owner uses this disk without knowing that the old owner is off. Such a disk cannot stay
     /// mounted during a suspension, because the kernel still writes to it (leases rule 27).
     /// </summary>

@@ -21,6 +21,8 @@ public sealed class PromiseLedger(NodeName self, ClockReading startedAt)
     private ClockReading? _overdueAt;
     private ClockReading _recoveredAt = startedAt;
     private long _firstRevision = long.MaxValue;
+    private (ClockReading OutageAt, ClockReading Deadline, TimeSpan Deferral)? _lastRenewal;
+    private ClockReading _deferredUntil = startedAt;
 
     /// <summary>Counts no lease as silent before this instant (leases rules 23 and 28).</summary>
     public void CountFrom(ClockReading instant)
@@ -46,6 +48,10 @@ public sealed class PromiseLedger(NodeName self, ClockReading startedAt)
             }
 
             _overdueAt = sentAt.Plus(overdueAfter);
+            var deferral = FailsafeRules.TakeoverDeferral(profile);
+            if (_lastRenewal is { } last && now.HasReached(last.OutageAt))
+                _deferredUntil = now.Plus(deferral);
+            _lastRenewal = (now.Plus(FailsafeRules.OutageAfter(profile)), sentAt.Plus(profile.LeaseDuration), deferral);
         }
     }
 
@@ -138,8 +144,19 @@ public sealed class PromiseLedger(NodeName self, ClockReading startedAt)
 
         // The owner does not ask a node that its lease does not list, so that node's wait never ends (leases rule 20).
         var silence = LeaseArithmetic.SilenceNeeded(lease);
-        return lease.PromiserNames().Contains(self) ? silence - SincePromise(lease.Node, now) : silence;
+        var promised = lease.PromiserNames().Contains(self) ? silence - SincePromise(lease.Node, now) : silence;
+        var deferred = DeferredFor(now);
+        return promised > deferred ? promised : deferred;
     }
+
+    /// <summary>
+    /// This node's own outage may be what silenced the owner (leases rule 28). Past its deadline the node does not
+    /// plan, and its status must still show the others as silent.
+    /// </summary>
+    private TimeSpan DeferredFor(ClockReading now) =>
+        _lastRenewal is { } last && now.HasReached(last.OutageAt) && !now.HasReached(last.Deadline)
+            ? last.Deferral
+            : _deferredUntil.ObservedSince(now);
 
     private TimeSpan SincePromise(NodeName owner, ClockReading now)
     {
