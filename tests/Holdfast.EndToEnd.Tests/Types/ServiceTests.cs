@@ -2,11 +2,12 @@ using Holdfast.EndToEnd.Tests.Labs;
 using Holdfast.Lab.Clusters;
 using Holdfast.Lab.Hosts;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Holdfast.EndToEnd.Tests.Types;
 
 /// <summary>Services of a real systemd: Debian's nginx.service, and one that takes its time to start.</summary>
-public sealed class ServiceTests(ThreeNodesWithSystemd lab) : IClassFixture<ThreeNodesWithSystemd>, IAsyncLifetime
+public sealed class ServiceTests(ThreeNodesWithSystemd lab, ITestOutputHelper output) : IClassFixture<ThreeNodesWithSystemd>, IAsyncLifetime
 {
     private const string Address = "10.77.0.187";
 
@@ -14,7 +15,16 @@ public sealed class ServiceTests(ThreeNodesWithSystemd lab) : IClassFixture<Thre
 
     public Task InitializeAsync() => lab.ReadyAsync();
 
-    public Task DisposeAsync() => Task.CompletedTask;
+    /// <summary>Records each node's events, which the runner shows when the test has failed.</summary>
+    public async Task DisposeAsync()
+    {
+        await lab.Lab.EndSilenceAsync();
+        foreach (var host in Cluster.Hosts)
+        {
+            var events = await Cluster.TryCommandAsync(host, "events", "--node", host.Name, "--limit", "25");
+            output.WriteLine($"--- events of {host.Name}\n{events.Output}");
+        }
+    }
 
     [TypeFact]
     public async Task A_service_fails_over_and_is_gone_from_a_host_that_was_cut_off()
