@@ -1,3 +1,4 @@
+using Holdfast.Agent.Peers;
 using Holdfast.Agent.Recovery;
 
 namespace Holdfast.Agent.Tests.Recovery;

@@ -1,5 +1,6 @@
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Peers;
 using Holdfast.Agent.Rehearsals;
 using Holdfast.Agent.Tests.Resources;
 using Holdfast.Cluster.Naming;
