@@ -1,10 +1,9 @@
-using System.Collections.Frozen;
 using System.Collections.Immutable;
 
 namespace Holdfast.Contracts;
 
 /// <summary>
-/// The areas of the API, to some of which a token can be limited: the one table of what belongs where, from which requests are guarded and the document has its tags. An area limits what is asked
+/// The areas of the API, to some of which a token can be limited. Each contract names its own. An area limits what is asked
 /// for, not what a program may do that was declared with it: whoever may declare roles runs what they like.
 /// </summary>
 public static class ApiArea
@@ -39,15 +38,6 @@ public static class ApiArea
     /// <summary>Gets the names of all of them.</summary>
     public static ImmutableArray<string> Names { get; } = [.. All.Select(area => area.Name)];
 
-    // What makes somebody whom no area limits: a person who signs in, an account, a node, the grants of a backup. Nobody gives more than they have.
-    private static readonly FrozenSet<string> UnlimitedRoutes = FrozenSet.Create(StringComparer.Ordinal, "POST /session", "PUT /people/{name}", "POST /access", "POST /tokens/join", "POST /restore");
-
-    /// <summary>The areas that a request is in, its own first; who is limited to some needs all of these.</summary>
-    /// <param name="method">The HTTP method.</param>
-    /// <param name="path">The path below <c>/api/v1</c>, with parameters in braces.</param>
-    /// <exception cref="ArgumentOutOfRangeException">It is in none: the table lacks it.</exception>
-    public static ImmutableArray<string> Of(string method, string path) => UnlimitedRoutes.Contains($"{method} {path}") ? [.. Own(path).Union(Names)] : Own(path);
-
     /// <summary>All areas, for an operation that can create a user, grant or node that no area limits.</summary>
     /// <param name="own">Its own area, which comes first.</param>
     public static ImmutableArray<string> Unlimited(string own) => [own, .. Names.Remove(own)];
@@ -62,21 +52,4 @@ public static class ApiArea
         if (limits.IsEmpty || needed.FirstOrDefault(area => !limits.Contains(area)) is not { } missing) return;
         throw new HoldfastException(ErrorKind.Forbidden, CodePrefix + missing, $"This request requires the API area {missing}, but {who} is limited to {string.Join(", ", limits)}.", "Use a token that includes this area.");
     }
-
-    private static ImmutableArray<string> Own(string path) => path.Split('/')[1] switch
-    {
-        "agent" or "cluster" or "nodes" or "machines" or "roles" or "resource-types" or "what-if" or "failures" or "doctor" or "upgrade" or "profile" or "authority" or "backup" or "restore" => [Cluster],
-        "jobs" or "schedulers" or "calendars" => [Jobs],
-        "policies" or "things" => [Policies],
-        "vaults" or "snapshots" or "databases" or "restores" => [Vaults],
-        "operations" or "events" or "history" or "charts" or "audit" => [History],
-        "alerts" or "alert-rules" or "channels" or "mutes" => [Alerts],
-        "session" or "people" or "tokens" or "access" or "acts" or "approvals" => [People],
-        "settings" or "database" => [Settings],
-        "metrics" => [Metrics],
-        "apply" => [Cluster, Jobs, Policies],
-        "overview" => [Cluster, Jobs, Policies, Alerts, People],
-        "stream" => [Cluster, History, Alerts, People],
-        _ => throw new ArgumentOutOfRangeException(nameof(path), path, "is in no area"),
-    };
 }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.RegularExpressions;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Approvals;
 
@@ -9,7 +8,7 @@ namespace Holdfast.Contracts;
 /// One API operation. Servers route, authorize, audit and validate by it, clients build their requests from it, and
 /// the OpenAPI document describes it. See the README of this project.
 /// </summary>
-public abstract partial record Contract
+public abstract record Contract
 {
     private protected Contract(ApiGroup group, string route, AccessLevel level, DestructiveAct[] acts, string summary)
     {
@@ -31,6 +30,9 @@ public abstract partial record Contract
 
     /// <summary>Gets the path in the REST API, which is <see cref="Path"/> unless that is taken there.</summary>
     public string RestPath { get; init; }
+
+    /// <summary>Gets a second path under which the REST API serves it, with the same parameters.</summary>
+    public string? RestAlias { get; init; }
 
     /// <summary>Gets the lowest access level that may call it.</summary>
     public AccessLevel Level { get; }
@@ -60,15 +62,21 @@ public abstract partial record Contract
     /// </summary>
     public abstract Type ResponseType { get; }
 
+    /// <summary>Gets the media type of a <see cref="Stream"/> response.</summary>
+    public string ResponseMediaType { get; init; } = "application/octet-stream";
+
+    /// <summary>
+    /// Gets the type that GET returns for the same object, where that is not the request type. Clients may send its
+    /// additional fields back; they are ignored.
+    /// </summary>
+    public Type? ReadOnlyFieldsOf { get; init; }
+
     public bool Changes => Method != "GET";
 
     /// <summary>Gets the path and query of one call; see <see cref="ContractCalls"/>.</summary>
     public string Target { get; internal init; }
 
     public sealed override string ToString() => $"{Method} {Path}";
-
-    [GeneratedRegex(@"\{\w+\}")]
-    internal static partial Regex PathParameter();
 }
 
 /// <summary>An operation without a request body.</summary>

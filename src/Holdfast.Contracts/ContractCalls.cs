@@ -11,13 +11,24 @@ public static class ContractCalls
     public static T At<T>(this T contract, params string[] values)
         where T : Contract
     {
-        if (Contract.PathParameter().Count(contract.Target) != values.Length)
+        if (contract.Target.Split('{').Length - 1 != values.Length)
             throw new ArgumentException($"{contract} does not take {values.Length} path parameters.", nameof(values));
         var next = 0;
-        return contract with
+        return contract.At(_ => values[next++]);
+    }
+
+    /// <summary>Sets the path parameters, by name.</summary>
+    public static T At<T>(this T contract, Func<string, string> valueOf)
+        where T : Contract
+    {
+        // Without a regular expression, which every one-shot command would have to load.
+        var segments = contract.Target.Split('/');
+        for (var i = 0; i < segments.Length; i++)
         {
-            Target = Contract.PathParameter().Replace(contract.Target, _ => Uri.EscapeDataString(values[next++])),
-        };
+            if (segments[i] is ['{', .. var name, '}'])
+                segments[i] = Uri.EscapeDataString(valueOf(name));
+        }
+        return contract with { Target = string.Join('/', segments) };
     }
 
     /// <summary>Adds a query parameter, unless its value is null.</summary>
@@ -39,6 +50,8 @@ public static class ContractCalls
     /// <summary>The request to an agent's socket, which forwards the management service's own operations.</summary>
     public static HttpRequestMessage ToRequest(this Contract call)
     {
+        if (call.Target.Contains('{', StringComparison.Ordinal))
+            throw new ArgumentException($"Set the path parameters of {call} before the query.", nameof(call));
         var root = call.Servers.HasFlag(ApiServers.NodeSocket) ? "/v1" : ManagementRole.ProxyPath + "/api/v1";
         return new HttpRequestMessage(new HttpMethod(call.Method), new Uri($"http://agent{root}{call.Target}"));
     }

@@ -27,4 +27,8 @@ public static class EventApi
                 ("limit", "Number of entries, up to 1000."),
             ],
         };
+
+    /// <summary>Turns a call of <see cref="List"/> into one that streams new events.</summary>
+    public static Contract<IAsyncEnumerable<ClusterEvent>> Following(Contract<IReadOnlyList<ClusterEvent>> call) =>
+        new(Group, call.Path, call.Summary) { Target = call.With("follow", true).Target };
 }

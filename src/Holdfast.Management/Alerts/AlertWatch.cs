@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts.Sources;
 using Holdfast.Management.Compliance;
@@ -58,7 +59,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
             _looked = now;
         }
 
-        var failures = await agent.GetAsync("v1/failures?pairs=false", ApiJson.Default.IReadOnlyListFailureOutlook, cancellationToken);
+        var failures = await agent.CallAsync(ClusterApi.ListFailures.With("pairs", false), cancellationToken);
         await TellAsync(ClusterSignals.Source, ClusterSignals.Of(cluster, failures, IsBound), cancellationToken);
         var all = policies.All;
         if (compliance.HasReported)
@@ -96,12 +97,12 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
     {
         List<JobFacts> facts = [];
         var specs = roles.ToDictionary(spec => spec.Name.Value, StringComparer.Ordinal);
-        foreach (var job in await agent.GetAsync("v1/jobs", ApiJson.Default.IReadOnlyListJobInfo, cancellationToken))
+        foreach (var job in await agent.CallAsync(JobApi.List, cancellationToken))
         {
             if (job.Last is null) continue;
             var spec = specs.GetValueOrDefault(job.Name);
             var policy = spec is null ? null : PolicyPlan.PolicyOf(spec);
-            facts.Add(new JobFacts(job.Name, policy, spec is null ? null : PolicyPlan.ThingOf(spec), policies.All.FirstOrDefault(known => known.Name == policy)?.AlertChannels ?? [], (await agent.GetAsync($"v1/jobs/{job.Name}", ApiJson.Default.JobDetail, cancellationToken)).Runs));
+            facts.Add(new JobFacts(job.Name, policy, spec is null ? null : PolicyPlan.ThingOf(spec), policies.All.FirstOrDefault(known => known.Name == policy)?.AlertChannels ?? [], (await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken)).Runs));
         }
 
         return facts;

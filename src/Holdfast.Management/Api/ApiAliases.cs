@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 
 namespace Holdfast.Management.Api;
@@ -6,22 +7,9 @@ namespace Holdfast.Management.Api;
 /// <summary>Standard names that requests may use for routes and fields. Responses keep the original names.</summary>
 internal static class ApiAliases
 {
-    private static readonly Dictionary<string, string> PathSegments = new()
-    {
-        ["acts"] = "approval-actions",
-        ["bring-back"] = "undelete",
-        ["operations"] = "job-runs",
-        ["people"] = "users",
-        ["refuse"] = "reject",
-        ["things"] = "items",
-    };
-
     /// <summary>The alias of a route, or null if it has none.</summary>
-    public static string? OfPath(string path)
-    {
-        var alias = string.Join('/', path.Split('/').Select(part => PathSegments.GetValueOrDefault(part, part)));
-        return alias == path ? null : alias;
-    }
+    public static string? OfPath(string path) =>
+        ContractCatalog.All.FirstOrDefault(contract => contract.RestPath == path)?.RestAlias;
 
     /// <summary>Replaces the aliases in a policy with the stored names, and returns whether there were any.</summary>
     /// <exception cref="HoldfastException">Code <c>request.invalid</c>: a field is given under both names.</exception>

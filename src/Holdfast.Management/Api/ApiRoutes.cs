@@ -29,7 +29,7 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
         foreach (var operation in operations)
         {
             app.MapMethods(Base + operation.Path, [operation.Method], http => HandleAsync(http, operation));
-            if (ApiAliases.OfPath(operation.Path) is { } alias)
+            if (operation.Contract.RestAlias is { } alias)
                 app.MapMethods(Base + alias, [operation.Method], http => HandleAsync(http, operation));
         }
 

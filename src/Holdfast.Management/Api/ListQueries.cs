@@ -10,13 +10,6 @@ namespace Holdfast.Management.Api;
 /// <summary>What the query of a list says.</summary>
 internal static class ListQueries
 {
-    /// <summary>What every list takes, for the document.</summary>
-    public static Dictionary<string, string> Described(params (string Name, string Meaning)[] filters) => filters.Concat(new (string Name, string Meaning)[]
-    {
-        ("from", "Start time, inclusive (RFC 3339)."), ("to", "End time, exclusive (RFC 3339)."),
-        ("limit", "Page size, 1 to 500. Default: 100."), ("after", "Pagination cursor: the next value of the previous page."),
-    }).ToDictionary(filter => filter.Name, filter => filter.Meaning);
-
     /// <summary>One value; null when it is not given.</summary>
     public static string? Text(HttpContext http, string name) => http.Request.Query[name].ToString() is { Length: > 0 } text ? name == "node" ? NodeName.Normalize(text) : text : null;
 

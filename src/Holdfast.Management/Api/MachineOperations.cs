@@ -1,14 +1,11 @@
 using System.Text.Json;
 using Holdfast.Cluster;
-using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Naming;
-using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Status;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Machines;
-using static Holdfast.Management.Api.Answering;
 
 namespace Holdfast.Management.Api;
 
@@ -18,9 +15,9 @@ internal sealed class MachineOperations(MachineWatch machines, ClusterFollower f
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Get("/machines", AccessLevel.Viewer, "Lists cluster members and backup clients.", RestJson.Default.IReadOnlyListMachineInfo, (_, _) =>
+        StatusApi.ListMachines.HandledBy((_, _) =>
             Task.FromResult<IReadOnlyList<MachineInfo>>([.. Nodes.Select(node => new MachineInfo(node.Name, Word(node), node.State, node.Address, [.. AttachedTo(node.Name)]))])),
-        Get("/machines/{name}", AccessLevel.Viewer, "Returns a machine with its local and shared volumes.", RestJson.Default.MachineDetail, (http, _) =>
+        StatusApi.GetMachine.HandledBy((http, _) =>
         {
             var name = NodeName.Normalize(NodeApi.Part(http, "name"));
             var node = Nodes.FirstOrDefault(node => node.Name == name) ?? throw new HoldfastException(ErrorKind.NotFound, "machine.not-found", $"Machine {name} does not exist.", "List machines with GET /api/v1/machines.");

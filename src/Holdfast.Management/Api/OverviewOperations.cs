@@ -13,7 +13,6 @@ using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Management.Api.Answering;
 
 namespace Holdfast.Management.Api;
 
@@ -23,15 +22,15 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Get("/overview", AccessLevel.Viewer, "Returns a health summary and the issues that need attention.", RestJson.Default.Overview, (http, person) => LookAsync(person, http.RequestAborted)),
-        new("GET", "/stream", AccessLevel.Viewer, "Streams server-sent events: service, cluster, event, operation, alert, approval. Resume with Last-Event-ID.", stream.SendAsync) { StreamAnswer = "text/event-stream" },
+        StatusApi.GetOverview.HandledBy((http, person) => LookAsync(person, http.RequestAborted)),
+        StatusApi.Follow.StreamedBy(stream.SendAsync),
     ];
 
     private async Task<Overview> LookAsync(Person person, CancellationToken cancellationToken)
     {
-        var cluster = follower.Status ?? await agent.GetAsync("v1/cluster", ApiJson.Default.ClusterStatus, cancellationToken);
-        var failures = await agent.GetAsync("v1/failures?pairs=false", ApiJson.Default.IReadOnlyListFailureOutlook, cancellationToken);
-        var jobs = await agent.GetAsync("v1/jobs", ApiJson.Default.IReadOnlyListJobInfo, cancellationToken);
+        var cluster = follower.Status ?? await agent.CallAsync(ClusterApi.Get, cancellationToken);
+        var failures = await agent.CallAsync(ClusterApi.ListFailures.With("pairs", false), cancellationToken);
+        var jobs = await agent.CallAsync(JobApi.List, cancellationToken);
         var redundancy = Redundancy.Of(cluster, failures, watch.IsBound);
         var waiting = approvals.Waiting.ToList();
         var forMe = person.Level == AccessLevel.Admin && person.HasEyes ? waiting.Where(approval => approval.Principal != person.Principal).ToList() : [];

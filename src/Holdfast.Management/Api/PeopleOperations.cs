@@ -1,11 +1,8 @@
 using Holdfast.Cluster;
-using Holdfast.Cluster.Access;
-using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Users;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Management.Api.Answering;
 
 namespace Holdfast.Management.Api;
 
@@ -15,30 +12,30 @@ internal sealed class PeopleOperations(PeopleDesk desk)
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        Send("POST", "/session", AccessLevel.None, "Signs in and sets a session cookie.", RestJson.Default.SignIn, RestJson.Default.SessionInfo, SignInAsync),
-        Get("/session", AccessLevel.Viewer, "Returns the current session.", RestJson.Default.SessionInfo, (_, person) => Task.FromResult(new SessionInfo(person.Name, person.Level, person.Session?.Csrf, person.Session?.Expires))),
-        Act("DELETE", "/session", AccessLevel.Viewer, "Signs out.", async (http, person) =>
+        UserApi.SignIn.HandledBy(SignInAsync),
+        UserApi.GetSession.HandledBy((_, person) => Task.FromResult(new SessionInfo(person.Name, person.Level, person.Session?.Csrf, person.Session?.Expires))),
+        UserApi.SignOut.HandledBy(async (http, person) =>
         {
             await desk.SignOutAsync(person, http.RequestAborted);
             http.Response.Cookies.Delete(ApiRoutes.SessionCookie);
             return "Signed out.";
         }),
-        Get("/people", AccessLevel.Admin, "Lists users.", RestJson.Default.IReadOnlyListPersonInfo, (_, _) =>
+        UserApi.List.HandledBy((_, _) =>
             Task.FromResult<IReadOnlyList<PersonInfo>>([.. desk.List().Select(person => new PersonInfo(person.Name, person.Level, person.OneTime, person.Disabled))])),
-        Send("PUT", "/people/{name}", AccessLevel.Admin, "Creates or updates a user.", RestJson.Default.PersonPut, RestJson.Default.PersonDone, async (http, by, put) =>
+        UserApi.Put.HandledBy(async (http, by, put) =>
             new PersonDone($"User {NodeApi.Part(http, "name")} saved.", await desk.PutAsync(NodeApi.Part(http, "name"), put, by, http.RequestAborted))),
-        Act("DELETE", "/people/{name}", AccessLevel.Admin, "Deletes a user.", async (http, by) =>
+        UserApi.Delete.HandledBy(async (http, by) =>
         {
             await desk.RemoveAsync(NodeApi.Part(http, "name"), by, http.RequestAborted);
             return $"User {NodeApi.Part(http, "name")} deleted and signed out.";
         }),
-        Get("/tokens", AccessLevel.Admin, "Lists API tokens.", RestJson.Default.IReadOnlyListTokenInfo, (_, _) => Task.FromResult<IReadOnlyList<TokenInfo>>([.. desk.Tokens().Select(Describe)])),
-        Send("POST", "/tokens", AccessLevel.Admin, "Creates an API token. The secret is returned only once.", RestJson.Default.TokenAsked, RestJson.Default.TokenMade, async (http, by, asked) =>
+        UserApi.ListTokens.HandledBy((_, _) => Task.FromResult<IReadOnlyList<TokenInfo>>([.. desk.Tokens().Select(Describe)])),
+        UserApi.CreateToken.HandledBy(async (http, by, asked) =>
         {
             var (token, text) = await desk.MakeTokenAsync(asked, by, http.RequestAborted);
             return new TokenMade(Describe(token), text);
         }),
-        Act("DELETE", "/tokens/{id}", AccessLevel.Admin, "Revokes an API token.", async (http, by) =>
+        UserApi.RevokeToken.HandledBy(async (http, by) =>
         {
             await desk.RemoveTokenAsync(NodeApi.Part(http, "id"), by, http.RequestAborted);
             return "Token revoked.";

@@ -1,14 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
-using Holdfast.Contracts.Alerts;
-using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Policies;
-using Holdfast.Contracts.Users;
-using Holdfast.Contracts.Vaults;
 using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Management.Api;
@@ -47,24 +42,11 @@ internal static class RequestFilter
             http.Request.ContentLength = http.Request.Body.Length;
         }
 
-        foreach (var readOnly in FieldNames(ResponseTypeOf(type.Type)).Except(FieldNames(type)))
+        foreach (var readOnly in FieldNames(operation.Contract.ReadOnlyFieldsOf).Except(FieldNames(type.Type)))
             fields.Remove(readOnly);
         RequestValidator.ValidateFields(fields, type);
     }
 
-    /// <summary>What GET returns for the same object, where that is another type. Clients may send it back.</summary>
-    private static JsonTypeInfo? ResponseTypeOf(Type request) =>
-        request.Name switch
-        {
-            nameof(VaultPut) => RestJson.Default.VaultInfo,
-            nameof(PersonPut) => RestJson.Default.PersonInfo,
-            nameof(TokenAsked) => RestJson.Default.TokenInfo,
-            nameof(MuteAsked) => AlertApiJson.Default.AlertMute,
-            nameof(AlertComment) => RestJson.Default.AlertRow,
-            nameof(ApprovalAnswer) or nameof(ApprovalRefusal) => RestJson.Default.ApprovalInfo,
-            _ => null,
-        };
-
-    private static IEnumerable<string> FieldNames(JsonTypeInfo? type) =>
-        type?.Properties.Select(property => property.Name) ?? [];
+    private static IEnumerable<string> FieldNames(Type? type) =>
+        type is null ? [] : ContractJson.Of(type).Properties.Select(property => property.Name);
 }

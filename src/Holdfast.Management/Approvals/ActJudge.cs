@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using System.Text;
 using Holdfast.Cluster.Access;
-using Holdfast.Contracts;
 using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Settings;
+using Holdfast.Contracts.Users;
+using Holdfast.Contracts.Vaults;
 using Holdfast.Management.People;
 using Holdfast.Management.Policies;
 using Holdfast.Management.Settings;
@@ -19,45 +20,38 @@ internal sealed class ActJudge(PolicyDesk policies, PeopleDesk people, SettingsD
     private const int MostNamed = 5;
 
     /// <summary>What a request would destroy, one clause, and as which acts; none of them when it destroys nothing.</summary>
+    /// <param name="acts">The acts that its contract lists.</param>
     /// <exception cref="HoldfastException">What whoever carries it out would say of it, and what must not be asked for at all.</exception>
-    public async Task<(string What, ImmutableArray<DestructiveAct> Acts)> JudgeAsync(AskedRequest request, Person by, CancellationToken cancellationToken)
+    public async Task<(string What, ImmutableArray<DestructiveAct> Acts)> JudgeAsync(AskedRequest request, ImmutableArray<DestructiveAct> acts, Person by, CancellationToken cancellationToken)
     {
-        var acts = DestructiveActs.Of(request.Method, request.Route);
-        switch ($"{request.Method} {request.Route}")
+        if (request.Is(PolicyApi.Apply))
+            return IsDryRun(request) ? (acts[0].Sentence, []) : await JudgeDeclarationAsync(Encoding.UTF8.GetString(request.Body), cancellationToken);
+        if (request.BodyFor(ClusterApi.Restore) is { } backup)
+            return (acts[0].Sentence, backup.DryRun ? [] : acts);
+        if (request.BodyFor(SnapshotApi.Restore) is { } restore)
+            return ($"Restore {(restore.Database is { } database ? $"database {database.Name}" : restore.Snapshot)} from {restore.Vault} to {restore.Target} on {restore.Node}{(restore.Overwrite == true ? ", overwriting existing files" : "")}", restore.DryRun ? [] : acts);
+        if (request.BodyFor(VaultApi.Forget) is { } forget)
         {
-            case "POST /apply":
-                return IsDryRun(request) ? (acts[0].Sentence, []) : await JudgeDeclarationAsync(Encoding.UTF8.GetString(request.Body), cancellationToken);
-            case "POST /restore":
-                return (acts[0].Sentence, request.Read(ApiJson.Default.RestoreRequest).DryRun ? [] : acts);
-            case "POST /restores":
-                var restore = request.Read(RestJson.Default.RestoreAsked);
-                return ($"Restore {(restore.Database is { } database ? $"database {database.Name}" : restore.Snapshot)} from {restore.Vault} to {restore.Target} on {restore.Node}{(restore.Overwrite == true ? ", overwriting existing files" : "")}", restore.DryRun ? [] : acts);
-            case "POST /vaults/{name}/forget":
-                var forget = request.Read(RestJson.Default.ForgetAsked);
-                // Without a rule it is refused, which nobody has to approve.
-                return forget is { DryRun: false, Keep: { Count: > 0 } keep }
-                    ? ($"Forget snapshots in {request.Name("name")}, keeping {string.Join(", ", keep.Select(rule => $"{rule.Key} {rule.Value}"))}", acts) : (acts[0].Sentence, []);
-            case "POST /vaults/{name}/prune":
-                return (Said(acts[0], [request.Name("name")]), request.Read(RestJson.Default.PruneAsked).DryRun ? [] : acts);
-            case "POST /vaults/{name}/repair":
-                return (Said(acts[0], [request.Name("name")]), request.Read(RestJson.Default.RepairAsked).DryRun ? [] : acts);
-            case "POST /vaults/{name}/unlock":
-                return (Said(acts[0], [request.Name("name")]), request.Read(RestJson.Default.UnlockAsked).All ? acts : []);
-            case "POST /access":
-                var grant = request.Read(ApiJson.Default.GrantRequest);
-                return ($"Grant admin access to {grant.Subject}", grant.Level == AccessLevel.Admin ? acts : []);
-            case "PUT /policies/{name}":
-                var policy = request.Read(PolicyJson.Default.Policy);
-                new PolicyBatch([policy with { Name = request.Name("name") }], [], "").RequireUnchanged(policies.All); // Nobody is asked about what would be refused.
-                return ($"Reduce the retention of policy {request.Name("name")}", Lowers(policy with { Name = request.Name("name") }) ? acts : []);
-            case "PUT /people/{name}":
-                return ($"Make {request.Name("name")} an administrator", AdminRules.Makes(request.Name("name"), people.Find(request.Name("name")), request.Read(RestJson.Default.PersonPut), by) ? acts : []);
-            case "PUT /settings":
-                var asked = request.Read(SettingsJson.Default.ManagementSettings);
-                return ($"Set {settings.Require(asked, by)}", [.. ActsOf(settings.Current, asked)]);
-            default:
-                return (Said(acts[0], [.. request.Names.Values]), acts);
+            // Without a rule it is refused, which nobody has to approve.
+            return forget is { DryRun: false, Keep: { Count: > 0 } keep }
+                ? ($"Forget snapshots in {request.Name("name")}, keeping {string.Join(", ", keep.Select(rule => $"{rule.Key} {rule.Value}"))}", acts) : (acts[0].Sentence, []);
         }
+
+        if (request.BodyFor(AccessApi.Grant) is { } grant)
+            return ($"Grant admin access to {grant.Subject}", grant.Level == AccessLevel.Admin ? acts : []);
+        if (request.BodyFor(PolicyApi.Put) is { } policy)
+        {
+            new PolicyBatch([policy with { Name = request.Name("name") }], [], "").RequireUnchanged(policies.All); // Nobody is asked about what would be refused.
+            return ($"Reduce the retention of policy {request.Name("name")}", Lowers(policy with { Name = request.Name("name") }) ? acts : []);
+        }
+
+        if (request.BodyFor(UserApi.Put) is { } user)
+            return ($"Make {request.Name("name")} an administrator", AdminRules.Makes(request.Name("name"), people.Find(request.Name("name")), user, by) ? acts : []);
+        if (request.BodyFor(SettingsApi.Put) is { } asked)
+            return ($"Set {settings.Require(asked, by)}", [.. ActsOf(settings.Current, asked)]);
+
+        var isHarmless = request.BodyFor(VaultApi.Prune) is { DryRun: true } || request.BodyFor(VaultApi.Repair) is { DryRun: true } || request.BodyFor(VaultApi.Unlock) is { All: false };
+        return (Said(acts[0], [.. request.Names.Values]), isHarmless ? [] : acts);
     }
 
     private static IEnumerable<DestructiveAct> ActsOf(ManagementSettings now, ManagementSettings asked)

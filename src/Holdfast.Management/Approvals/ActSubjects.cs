@@ -6,6 +6,9 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Settings;
+using Holdfast.Contracts.Users;
+using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
 using Holdfast.Management.Policies;
@@ -19,29 +22,37 @@ internal sealed class ActSubjects(AgentLink agent, PolicyDesk policies, VaultDes
 {
     /// <summary>The stamp of what a request is about; null of what changes all the time, or has nothing to compare.</summary>
     /// <exception cref="HoldfastException">It is not there, or nobody answers.</exception>
-    public async Task<string?> StampAsync(AskedRequest request, CancellationToken cancellationToken) => $"{request.Method} {request.Route}" switch
+    public async Task<string?> StampAsync(AskedRequest request, CancellationToken cancellationToken)
     {
-        "POST /nodes/{node}/evict" or "POST /nodes/{node}/revoke" => Of(await NodeAsync(request.Name("node"), cancellationToken) is var node ? $"{node.Kind} {node.Voter} {node.Address}" : ""),
+        if (request.Is(NodesApi.Evict, NodesApi.Revoke))
+            return Of(await NodeAsync(request.Name("node"), cancellationToken) is var node ? $"{node.Kind} {node.Voter} {node.Address}" : "");
         // That it is off is true of this time that it is away.
-        "POST /nodes/{node}/confirm-down" => Of(await NodeAsync(request.Name("node"), cancellationToken) is var node ? $"{node.Address} {node.Incarnation} {node.State}" : ""),
-        "DELETE /roles/{role}" => Of((await RoleAsync(request.Name("role"), cancellationToken)).Declaration),
-        "POST /apply" => Of(JsonSerializer.Serialize(await policies.WouldApplyAsync(Encoding.UTF8.GetString(request.Body), caller: null, cancellationToken), ApiJson.Default.ApplyResponse)),
-        "DELETE /policies/{name}" => Of(JsonSerializer.Serialize(policies.Require(request.Name("name")), PolicyJson.Default.Policy)),
-        "PUT /policies/{name}" => Of(policies.All.FirstOrDefault(policy => policy.Name == request.Name("name")) is { } policy ? JsonSerializer.Serialize(policy, PolicyJson.Default.Policy) : ""),
-        "DELETE /vaults/{name}" or "DELETE /vaults/{name}/keys/{key}" or "POST /vaults/{name}/forget" or "POST /vaults/{name}/prune" or "POST /vaults/{name}/repair" or "POST /vaults/{name}/unlock" => Of(Vault(request.Name("name"))),
-        "POST /restores" => Of(Vault(request.Read(RestJson.Default.RestoreAsked).Vault)),
-        "PUT /people/{name}" or "DELETE /people/{name}" => Of(people.Find(request.Name("name")) is { } person ? person.ToString() : throw new HoldfastException(ErrorKind.NotFound, "person.not-found", $"User {request.Name("name")} does not exist.", "List users with GET /api/v1/users.")),
-        "PUT /settings" => settings.Numbered.Revision,
-        _ => null,
-    };
+        if (request.Is(NodesApi.ConfirmDown))
+            return Of(await NodeAsync(request.Name("node"), cancellationToken) is var node ? $"{node.Address} {node.Incarnation} {node.State}" : "");
+        if (request.Is(RoleApi.Delete))
+            return Of((await RoleAsync(request.Name("role"), cancellationToken)).Declaration);
+        if (request.Is(PolicyApi.Apply))
+            return Of(JsonSerializer.Serialize(await policies.WouldApplyAsync(Encoding.UTF8.GetString(request.Body), caller: null, cancellationToken), ApiJson.Default.ApplyResponse));
+        if (request.Is(PolicyApi.Delete))
+            return Of(JsonSerializer.Serialize(policies.Require(request.Name("name")), PolicyJson.Default.Policy));
+        if (request.Is(PolicyApi.Put))
+            return Of(policies.All.FirstOrDefault(policy => policy.Name == request.Name("name")) is { } policy ? JsonSerializer.Serialize(policy, PolicyJson.Default.Policy) : "");
+        if (request.Is(VaultApi.Delete, VaultApi.RemoveKey, VaultApi.Forget, VaultApi.Prune, VaultApi.Repair, VaultApi.Unlock))
+            return Of(Vault(request.Name("name")));
+        if (request.BodyFor(SnapshotApi.Restore) is { } restore)
+            return Of(Vault(restore.Vault));
+        if (request.Is(UserApi.Put, UserApi.Delete))
+            return Of(people.Find(request.Name("name")) is { } person ? person.ToString() : throw new HoldfastException(ErrorKind.NotFound, "person.not-found", $"User {request.Name("name")} does not exist.", "List users with GET /api/v1/users."));
+        return request.Is(SettingsApi.Put) ? settings.Numbered.Revision : null;
+    }
 
     // One that is being deleted is as good as gone: the owner before this one got as far as that.
     private async Task<RoleDetail> RoleAsync(string name, CancellationToken cancellationToken) =>
-        await agent.GetAsync($"v1/roles/{Uri.EscapeDataString(name)}", ApiJson.Default.RoleDetail, cancellationToken) is { Deleting: false } role ? role
+        await agent.CallAsync(RoleApi.Get.At(name), cancellationToken) is { Deleting: false } role ? role
         : throw new HoldfastException(ErrorKind.NotFound, "role.not-found", $"Role {name} is already being deleted.", "It will be removed once it is offline.");
 
     private async Task<NodeStatus> NodeAsync(string name, CancellationToken cancellationToken) =>
-        (await agent.GetAsync("v1/nodes", ApiJson.Default.IReadOnlyListNodeStatus, cancellationToken)).FirstOrDefault(node => node.Name == NodeName.Normalize(name))
+        (await agent.CallAsync(NodesApi.List, cancellationToken)).FirstOrDefault(node => node.Name == NodeName.Normalize(name))
         ?? throw new HoldfastException(ErrorKind.NotFound, "node.not-found", $"Node {name} does not exist.", "List nodes with GET /api/v1/nodes.");
 
     private string Vault(string name) => (vaults.All.FirstOrDefault(vault => vault.Name == name || vault.Location == name)

@@ -18,8 +18,7 @@ internal sealed class ApprovalGate(ApprovalDesk desk, ActJudge judge, Func<Secon
     private const int LongestReason = 400;
 
     /// <summary>The operation with its guard, if it needs one.</summary>
-    public Operation Guard(Operation operation) => DestructiveActs.Of(operation.Method, operation.Path) is { IsEmpty: false } acts
-        ? operation with { Acts = acts, Handle = (http, by) => PassAsync(http, by, operation) } : operation;
+    public Operation Guard(Operation operation) => operation.Acts.Count > 0 ? operation with { Handle = (http, by) => PassAsync(http, by, operation) } : operation;
 
     /// <summary>Whether an act needs a second person, as things are set.</summary>
     public static bool Needs(SecondPersonSettings settings, DestructiveAct act) => settings.IsOn && (act.GuardsItself || settings.Names(act.Name));
@@ -34,7 +33,7 @@ internal sealed class ApprovalGate(ApprovalDesk desk, ActJudge judge, Func<Secon
         }
 
         var request = await AskedRequest.ReadAsync(http, operation.Path);
-        var (what, acts) = await judge.JudgeAsync(request, by, http.RequestAborted);
+        var (what, acts) = await judge.JudgeAsync(request, operation.Contract.Acts, by, http.RequestAborted);
         if (acts.FirstOrDefault(act => Needs(now, act)) is not { } needed)
         {
             await operation.Handle(http, by);

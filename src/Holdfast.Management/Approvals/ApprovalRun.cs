@@ -20,7 +20,7 @@ internal sealed class ApprovalRun(Func<IEnumerable<Operation>> operations, Func<
     {
         try
         {
-            var (request, operation) = (approval.Request, operations().FirstOrDefault(known => known.Method == approval.Request.Method && known.Path == approval.Request.Route));
+            var (request, operation) = (approval.Request, operations().FirstOrDefault(known => approval.Request.Is(known.Contract)));
             if (operation is null) throw Changed("This version no longer supports the request.");
             if (request.Digest() != approval.Digest) throw Changed("The stored request does not match its digest.");
             if (!MayStill(approval, operation.Level)) throw new HoldfastException(ErrorKind.Forbidden, "approval.asker-gone", $"The requester, {approval.AskedBy}, no longer has the required access.", "A user with the required access must submit it again.");

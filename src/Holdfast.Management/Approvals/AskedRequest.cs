@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Microsoft.AspNetCore.Http;
 
@@ -44,9 +45,15 @@ internal sealed record AskedRequest(string Method, string Route, string Path, st
     /// <summary>One parameter of the route.</summary>
     public string Name(string parameter) => Names[parameter];
 
-    /// <summary>Reads the body as whoever carries it out will.</summary>
+    /// <summary>Whether it is a request for one of these operations.</summary>
+    public bool Is(params Contract[] contracts) => contracts.Any(contract => contract.Method == Method && contract.RestPath == Route);
+
+    /// <summary>The JSON body as the handler will read it; null if the request is for another operation.</summary>
     /// <exception cref="HoldfastException">Code <c>request.invalid</c>.</exception>
-    public T Read<T>(JsonTypeInfo<T> type)
+    public TBody? BodyFor<TBody, TResponse>(Contract<TBody, TResponse> contract)
+        where TBody : class => Is(contract) ? Read(ContractJson.Of<TBody>()) : null;
+
+    private T Read<T>(JsonTypeInfo<T> type)
     {
         try
         {

@@ -1,5 +1,5 @@
-using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Link;
 
@@ -12,19 +12,19 @@ internal sealed class AgentJournals(AgentLink agent, TimeProvider time) : IJourn
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> ListNodesAsync(CancellationToken cancellationToken) =>
-        [.. (await AskAsync("v1/nodes", ApiJson.Default.IReadOnlyListNodeStatus, cancellationToken)).Select(node => node.Name)];
+        [.. (await AskAsync(NodesApi.List, cancellationToken)).Select(node => node.Name)];
 
     /// <inheritdoc/>
     public Task<JournalPage> ReadAsync(string node, JournalPosition? after, int limit, CancellationToken cancellationToken) =>
-        AskAsync($"v1/journal?node={Uri.EscapeDataString(node)}&after={after}&limit={limit}", ApiJson.Default.JournalPage, cancellationToken);
+        AskAsync(EventApi.ReadJournal.With("node", node).With("after", $"{after}").With("limit", $"{limit}"), cancellationToken);
 
-    private async Task<T> AskAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+    private async Task<T> AskAsync<T>(Contract<T> call, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(Limit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            return await agent.GetAsync(path, type, either.Token);
+            return await agent.CallAsync(call, either.Token);
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or System.Text.Json.JsonException || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts;
 using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
@@ -58,7 +59,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         var all = policies.All;
         var unjudged = ImmutableHashSet.CreateBuilder<string>();
         var now = time.GetUtcNow();
-        var jobs = all.IsEmpty ? [] : await agent.GetAsync("v1/jobs", ApiJson.Default.IReadOnlyListJobInfo, cancellationToken);
+        var jobs = all.IsEmpty ? [] : await agent.CallAsync(JobApi.List, cancellationToken);
         var things = ImmutableArray.CreateBuilder<ThingCompliance>();
         foreach (var policy in all)
         {
@@ -96,7 +97,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     private async Task<VaultCopy> CopyAsync(string vault, PolicyJob? job, IReadOnlyList<JobInfo> jobs, CancellationToken cancellationToken)
     {
         if (job is null || jobs.FirstOrDefault(known => known.Name == job.Name) is not { } info) return new VaultCopy(vault, null, null, [], null, null, false);
-        var detail = await agent.GetAsync($"v1/jobs/{job.Name}", ApiJson.Default.JobDetail, cancellationToken);
+        var detail = await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken);
         var winner = await WinnerAsync(job.Name, cancellationToken);
         var progress = detail.Progress is { Total: > 0 } present ? Math.Clamp((double)present.Done / present.Total.Value, 0, 1) : (double?)null;
         return new VaultCopy(
@@ -139,7 +140,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     {
         try
         {
-            var standbys = await agent.GetAsync($"v1/roles/{role}/standby", ApiJson.Default.IReadOnlyListStandby, cancellationToken);
+            var standbys = await agent.CallAsync(RoleApi.ListStandbys.At(role), cancellationToken);
             return standbys.FirstOrDefault(standby => standby.WouldWin);
         }
         catch (HoldfastException gone) when (gone.Kind == ErrorKind.NotFound)

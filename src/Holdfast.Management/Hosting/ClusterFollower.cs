@@ -16,11 +16,26 @@ internal sealed class ClusterFollower(AgentLink agent, TimeProvider time)
     public ClusterStatus? Status { get; private set; }
 
     /// <summary>Follows until cancelled; after an end of the agent it goes on with the next one.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) => FollowAsync("v1/watch", ApiJson.Default.ClusterStatus, status =>
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
-        Status = status;
-        if (!_listeners.IsEmpty) Tell(Say(status)); // Whoever comes is told first how it is.
-    }, cancellationToken);
+        while (true)
+        {
+            try
+            {
+                await foreach (var status in agent.FollowAsync(ClusterApi.Watch, cancellationToken))
+                {
+                    Status = status;
+                    if (!_listeners.IsEmpty) Tell(Say(status)); // Whoever comes is told first how it is.
+                }
+            }
+            catch (Exception exception) when (exception is HoldfastException or HttpRequestException or IOException)
+            {
+                // The agent is being restarted; the roles, this service among them, do not notice.
+            }
+
+            await Task.Delay(Pause, time, cancellationToken);
+        }
+    }
 
     /// <summary>The cluster as everybody who listens is told of it.</summary>
     public static StreamEvent Say(ClusterStatus status) => StreamEvent.Of(StreamEvent.Cluster, status, ApiJson.Default.ClusterStatus);
@@ -40,22 +55,5 @@ internal sealed class ClusterFollower(AgentLink agent, TimeProvider time)
         });
         lock (_gate) _listeners = _listeners.Add(listener);
         return listener;
-    }
-
-    private async Task FollowAsync<T>(string path, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type, Action<T> take, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            try
-            {
-                await foreach (var item in agent.FollowAsync(path, type, cancellationToken)) take(item);
-            }
-            catch (Exception exception) when (exception is HoldfastException or HttpRequestException or IOException)
-            {
-                // The agent is being restarted; the roles, this service among them, do not notice.
-            }
-
-            await Task.Delay(Pause, time, cancellationToken);
-        }
     }
 }

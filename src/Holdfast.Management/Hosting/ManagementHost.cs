@@ -1,6 +1,6 @@
 using Holdfast.Cluster;
-using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Status;
 using Holdfast.Contracts.Tracing;
 using Holdfast.Management.Api;
 using Holdfast.Management.Link;
@@ -39,7 +39,7 @@ public sealed class ManagementHost
         using var agent = new AgentLink(_options.AgentSocket);
         var documents = new Documents(agent, _options.Epoch);
         await LoadAsync(documents, cancellationToken);
-        var cluster = (await agent.GetAsync("v1/agent", ApiJson.Default.AgentInfo, cancellationToken)).Cluster ?? "";
+        var cluster = (await agent.CallAsync(AgentApi.Get, cancellationToken)).Cluster ?? "";
         await using var parts = new ServiceParts(_options, schema, agent, documents, cluster, _time, _loggers);
         await using var app = Build(parts.Routes, parts.Operations, parts.Standing, parts.Metrics);
         var socket = ManagementRole.SocketIn(_options.RunDirectory);
@@ -105,7 +105,7 @@ public sealed class ManagementHost
             http.Response.StatusCode = standing.Database.State == "ok" ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
             return http.Response.WriteAsync(standing.Database.Reason + "\n", http.RequestAborted);
         });
-        routes.MapOutside(app, new Operation("GET", "/metrics", AccessLevel.Viewer, "Metrics.", (http, _) =>
+        routes.MapOutside(app, StatusApi.Metrics().StreamedBy((http, _) =>
         {
             http.Response.ContentType = MetricsText.ContentType;
             return http.Response.WriteAsync(metrics.Write(), http.RequestAborted);

@@ -80,7 +80,8 @@ internal sealed class ServiceParts : IAsyncDisposable
         [
             .. new PeopleOperations(people).All(),
             .. new OverviewOperations(agent, _follower, Standing, new EventStream(_follower, Standing, _repository, time), _alerts, alertWatch, compliance, _approvals, time).All(),
-            .. new NodeOperations(agent, schema).All(),
+            .. new AgentForwarder(agent).All(),
+            RoleApi.ListResourceTypes.HandledBy((_, _) => Task.FromResult(schema.ResourceTypes)),
             .. new HistoryOperations(_repository, vaults.LocationOf, time).All(),
             .. new MachineOperations(machines, _follower).All(),
             .. new VaultOperations(vaults, new SnapshotDesk(agent, vaults, loggers.CreateLogger<SnapshotDesk>()), new RestoreDesk(agent, vaults, jobs, _follower)).All(),

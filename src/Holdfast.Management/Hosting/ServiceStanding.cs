@@ -1,5 +1,6 @@
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Status;
 using Holdfast.Management.Link;
@@ -46,5 +47,5 @@ internal sealed class ServiceStanding(AgentLink agent, ManagementOptions options
     /// <param name="node">The present owner.</param>
     internal static string? Before(IReadOnlyList<Decision> history, string node) => history.Select(decision => decision.Owner?.Value).FirstOrDefault(owner => owner is not null && owner != node);
 
-    private Task<RoleDetail> RoleAsync(CancellationToken cancellationToken) => agent.GetAsync($"v1/roles/{ManagementRole.Name}", ApiJson.Default.RoleDetail, cancellationToken);
+    private Task<RoleDetail> RoleAsync(CancellationToken cancellationToken) => agent.CallAsync(RoleApi.Get.At(ManagementRole.Name.Value), cancellationToken);
 }

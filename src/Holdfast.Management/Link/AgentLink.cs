@@ -86,14 +86,6 @@ internal sealed class AgentLink : IDisposable
         return (await answer.Content.ReadFromJsonAsync(answerType, cancellationToken))!;
     }
 
-    /// <summary>Asks for what takes no body and changes nothing, but is more than a question.</summary>
-    /// <exception cref="HoldfastException">The agent's problem, or <c>agent.not-running</c>.</exception>
-    public async Task<T> GetPostedAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellationToken)
-    {
-        using var answer = await SendAsync(new HttpRequestMessage(HttpMethod.Post, path), cancellationToken);
-        return (await answer.Content.ReadFromJsonAsync(type, cancellationToken))!;
-    }
-
     /// <summary>Asks for an act without a body.</summary>
     /// <exception cref="HoldfastException">The agent's problem, or <c>agent.not-running</c>.</exception>
     public async Task ActAsync(HttpMethod method, string path, string? caller, CancellationToken cancellationToken)
@@ -104,13 +96,13 @@ internal sealed class AgentLink : IDisposable
     }
 
     /// <summary>Lines that go on until the agent ends or this is cancelled.</summary>
-    public async IAsyncEnumerable<T> FollowAsync<T>(string path, JsonTypeInfo<T> type, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<T> FollowAsync<T>(Contract<IAsyncEnumerable<T>> call, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var answer = await SendAsync(new HttpRequestMessage(HttpMethod.Get, path), cancellationToken);
+        using var answer = await SendAsync(call.ToRequest(), cancellationToken);
         using var reader = new StreamReader(await answer.Content.ReadAsStreamAsync(cancellationToken));
         while (await reader.ReadLineAsync(cancellationToken) is { } line)
         {
-            if (line.Length > 0) yield return JsonSerializer.Deserialize(line, type)!;
+            if (line.Length > 0) yield return JsonSerializer.Deserialize(line, ContractJson.Of<T>())!;
         }
     }
 

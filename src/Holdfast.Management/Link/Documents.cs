@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Link;
@@ -43,7 +44,7 @@ internal sealed class Documents(AgentLink agent, Epoch epoch)
             JsonElement? value = next is null ? null : JsonSerializer.SerializeToElement(next, type);
             try
             {
-                var done = await agent.SendAsync(HttpMethod.Put, $"v1/management/documents/{name}", new DocumentPut(present?.Revision ?? 0, epoch, value, audit), ApiJson.Default.DocumentPut, ApiJson.Default.DocumentRevision, null, cancellationToken);
+                var done = await agent.CallAsync(DocumentApi.Put.At(name), new DocumentPut(present?.Revision ?? 0, epoch, value, audit), cancellationToken);
                 if (value is { } kept) _known[name] = new KnownDocument(done.Revision, kept);
                 else _known.TryRemove(name, out _);
                 return next;
@@ -58,7 +59,7 @@ internal sealed class Documents(AgentLink agent, Epoch epoch)
     // What was changed here while the answer was on its way is newer than the answer.
     private async Task LoadAsync(string? conflicting, CancellationToken cancellationToken)
     {
-        var present = await agent.GetAsync("v1/management/documents", ApiJson.Default.IReadOnlyListDocumentInfo, cancellationToken);
+        var present = await agent.CallAsync(DocumentApi.List, cancellationToken);
         foreach (var document in present.Where(document => !_known.TryGetValue(document.Name, out var known) || known.Revision < document.Revision)) _known[document.Name] = new KnownDocument(document.Revision, document.Value);
         if (conflicting is not null && present.All(document => document.Name != conflicting)) _known.TryRemove(conflicting, out _);
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Holdfast.Cluster;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
@@ -23,7 +24,7 @@ internal sealed class CertificateWatch(AgentLink agent, ClusterFollower follower
     {
         try
         {
-            var told = await agent.GetPostedAsync($"v1/nodes/{Uri.EscapeDataString(node)}/test", ApiJson.Default.NodeTestAnswer, cancellationToken);
+            var told = await agent.CallAsync(NodesApi.Test.At(node), cancellationToken);
             if (told.Works) _known[node] = told.Certificates;
         }
         catch (HoldfastException)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
@@ -42,7 +43,7 @@ internal sealed class MachineWatch(AgentLink agent, ClusterFollower follower, Si
     {
         try
         {
-            var bytes = await agent.SendForBytesAsync($"v1/nodes/{Uri.EscapeDataString(node)}/look", new LookRequest(LookKind.Volumes), ApiJson.Default.LookRequest, null, cancellationToken);
+            var bytes = await agent.DownloadAsync(NodeVaultApi.Look.At(node), new LookRequest(LookKind.Volumes), cancellationToken);
             var seen = JsonElement.Parse(bytes);
             book.Saw(node, MachineSight.Of(node, time.GetUtcNow(), seen.GetProperty("local"), seen.GetProperty("shared")));
         }

@@ -94,7 +94,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         {
             try
             {
-                var detail = await agent.GetAsync($"v1/roles/{role.Name}", ApiJson.Default.RoleDetail, cancellationToken);
+                var detail = await agent.CallAsync(RoleApi.Get.At(role.Name), cancellationToken);
                 roles.AddRange(schema.Read(detail.Declaration, role.Name, null).Roles);
             }
             catch (HoldfastException gone) when (gone.Kind == ErrorKind.NotFound)
@@ -120,7 +120,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     public async Task<ImmutableArray<string>> DeleteSurplusLogJobsAsync(Policy policy, IReadOnlyList<RoleSpec> roles, CancellationToken cancellationToken)
     {
         var surplus = PolicyPlan.SurplusLogJobs(Compile(policy), roles);
-        foreach (var job in surplus) await agent.ActAsync(HttpMethod.Delete, $"v1/roles/{job}", null, cancellationToken);
+        foreach (var job in surplus) await agent.CallAsync(RoleApi.Delete.At(job), cancellationToken);
         return surplus;
     }
 
@@ -178,7 +178,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     {
         var items = batch.Policies.SelectMany(policy => policy.Things);
         if (items.FirstOrDefault(item => item is { AllowEmpty: true } or { Kind: ThingKind.Tree, Name: [_, .., '/'] }) is not { } newer) return;
-        if ((await agent.GetAsync("v1/upgrade", ApiJson.Default.UpgradeStatus, cancellationToken)).Format >= 2) return;
+        if ((await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format >= 2) return;
         throw new HoldfastException(ErrorKind.Conflict, "format.not-yet", $"{newer.Name}: allow-empty and a trailing slash need record format 2. Nothing was changed.",
             "Upgrade every node, then run 'holdfast cluster upgrade --finish'.");
     }
@@ -188,9 +188,9 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
 
     private async Task RetireAsync(IEnumerable<string> jobs, Person by, CancellationToken cancellationToken)
     {
-        foreach (var job in jobs) await agent.ActAsync(HttpMethod.Delete, $"v1/roles/{job}", by.Caller, cancellationToken);
+        foreach (var job in jobs) await agent.CallAsync(RoleApi.Delete.At(job), cancellationToken, by.Caller);
     }
 
     private Task<ApplyResponse> ApplyAsync(string yaml, bool dryRun, string? caller, CancellationToken cancellationToken) =>
-        agent.SendTextAsync(dryRun ? "v1/apply?dryRun=true" : "v1/apply", yaml, ApiJson.Default.ApplyResponse, caller, cancellationToken);
+        agent.CallAsync(ClusterApi.Apply.With("dryRun", dryRun), yaml, cancellationToken, caller);
 }

@@ -1,7 +1,9 @@
 using System.Text;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Api;
 using Holdfast.Management.Approvals;
 using Holdfast.Management.People;
@@ -60,7 +62,7 @@ public sealed class ApprovalRunTests
     }
 
     private Task<(int Status, string Outcome)> RunAsync(Approval approval) => new ApprovalRun(
-        () => [Answering.Act("PUT", "/things/{name}", AccessLevel.Admin, "Sets a thing.", async (http, by) =>
+        () => [new Contract<Done>(new ApiGroup(ApiArea.Policies, ApiServers.Rest), "PUT /things/{name}", AccessLevel.Admin, [], "Sets a thing.").HandledBy(async (http, by) =>
         {
             _done.Add($"{by.Name}: {http.Request.Method} {http.Request.Path}{http.Request.QueryString} {NodeApi.Part(http, "name")} {await NodeApi.TextAsync(http)}");
             return "Set.";

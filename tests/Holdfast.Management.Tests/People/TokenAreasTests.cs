@@ -2,6 +2,8 @@ using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Users;
 using Holdfast.Management.Api;
 using Holdfast.Management.People;
 
@@ -45,8 +47,7 @@ public sealed class TokenAreasTests
     [Fact]
     public void What_makes_somebody_whom_no_area_limits_is_in_all_of_them()
     {
-        foreach (var (method, path) in ((string, string)[])[("POST", "/session"), ("PUT", "/people/{name}"), ("POST", "/access"), ("POST", "/tokens/join"), ("POST", "/restore")])
-            Assert.Equal(ApiArea.Names.Order(StringComparer.Ordinal), ApiArea.Of(method, path).Order(StringComparer.Ordinal));
-        Assert.Throws<ArgumentOutOfRangeException>(() => ApiArea.Of("GET", "/something-new"));
+        foreach (var contract in (Contract[])[UserApi.SignIn, UserApi.Put, AccessApi.Grant, ClusterApi.CreateJoinToken, ClusterApi.Restore])
+            Assert.Equal(ApiArea.Names.Order(StringComparer.Ordinal), contract.Areas.Order(StringComparer.Ordinal));
     }
 }

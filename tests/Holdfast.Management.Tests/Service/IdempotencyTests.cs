@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Api;
 using Holdfast.Management.People;
 using Holdfast.Management.Repository;
@@ -106,7 +107,7 @@ public sealed class IdempotencyTests : IAsyncLifetime
         (http.Request.Method, http.Request.Path, http.Response.Body) = ("POST", "/api/v1/roles/web/move", answer);
         http.Request.Headers["Idempotency-Key"] = "once";
         http.Request.Body = new MemoryStream("{\"to\":\"b\"}"u8.ToArray());
-        await owner.HandleAsync(http, new Operation("POST", "/roles/{role}/move", AccessLevel.Operator, "Moves a role.", handle), Anna);
+        await owner.HandleAsync(http, new Operation(RoleApi.Move, handle), Anna);
         return (http.Response.StatusCode, Encoding.UTF8.GetString(answer.ToArray()), http.Response.Headers.ContainsKey("Idempotent-Replayed"));
     }
 }

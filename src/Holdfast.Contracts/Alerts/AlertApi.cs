@@ -1,0 +1,68 @@
+using System.Collections.Immutable;
+using Holdfast.Contracts.History;
+using Holdfast.Contracts.Nodes;
+using static Holdfast.Cluster.Access.AccessLevel;
+
+namespace Holdfast.Contracts.Alerts;
+
+/// <summary>The operations on alerts, their rules, channels and mutes.</summary>
+public static class AlertApi
+{
+    private static readonly ApiGroup Group = new(ApiArea.Alerts, ApiServers.Rest);
+
+    public static Contract<Page<AlertRow>> List =>
+        new(Group, "/alerts", "Lists active or closed alerts.")
+        {
+            Query =
+            [
+                ("state", "open or acknowledged (both by default), or closed."),
+                ("rule", "Filter by rule."),
+                ("subject", "Filter by subject."),
+                ("severity", "Filter by severity."),
+                .. HistoryApi.Paging,
+            ],
+        };
+
+    public static Contract<AlertComment, Done> Acknowledge =>
+        new(Group, "POST /alerts/{id}/acknowledge", Operator, [], "Acknowledges an alert and stops its escalation.")
+        {
+            ReadOnlyFieldsOf = typeof(AlertRow),
+        };
+
+    public static Contract<ImmutableArray<AlertRule>> ListRules =>
+        new(Group, "/alert-rules", "Lists alert rules with their channels and delivery problems.");
+
+    public static Contract<AlertRule, Done> PutRule =>
+        new(Group, "PUT /alert-rules/{name}", Admin, [], "Creates or replaces an alert rule.");
+
+    public static Contract<Done> DeleteRule =>
+        new(
+            Group,
+            "DELETE /alert-rules/{name}",
+            Admin,
+            [],
+            "Deletes an alert rule, or resets a built-in rule to its defaults."
+        );
+
+    public static Contract<ImmutableArray<AlertChannel>> ListChannels =>
+        new(Group, "/channels", "Lists notification channels.", Operator);
+
+    public static Contract<AlertChannel, Done> PutChannel =>
+        new(Group, "PUT /channels/{name}", Admin, [], "Creates or replaces an email, webhook or command channel.");
+
+    public static Contract<Done> DeleteChannel =>
+        new(Group, "DELETE /channels/{name}", Admin, [], "Deletes a channel.");
+
+    public static Contract<Done> TestChannel =>
+        new(Group, "POST /channels/{name}/test", Admin, [], "Sends a test message and returns the delivery result.");
+
+    public static Contract<ImmutableArray<AlertMute>> ListMutes => new(Group, "/mutes", "Lists active mutes.");
+
+    public static Contract<MuteAsked, AlertMute> Mute =>
+        new(Group, "POST /mutes", Operator, [], "Mutes notifications about a subject until a given time.")
+        {
+            ReadOnlyFieldsOf = typeof(AlertMute),
+        };
+
+    public static Contract<Done> Unmute => new(Group, "DELETE /mutes/{id}", Operator, [], "Ends a mute.");
+}

@@ -1,0 +1,63 @@
+using System.Collections.Immutable;
+using Holdfast.Contracts.Nodes;
+using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Approvals.DestructiveActs;
+
+namespace Holdfast.Contracts.Policies;
+
+/// <summary>The operations on backup policies and protected items.</summary>
+public static class PolicyApi
+{
+    private static readonly ApiGroup Group = new(ApiArea.Policies, ApiServers.Rest);
+
+    public static Contract<ImmutableArray<Policy>> List => new(Group, "/policies", "Lists backup policies.");
+
+    public static Contract<Policy> Get => new(Group, "/policies/{name}", "Returns a backup policy.");
+
+    public static Contract<Policy, PolicyPreview> Put =>
+        new(
+            Group,
+            "PUT /policies/{name}",
+            Admin,
+            [RetentionLower],
+            "Creates or replaces a policy and updates its jobs."
+        );
+
+    public static Contract<Done> Delete =>
+        new(
+            Group,
+            "DELETE /policies/{name}",
+            Admin,
+            [PolicyDelete],
+            "Deletes a policy and its jobs. Snapshots are kept."
+        );
+
+    public static Contract<Policy, PolicyPreview> Preview =>
+        new(
+            Group,
+            "POST /policies/{name}/preview",
+            Operator,
+            [],
+            "Validates a policy and previews the changes to its jobs."
+        );
+
+    public static Contract<string, ApplyResponse> Apply =>
+        new(
+            Group,
+            "POST /apply",
+            Admin,
+            [DeclarationChange, RetentionLower],
+            "Applies a configuration of roles, jobs, calendars and policies atomically."
+        )
+        {
+            Areas = [ApiArea.Cluster, ApiArea.Jobs, ApiArea.Policies],
+            Query = [("dryRun", "Set to true to preview the changes without applying them.")],
+        };
+
+    public static Contract<ImmutableArray<ThingCompliance>> ListItems =>
+        new(Group, "/things", "Lists protected items and their RPO, RTO and verification status.")
+        {
+            RestAlias = "/items",
+            Query = [("state", "met, broken or unknown."), ("policy", "Filter by policy.")],
+        };
+}

@@ -1,0 +1,119 @@
+using Holdfast.Contracts.History;
+using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Approvals.DestructiveActs;
+
+namespace Holdfast.Contracts.Vaults;
+
+/// <summary>The operations on snapshots, including restores.</summary>
+public static class SnapshotApi
+{
+    /// <summary>How long a forgotten snapshot can be undeleted, unless the request specifies it.</summary>
+    public const string DefaultDelay = "7d";
+
+    private static readonly ApiGroup Group = new(ApiArea.Vaults, ApiServers.Rest);
+    private static readonly (string, string) InVault = ("vault", "Vault name or location.");
+
+    public static Contract<Page<SnapshotRow>> List =>
+        new(Group, "/snapshots", "Lists the snapshots in the catalog of all vaults.")
+        {
+            Query =
+            [
+                ("vault", "Filter by vault name or location."),
+                ("item", "Filter by protected item."),
+                ("thing", "Same as item."),
+                ("host", "Filter by host."),
+                ("node", "Filter by the node that created the snapshot."),
+                .. HistoryApi.Paging,
+            ],
+        };
+
+    public static Contract<IReadOnlyList<SnapshotFile>> ListFiles =>
+        new(Group, "/snapshots/{id}/files", "Lists a directory of a snapshot.", Operator)
+        {
+            Query = [InVault, ("path", "Directory to list. Default: /.")],
+        };
+
+    // Reading a file discloses as much as restoring it.
+    public static Contract<Stream> Download =>
+        new(
+            Group,
+            "/snapshots/{id}/content",
+            "Downloads a file from a snapshot, or a directory as a tar archive.",
+            Admin
+        )
+        {
+            Query = [InVault, ("path", "File or directory. With a trailing slash, the download is named .tar.")],
+        };
+
+    public static Contract<IReadOnlyList<DifferentFile>> Compare =>
+        new(Group, "/snapshots/{id}/differences", "Lists the differences between two snapshots.", Operator)
+        {
+            Query = [InVault, ("from", "Snapshot to compare with.")],
+        };
+
+    public static Contract<IReadOnlyList<DatabaseInVault>> ListDatabases =>
+        new(Group, "/databases", "Lists the databases in a vault and their base backups.", Operator)
+        {
+            Query = [InVault],
+        };
+
+    public static Contract<TagsAsked, SnapshotDone> ChangeTags =>
+        new(Group, "POST /snapshots/{id}/tags", Admin, [], "Changes the tags of a snapshot. This changes its ID.")
+        {
+            Query = [InVault],
+        };
+
+    public static Contract<SnapshotDone> Hold =>
+        new(
+            Group,
+            "POST /snapshots/{id}/hold",
+            Admin,
+            [],
+            "Places a legal hold on a snapshot so that it cannot be forgotten."
+        )
+        {
+            Query = [InVault],
+        };
+
+    public static Contract<SnapshotDone> Release =>
+        new(Group, "DELETE /snapshots/{id}/hold", Admin, [HoldRelease], "Releases the legal hold on a snapshot.")
+        {
+            Query = [InVault],
+        };
+
+    public static Contract<SnapshotDone> Forget =>
+        new(Group, "DELETE /snapshots/{id}", Admin, [SnapshotForget], "Forgets a snapshot.")
+        {
+            Query =
+            [
+                InVault,
+                (
+                    "delay",
+                    $"How long the snapshot can be undeleted, such as 12h or 30d; 0s deletes it immediately. Default: {DefaultDelay}."
+                ),
+            ],
+        };
+
+    public static Contract<SnapshotDone> Undelete =>
+        new(
+            Group,
+            "POST /snapshots/{id}/bring-back",
+            Admin,
+            [],
+            "Undeletes a forgotten snapshot within its grace period."
+        )
+        {
+            RestAlias = "/snapshots/{id}/undelete",
+            Query = [InVault],
+        };
+
+    // The node writes the files as root, to any path.
+    public static Contract<RestoreAsked, RestoreAnswer> Restore =>
+        new(
+            Group,
+            "POST /restores",
+            Admin,
+            [SnapshotRestore],
+            "Restores files or a database to a node. Supports a dry run."
+        );
+}

@@ -1,0 +1,24 @@
+using System.Net;
+using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Http;
+using Holdfast.Management.Tests.Service;
+
+namespace Holdfast.Management.Tests.Api;
+
+[Collection(DevCollection.Name)]
+public sealed class AgentForwarderTests(DevService dev)
+{
+    [Theory]
+    [InlineData("management", HttpStatusCode.OK)]
+    [InlineData("management%23old", HttpStatusCode.BadRequest)]
+    [InlineData("management%3Fold", HttpStatusCode.BadRequest)]
+    public async Task A_path_parameter_reaches_the_agent_whole(string role, HttpStatusCode expected)
+    {
+        using var service = dev.OnSocket("management.sock");
+        service.DefaultRequestHeaders.Add(CallerText.Header, CallerText.Write(AccessLevel.Viewer, "local", "anna"));
+
+        using var answer = await service.GetAsync($"api/v1/roles/{role}");
+
+        Assert.Equal(expected, answer.StatusCode);
+    }
+}
