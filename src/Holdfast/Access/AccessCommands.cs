@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Access;
@@ -19,9 +19,9 @@ internal static class AccessCommands
     };
 
     private static Verb List() => new Verb("list", "List access grants.", "holdfast access list")
-        .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Access, json => json.GrantInfoArray, all =>
+        .Does((run, cancellationToken) => run.ShowAsync(AccessApi.List, all =>
         {
-            if (all.Length == 0)
+            if (all.Count == 0)
             {
                 run.Report.Line("No access grants. Only root on a node has access.");
                 return;
@@ -37,14 +37,14 @@ internal static class AccessCommands
         var (subject, level) = (Subject(), Level());
         return new Verb("grant", "Grant an access level: viewer (read-only), operator (also move, start, stop and drain) or admin (equivalent to root).",
             "holdfast access grant user:alice viewer", "holdfast access grant group:operators operator") { subject, level }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.GrantAsync(new GrantRequest(run.Get(subject), LevelOf(run.Get(level))), cancellationToken)));
+            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(AccessApi.Grant, new GrantRequest(run.Get(subject), LevelOf(run.Get(level))), cancellationToken)));
     }
 
     private static Verb Revoke()
     {
         var subject = Subject();
         return new Verb("revoke", "Revoke an access grant.", "holdfast access revoke user:alice") { subject }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.RevokeGrantAsync(run.Get(subject), cancellationToken)));
+            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(AccessApi.Revoke.At(run.Get(subject)), cancellationToken)));
     }
 
     private static Verb Certificate()
@@ -64,7 +64,7 @@ internal static class AccessCommands
                 var fingerprint = ClientCertificate.Write(run.Get(file), run.Get(name), TimeSpan.FromDays(run.Get(days)), run.Surroundings.Time.GetUtcNow());
                 try
                 {
-                    run.Report.Done(await run.Agent.GrantAsync(new GrantRequest($"certificate:{fingerprint}", granted, run.Get(name)), cancellationToken));
+                    run.Report.Done(await run.Agent.CallAsync(AccessApi.Grant, new GrantRequest($"certificate:{fingerprint}", granted, run.Get(name)), cancellationToken));
                 }
                 catch
                 {

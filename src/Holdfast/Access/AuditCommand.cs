@@ -1,7 +1,8 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Access;
 
@@ -12,7 +13,7 @@ internal static class AuditCommand
     {
         var limit = new Option<int>("--limit", "-n") { Description = "Number of entries to show, 1 to 200.", HelpName = "COUNT", DefaultValueFactory = _ => 50 };
         return new Verb("audit", "Show the audit log, newest first.", "holdfast audit --limit 20") { limit }
-            .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Audit(run.Get(limit)), json => json.AuditEntryArray, all =>
+            .Does((run, cancellationToken) => run.ShowAsync(AccessApi.ListAudit.With("limit", $"{run.Get(limit)}"), all =>
             {
                 var table = new TextTable("TIME", "USER", "NODE", "REQUEST");
                 foreach (var entry in all) table.Row(Phrases.Instant(entry.At), entry.Who, Phrases.OrNothing(entry.Node), $"{entry.What}: {entry.Outcome ?? "outcome unknown"} (from {entry.From})");

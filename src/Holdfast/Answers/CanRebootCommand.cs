@@ -1,6 +1,6 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Answers;
@@ -14,8 +14,8 @@ internal static class CanRebootCommand
         return new Verb("can-i-reboot", "Check whether a node can be rebooted without an outage. Shows which roles would move or lose redundancy. Exits with 4 if it cannot.", "holdfast can-i-reboot b") { node }
             .Does(async (run, cancellationToken) =>
             {
-                var answer = await run.Agent.CanRebootAsync(run.Get(node), cancellationToken);
-                run.Report.Result(answer, NodeApiJson.Printed.RebootAnswer, told => Write(told, run.Report));
+                var answer = await run.Agent.CallAsync(NodesApi.CanReboot.At(run.Get(node)), cancellationToken);
+                run.Report.Result(answer, told => Write(told, run.Report));
                 return (int)(answer.Yes ? ExitCode.Ok : ExitCode.Conflict);
             });
     }

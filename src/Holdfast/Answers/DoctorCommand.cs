@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Answers;
@@ -16,10 +16,10 @@ internal static class DoctorCommand
         return new Verb("doctor", "Run health checks on every node. Covers connectivity, ports, MTU, clocks, versions, disks, the cluster store, timing, certificates and names. Exits with 4 if it finds a problem.", "holdfast doctor", "holdfast doctor --all", "holdfast doctor --repair") { all, repair }
             .Does(async (run, cancellationToken) =>
             {
-                var report = await run.Agent.DoctorAsync(cancellationToken);
-                run.Report.Result(report, NodeApiJson.Printed.DoctorReport, told => Write(told, run.Get(all), run.Report));
+                var report = await run.Agent.CallAsync(ClusterApi.Doctor, cancellationToken);
+                run.Report.Result(report, told => Write(told, run.Get(all), run.Report));
                 foreach (var resource in run.Get(repair) ? report.Findings.Select(finding => finding.Repair?.Split('/')).OfType<string[]>() : [])
-                    run.Report.Line((await run.Agent.ResourceActAsync(resource[0], resource[1], "use-network-name", cancellationToken)).Message);
+                    run.Report.Line((await run.Agent.CallAsync(RoleApi.UseNetworkName.At(resource[0], resource[1]), cancellationToken)).Message);
                 return (int)(report.Works ? ExitCode.Ok : ExitCode.Conflict);
             });
     }

@@ -1,6 +1,6 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Answers;
@@ -16,8 +16,8 @@ internal static class RehearseCommand
         return new Verb("rehearse", "Test a role on a standby node without failing over. Starts it in isolation, runs its probes, stops it and discards its writes. Exits with 4 if a resource fails.", "holdfast rehearse web", "holdfast rehearse orders --on b --freeze 5s") { role, on, freeze }
             .Does(async (run, cancellationToken) =>
             {
-                var answer = await run.Agent.RehearseAsync(run.Get(role), run.Get(on), run.Get(freeze), cancellationToken);
-                run.Report.Result(answer, NodeApiJson.Printed.RehearsalAnswer, told => Write(told, run.Report));
+                var answer = await run.Agent.CallAsync(RoleApi.Rehearse.At(run.Get(role)).With("on", run.Get(on)).With("freeze", run.Get(freeze)), cancellationToken);
+                run.Report.Result(answer, told => Write(told, run.Report));
                 return (int)(answer.Passed ? ExitCode.Ok : ExitCode.Conflict);
             });
     }

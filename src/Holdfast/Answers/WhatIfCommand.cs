@@ -1,6 +1,6 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Answers;
@@ -13,8 +13,8 @@ internal static class WhatIfCommand
         var down = Arguments.List("--down", "The nodes that fail at the same time.", "NODES");
         return new Verb("what-if", "Predict the effect of node failures. Without --down, covers each node and, in small clusters, each pair of nodes.", "holdfast what-if --down b,c", "holdfast what-if") { down }
             .Does((run, cancellationToken) => run.Get(down) is { Length: > 0 } nodes
-                ? run.ShowAsync(NodeApi.WhatIf(nodes), json => json.WhatIfAnswer, answer => Write(answer, run.Report), cancellationToken)
-                : run.ShowAsync(NodeApi.Failures, json => json.FailureOutlookArray, map => WriteMap(map, run.Report), cancellationToken));
+                ? run.ShowAsync(ClusterApi.WhatIf.With("down", string.Join(',', nodes)), answer => Write(answer, run.Report), cancellationToken)
+                : run.ShowAsync(ClusterApi.ListFailures, map => WriteMap(map, run.Report), cancellationToken));
     }
 
     private static void Write(WhatIfAnswer answer, Report report)
@@ -24,7 +24,7 @@ internal static class WhatIfCommand
         OutlookText.Table(answer.Roles).Write(report.Out, report.Palette, report.Width);
     }
 
-    private static void WriteMap(FailureOutlook[] map, Report report)
+    private static void WriteMap(IReadOnlyList<FailureOutlook> map, Report report)
     {
         var table = new TextTable("LOST", "STORE", "MOVES", "OFFLINE");
         foreach (var failure in map)
@@ -33,6 +33,6 @@ internal static class WhatIfCommand
             table.Row(string.Join(", ", failure.Down), failure.Store, Phrases.OrNothing(failure.Moves.Count > 3 ? $"{failure.Moves.Count} roles" : string.Join(", ", failure.Moves)), Phrases.OrNothing(string.Join(", ", offline)));
         }
         table.Write(report.Out, report.Palette, report.Width);
-        if (map.Length > FailureOutlook.MostNodesForPairs) report.Line("Pairs of nodes are not listed for a cluster of this size. To check one: holdfast what-if --down a,b");
+        if (map.Count > FailureOutlook.MostNodesForPairs) report.Line("Pairs of nodes are not listed for a cluster of this size. To check one: holdfast what-if --down a,b");
     }
 }

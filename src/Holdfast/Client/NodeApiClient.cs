@@ -1,11 +1,12 @@
 using System.Net;
-using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Tracing;
 
@@ -36,54 +37,41 @@ internal sealed class NodeApiClient : IDisposable
         }, "ask agent"));
     }
 
-    public Task<T> GetAsync<T>(string path, JsonTypeInfo<T> answer, CancellationToken cancellationToken) =>
-        AskAsync(new HttpRequestMessage(HttpMethod.Get, Address(path)), answer, cancellationToken);
+    public Task<T> CallAsync<T>(Contract<T> call, CancellationToken cancellationToken) =>
+        AskAsync(call.ToRequest(), CliJson.ForReading<T>(), cancellationToken);
+
+    public Task<T> CallAsync<TBody, T>(Contract<TBody, T> call, TBody body, CancellationToken cancellationToken) =>
+        AskAsync(call.ToRequest(body), CliJson.ForReading<T>(), cancellationToken);
 
     /// <summary>A JSON document as it came; only that it is one is checked.</summary>
-    public Task<string> GetTextAsync(string path, CancellationToken cancellationToken) =>
-        AskAsync(new HttpRequestMessage(HttpMethod.Get, Address(path)), ReadJsonTextAsync, cancellationToken);
+    public Task<string> GetTextAsync(Contract call, CancellationToken cancellationToken) =>
+        AskAsync(call.ToRequest(), ReadJsonTextAsync, cancellationToken);
+
+    /// <summary>A JSON object with all its fields, including those that this version does not know.</summary>
+    public Task<JsonObject> GetObjectAsync(Contract call, CancellationToken cancellationToken) =>
+        AskAsync(call.ToRequest(), CliJson.Default.JsonObject, cancellationToken);
+
+    /// <summary>Sends an object from <see cref="GetObjectAsync"/> back, so that unknown fields are preserved.</summary>
+    public Task<T> SendObjectAsync<TBody, T>(Contract<TBody, T> call, JsonObject body, CancellationToken cancellationToken)
+    {
+        var request = call.ToRequest();
+        request.Content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
+        return AskAsync(request, CliJson.ForReading<T>(), cancellationToken);
+    }
 
     /// <summary>A file as it came.</summary>
-    public Task<byte[]> GetBytesAsync(string path, CancellationToken cancellationToken) =>
-        AskAsync(new HttpRequestMessage(HttpMethod.Get, Address(path)), (content, stop) => content.ReadAsByteArrayAsync(stop), cancellationToken);
-
-    public Task<T> PostAsync<T>(string path, JsonTypeInfo<T> answer, CancellationToken cancellationToken) =>
-        AskAsync(new HttpRequestMessage(HttpMethod.Post, Address(path)), answer, cancellationToken);
-
-    public Task<T> PostAsync<TBody, T>(string path, TBody body, JsonTypeInfo<TBody> bodyType, JsonTypeInfo<T> answer, CancellationToken cancellationToken) =>
-        AskAsync(new HttpRequestMessage(HttpMethod.Post, Address(path)) { Content = Json(body, bodyType) }, answer, cancellationToken);
-
-    public Task<T> PutAsync<TBody, T>(string path, TBody body, JsonTypeInfo<TBody> bodyType, JsonTypeInfo<T> answer, CancellationToken cancellationToken) =>
-        AskAsync(new HttpRequestMessage(HttpMethod.Put, Address(path)) { Content = Json(body, bodyType) }, answer, cancellationToken);
-
-    public Task<T> PostYamlAsync<T>(string path, string yaml, JsonTypeInfo<T> answer, CancellationToken cancellationToken) =>
-        AskAsync(new HttpRequestMessage(HttpMethod.Post, Address(path)) { Content = new StringContent(yaml, Encoding.UTF8, "application/yaml") }, answer, cancellationToken);
-
-    public Task<T> DeleteAsync<T>(string path, JsonTypeInfo<T> answer, CancellationToken cancellationToken) =>
-        AskAsync(new HttpRequestMessage(HttpMethod.Delete, Address(path)), answer, cancellationToken);
+    public Task<byte[]> DownloadAsync(Contract<Stream> call, CancellationToken cancellationToken) =>
+        AskAsync(call.ToRequest(), (content, stop) => content.ReadAsByteArrayAsync(stop), cancellationToken);
 
     /// <summary>Lines of an NDJSON stream as they arrive; ends when the agent ends it.</summary>
-    public IAsyncEnumerable<T> StreamAsync<T>(string path, JsonTypeInfo<T> line, CancellationToken cancellationToken) =>
-        StreamAsync(new HttpRequestMessage(HttpMethod.Get, Address(path)), line, cancellationToken);
+    public IAsyncEnumerable<T> FollowAsync<T>(Contract<IAsyncEnumerable<T>> call, CancellationToken cancellationToken) =>
+        StreamAsync(call.ToRequest(), CliJson.ForReading<T>(), cancellationToken);
 
-    /// <inheritdoc cref="StreamAsync{T}(string, JsonTypeInfo{T}, CancellationToken)"/>
-    public IAsyncEnumerable<T> PostForStreamAsync<TBody, T>(string path, TBody body, JsonTypeInfo<TBody> bodyType, JsonTypeInfo<T> line, CancellationToken cancellationToken) =>
-        StreamAsync(new HttpRequestMessage(HttpMethod.Post, Address(path)) { Content = Json(body, bodyType) }, line, cancellationToken);
-
-    /// <inheritdoc cref="StreamAsync{T}(string, JsonTypeInfo{T}, CancellationToken)"/>
-    public IAsyncEnumerable<T> PostForStreamAsync<T>(string path, JsonTypeInfo<T> line, CancellationToken cancellationToken) =>
-        StreamAsync(new HttpRequestMessage(HttpMethod.Post, Address(path)), line, cancellationToken);
+    /// <inheritdoc cref="FollowAsync{T}"/>
+    public IAsyncEnumerable<T> FollowAsync<TBody, T>(Contract<TBody, IAsyncEnumerable<T>> call, TBody body, CancellationToken cancellationToken) =>
+        StreamAsync(call.ToRequest(body), CliJson.ForReading<T>(), cancellationToken);
 
     public void Dispose() => _http.Dispose();
-
-    private static Uri Address(string path) => new("http://agent" + path);
-
-    private static ByteArrayContent Json<T>(T body, JsonTypeInfo<T> type)
-    {
-        var content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(body, type));
-        content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
-        return content;
-    }
 
     private static async Task<string> ReadJsonTextAsync(HttpContent content, CancellationToken cancellationToken)
     {
@@ -181,7 +169,7 @@ internal sealed class NodeApiClient : IDisposable
     // Nothing was done: whoever runs a script must not take it for done.
     private static HoldfastException Waiting(string body)
     {
-        var asked = JsonSerializer.Deserialize(body, NodeApiJson.Default.ApprovalAsked);
+        var asked = JsonSerializer.Deserialize(body, RestJson.Default.ApprovalAsked);
         return new HoldfastException(ErrorKind.Conflict, "approval.waiting", asked?.Message ?? "The request is waiting for approval.", $"Another administrator can approve it: holdfast approval approve {asked?.Approval.Id}");
     }
 
@@ -192,7 +180,7 @@ internal sealed class NodeApiClient : IDisposable
     {
         try
         {
-            var problem = JsonSerializer.Deserialize(body, NodeApiJson.Default.ApiProblem);
+            var problem = JsonSerializer.Deserialize(body, ApiJson.Default.ApiProblem);
             return problem is { Code: not null, Detail: not null } ? problem : null;
         }
         catch (JsonException)

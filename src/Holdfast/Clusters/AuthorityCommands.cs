@@ -1,4 +1,3 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Nodes;
@@ -11,10 +10,10 @@ internal static class AuthorityCommands
     public static VerbGroup Create() => new("authority", "Show or replace the cluster's certificate authority.", "holdfast cluster authority show", "holdfast cluster authority replace")
     {
         new Verb("show", "Show the certificate authority, its expiry date and the progress of a replacement.", "holdfast cluster authority show")
-            .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Authority, json => json.AuthorityStatus, status => Write(status, run.Report), cancellationToken)),
+            .Does((run, cancellationToken) => run.ShowAsync(UpgradeApi.GetAuthority, status => Write(status, run.Report), cancellationToken)),
         new Verb("replace", "Replace the certificate authority without downtime, before it expires or if its key may be compromised (run 'holdfast node revoke' for the compromised node first). etcd members restart one at a time and no role moves. If interrupted, run it again to resume.",
             "holdfast cluster authority replace")
-            .Does((run, cancellationToken) => ProgressView.FollowAsync(run.Report, "Replacing the certificate authority…", run.Agent.ReplaceAuthorityAsync(cancellationToken), cancellationToken)),
+            .Does((run, cancellationToken) => ProgressView.FollowAsync(run.Report, "Replacing the certificate authority…", run.Agent.FollowAsync(UpgradeApi.ReplaceAuthority, cancellationToken), cancellationToken)),
     };
 
     private static void Write(AuthorityStatus status, Report report)

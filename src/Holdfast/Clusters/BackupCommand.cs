@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Clusters;
 
@@ -21,7 +21,7 @@ internal static class BackupCommand
                 var path = run.Get(file);
                 if (Directory.Exists(path)) throw new HoldfastException(ErrorKind.Invalid, "file.is-folder", $"'{path}' is a directory.", "Give the path of a file.");
                 if (File.Exists(path) && !run.Get(force)) throw new HoldfastException(ErrorKind.Conflict, "file.exists", $"The file '{path}' already exists.", "Choose another name, or overwrite it with --force.");
-                var backup = await run.Agent.BackupAsync(cancellationToken);
+                var backup = await run.Agent.DownloadAsync(ClusterApi.Backup, cancellationToken);
                 Write(path, backup);
                 run.Report.Done(new($"Saved the cluster configuration to {path}. Its secrets are encrypted: keep a copy of a node's trust/cluster.key in a separate place."));
             });

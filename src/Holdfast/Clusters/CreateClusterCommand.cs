@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Holdfast.Agent.Doors;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Leases;
@@ -44,7 +43,7 @@ internal static class CreateClusterCommand
                 run.Get(store) == "-" ? (await run.Surroundings.In.ReadLineAsync(cancellationToken))?.Trim() ?? "" : run.Get(store),
                 !run.Get(none),
                 run.Get(management));
-            await ProgressView.FollowAsync(run.Report, $"Creating cluster {request.Name}…", run.Agent.CreateClusterAsync(request, cancellationToken), cancellationToken);
+            await ProgressView.FollowAsync(run.Report, $"Creating cluster {request.Name}…", run.Agent.FollowAsync(AgentApi.CreateCluster, request, cancellationToken), cancellationToken);
             run.Report.Line();
             if (request.Management) run.Report.Line($"The console is at {(request.SingleNode ? $"http://{DoorAddress.Local}" : DoorAddress.Of(request.ManagementAddress?.Split('/')[0] ?? request.Address))}; 'holdfast console password' creates a one-time password.");
             if (request.SingleNode) return;

@@ -1,4 +1,3 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Nodes;
@@ -20,7 +19,7 @@ internal static class MoveStoreCommand
                 var database = run.Get(store) == "-" ? (await run.Surroundings.In.ReadLineAsync(cancellationToken))?.Trim() ?? "" : run.Get(store);
                 var request = new MoveStoreRequest(run.Get(address) ?? throw Arguments.AddressMissing(), database);
                 Confirmation.Ask(run, yes, "All roles will restart. Move the cluster store now?");
-                await ProgressView.FollowAsync(run.Report, "Moving the store…", run.Agent.MoveStoreAsync(request, cancellationToken), cancellationToken);
+                await ProgressView.FollowAsync(run.Report, "Moving the store…", run.Agent.FollowAsync(AgentApi.MoveStore, request, cancellationToken), cancellationToken);
             });
     }
 }

@@ -1,6 +1,6 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Clusters;
 
@@ -15,7 +15,7 @@ internal static class RecoverCommand
             .Does(async (run, cancellationToken) =>
             {
                 Confirmation.Ask(run, yes, "All other voters will be evicted. They must stay powered off until their state directories are cleared, or they could form a second cluster (split brain). Are they powered off?");
-                await ProgressView.FollowAsync(run.Report, "Recovering…", run.Agent.RecoverAsync(cancellationToken), cancellationToken);
+                await ProgressView.FollowAsync(run.Report, "Recovering…", run.Agent.FollowAsync(AgentApi.Recover, cancellationToken), cancellationToken);
             });
     }
 }

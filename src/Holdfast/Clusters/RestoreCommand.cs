@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
@@ -29,12 +28,12 @@ internal static class RestoreCommand
             var request = new RestoreRequest(Read(run.Get(file)), DryRun: true, KeyOf(run.Get(key)), run.Get(without));
             if (!run.Get(dryRun))
             {
-                var planned = await run.Agent.RestoreAsync(request, cancellationToken);
+                var planned = await run.Agent.CallAsync(ClusterApi.Restore, request, cancellationToken);
                 Confirmation.Ask(run, yes, $"Restore the configuration of cluster {planned.Cluster} from {Phrases.Instant(planned.TakenAt)}? {Count(planned.Changes.Count)} will change.");
             }
 
-            var restored = await run.Agent.RestoreAsync(request with { DryRun = run.Get(dryRun) }, cancellationToken);
-            run.Report.Result(restored, NodeApiJson.Printed.RestoreResponse, r => Draw(r, run.Get(dryRun), run.Report));
+            var restored = await run.Agent.CallAsync(ClusterApi.Restore, request with { DryRun = run.Get(dryRun) }, cancellationToken);
+            run.Report.Result(restored, r => Draw(r, run.Get(dryRun), run.Report));
         });
     }
 

@@ -1,5 +1,5 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Clusters;
 
@@ -7,5 +7,5 @@ namespace Holdfast.Cli.Clusters;
 internal static class StatusCommand
 {
     public static Verb Create() => new Verb("status", "Show nodes, roles and warnings.", "holdfast cluster status", "holdfast cluster status --json")
-        .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Cluster, json => json.ClusterStatus, status => StatusText.Write(status, run.Report), cancellationToken));
+        .Does((run, cancellationToken) => run.ShowAsync(ClusterApi.Get, status => StatusText.Write(status, run.Report), cancellationToken));
 }

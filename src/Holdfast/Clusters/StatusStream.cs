@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
 using Holdfast.Contracts.Nodes;
@@ -23,7 +22,7 @@ internal static class StatusStream
         var lastHeard = time.GetTimestamp();
         while (true)
         {
-            await using var lines = run.Agent.WatchAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
+            await using var lines = run.Agent.FollowAsync(ClusterApi.Watch, cancellationToken).GetAsyncEnumerator(cancellationToken);
             while (true)
             {
                 try

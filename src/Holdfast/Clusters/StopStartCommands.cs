@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Roles;
 using Holdfast.Cluster.Planning;
@@ -30,7 +29,7 @@ internal static class StopStartCommands
             async (run, cancellationToken) =>
             {
                 Confirmation.Ask(run, yes, "Stop all roles and jobs until 'holdfast cluster start'?");
-                var done = await run.Agent.SetClusterStoppedAsync(true, cancellationToken);
+                var done = await run.Agent.CallAsync(ClusterApi.Stop, cancellationToken);
                 await WaitAsync(run, done, run.Get(timeout), IsStopped, cancellationToken);
                 run.Report.Done(new Done("The cluster is stopped. To start it again: holdfast cluster start"));
             }
@@ -47,7 +46,7 @@ internal static class StopStartCommands
         }.Does(
             async (run, cancellationToken) =>
             {
-                var done = await run.Agent.SetClusterStoppedAsync(false, cancellationToken);
+                var done = await run.Agent.CallAsync(ClusterApi.Start, cancellationToken);
                 if (run.Get(wait))
                 {
                     await WaitAsync(run, done, run.Get(timeout), IsStarted, cancellationToken);

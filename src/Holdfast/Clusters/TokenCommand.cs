@@ -1,4 +1,3 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Nodes;
@@ -17,8 +16,8 @@ internal static class TokenCommand
                 var seconds = run.Get(lifetime).TotalSeconds;
                 if (seconds is < 60 or > 604_800) throw new UsageException("lifetime", $"A token lifetime of {Durations.Format(run.Get(lifetime))} is out of range.", "Choose from 1m to 7d.");
 
-                var token = await run.Agent.TokenAsync(new TokenRequest((int)seconds), cancellationToken);
-                run.Report.Result(token, NodeApiJson.Printed.TokenResponse, made =>
+                var token = await run.Agent.CallAsync(ClusterApi.CreateJoinToken, new TokenRequest((int)seconds), cancellationToken);
+                run.Report.Result(token, made =>
                 {
                     run.Report.Line(made.Token);
                     run.Report.Line();

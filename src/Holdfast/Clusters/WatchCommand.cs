@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Nodes;
@@ -15,7 +14,7 @@ internal static class WatchCommand
             var states = StatusStream.FollowAsync(run, cancellationToken);
             if (run.Json)
             {
-                await foreach (var status in states) run.Report.JsonLine(status, NodeApiJson.Printed.ClusterStatus);
+                await foreach (var status in states) run.Report.JsonLine(status);
             }
             else if (run.Report.Live) await DrawAsync(run, states);
             else await TellAsync(run, states);

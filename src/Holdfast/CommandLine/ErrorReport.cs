@@ -16,7 +16,7 @@ internal static class ErrorReport
         var hint = known is null ? "This is a bug; please report it with the command that you ran." : known.Hint;
         if (json)
         {
-            error.WriteLine(JsonSerializer.Serialize(new ApiProblem($"urn:holdfast:error:{code}", TitleOf(known), StatusOf(exception), string.Join('\n', lines), code, hint), NodeApiJson.Printed.ApiProblem));
+            error.WriteLine(JsonSerializer.Serialize(new ApiProblem($"urn:holdfast:error:{code}", TitleOf(known), StatusOf(exception), string.Join('\n', lines), code, hint), CliJson.ForPrinting<ApiProblem>()));
             return;
         }
         // One error is one line; only a list of several mistakes (a declaration's) keeps a line for each.

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
-using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Tracing;
+using Holdfast.Contracts;
 
 namespace Holdfast.Cli.CommandLine;
 
@@ -50,22 +50,19 @@ internal sealed class Invocation(ParseResult parsed, Surroundings surroundings) 
     /// Asks for a document and shows it. With <c>--json</c> it is printed as the agent wrote it: the node API's form is the stable one,
     /// and to take it apart and build it again would double the time that such a command takes.
     /// </summary>
-    /// <param name="path">The document.</param>
-    /// <param name="type">Chooses its type; called only when it is taken apart, since building a type's description alone takes 20 ms.</param>
     /// <param name="draw">Shows it to a person.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    public Task ShowAsync<T>(string path, Func<NodeApiJson, JsonTypeInfo<T>> type, Action<T> draw, CancellationToken cancellationToken) =>
-        ShowAsync(path, () => type(NodeApiJson.Default), value =>
+    public Task ShowAsync<T>(Contract<T> call, Action<T> draw, CancellationToken cancellationToken) =>
+        ShowAsync(call, value =>
         {
             draw(value);
             return Task.CompletedTask;
         }, cancellationToken);
 
-    /// <summary>The same of any type, drawn with what else has to be asked for.</summary>
-    public async Task ShowAsync<T>(string path, Func<JsonTypeInfo<T>> type, Func<T, Task> drawAsync, CancellationToken cancellationToken)
+    /// <summary>The same, drawn with what else has to be asked for.</summary>
+    public async Task ShowAsync<T>(Contract<T> call, Func<T, Task> drawAsync, CancellationToken cancellationToken)
     {
-        if (Json) Report.JsonText(await Agent.GetTextAsync(path, cancellationToken));
-        else await drawAsync(await Agent.GetAsync(path, type(), cancellationToken));
+        if (Json) Report.JsonText(await Agent.GetTextAsync(call, cancellationToken));
+        else await drawAsync(await Agent.CallAsync(call, cancellationToken));
     }
 
     public void Dispose()

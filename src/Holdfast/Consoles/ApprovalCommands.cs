@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Approvals;
 
 namespace Holdfast.Cli.Consoles;
@@ -18,9 +18,9 @@ internal static class ApprovalCommands
     };
 
     private static Verb List() => new Verb("list", "List pending and past approval requests.", "holdfast approval list")
-        .Does((run, cancellationToken) => run.ShowAsync(ManagementApi.Approvals, json => json.ApprovalInfoArray, all =>
+        .Does((run, cancellationToken) => run.ShowAsync(ApprovalApi.List, all =>
         {
-            if (all.Length == 0)
+            if (all.Count == 0)
             {
                 run.Report.Line("No approval requests.");
                 return;
@@ -35,7 +35,7 @@ internal static class ApprovalCommands
     {
         var id = Id();
         return new Verb("show", "Show an approval request in full.", "holdfast approval show 3f2a91c05d7e") { id }
-            .Does((run, cancellationToken) => run.ShowAsync(ManagementApi.Approval(run.Get(id)), json => json.ApprovalDetail, detail => Write(detail, run.Report), cancellationToken));
+            .Does((run, cancellationToken) => run.ShowAsync(ApprovalApi.Get.At(run.Get(id)), detail => Write(detail, run.Report), cancellationToken));
     }
 
     private static Verb Approve()
@@ -44,12 +44,12 @@ internal static class ApprovalCommands
         return new Verb("approve", "Approve a request and run it immediately. You cannot approve your own requests.", "holdfast approval approve 3f2a91c05d7e") { id, yes }
             .Does(async (run, cancellationToken) =>
             {
-                var detail = await run.Agent.GetAsync(ManagementApi.Approval(run.Get(id)), NodeApiJson.Default.ApprovalDetail, cancellationToken);
+                var detail = await run.Agent.CallAsync(ApprovalApi.Get.At(run.Get(id)), cancellationToken);
                 if (!run.Json) Write(detail, run.Report);
                 Confirmation.Ask(run, yes, "Approve this request?");
                 // What was seen is what is approved.
-                var done = await run.Agent.PostAsync(ManagementApi.Approval(run.Get(id)) + "/approve", new ApprovalAnswer(detail.Approval.Digest), NodeApiJson.Default.ApprovalAnswer, NodeApiJson.Default.ApprovalDone, cancellationToken);
-                run.Report.Result(done, NodeApiJson.Printed.ApprovalDone, result => run.Report.Line(result.Message));
+                var done = await run.Agent.CallAsync(ApprovalApi.Approve.At(run.Get(id)), new ApprovalAnswer(detail.Approval.Digest), cancellationToken);
+                run.Report.Result(done, result => run.Report.Line(result.Message));
                 return (int)(done.Approval.State == Holdfast.Contracts.Approvals.ApprovalState.Done ? ExitCode.Ok : ExitCode.Conflict);
             });
     }
@@ -60,8 +60,8 @@ internal static class ApprovalCommands
         return new Verb("refuse", "Reject a request, or withdraw your own.", "holdfast approval refuse 3f2a91c05d7e --reason \"not today\"") { id, reason }
             .Does(async (run, cancellationToken) =>
             {
-                var done = await run.Agent.PostAsync(ManagementApi.Approval(run.Get(id)) + "/refuse", new ApprovalRefusal(run.Get(reason)), NodeApiJson.Default.ApprovalRefusal, NodeApiJson.Default.ApprovalDone, cancellationToken);
-                run.Report.Result(done, NodeApiJson.Printed.ApprovalDone, result => run.Report.Line(result.Message));
+                var done = await run.Agent.CallAsync(ApprovalApi.Reject.At(run.Get(id)), new ApprovalRefusal(run.Get(reason)), cancellationToken);
+                run.Report.Result(done, result => run.Report.Line(result.Message));
             });
     }
 

@@ -1,6 +1,7 @@
 using Holdfast.Cli.Client;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Users;
 
 namespace Holdfast.Cli.Consoles;
@@ -15,14 +16,14 @@ internal sealed class ConsoleAccount(NodeApiClient agent, TimeProvider time)
     /// <exception cref="HoldfastException">What the service says.</exception>
     public async Task<string> OneTimePasswordAsync(string name, AccessLevel? level, CancellationToken cancellationToken)
     {
-        var people = await PatientlyAsync(() => agent.GetAsync(ManagementApi.People, NodeApiJson.Default.PersonInfoArray, cancellationToken), cancellationToken);
-        var put = new PersonPut(level ?? (people.Length == 0 ? AccessLevel.Admin : null), OneTimePassword: true);
-        return (await PatientlyAsync(() => agent.PutAsync(ManagementApi.Person(name), put, NodeApiJson.Default.PersonPut, NodeApiJson.Default.PersonDone, cancellationToken), cancellationToken)).OneTimePassword!;
+        var people = await PatientlyAsync(() => agent.CallAsync(UserApi.List, cancellationToken), cancellationToken);
+        var put = new PersonPut(level ?? (people.Count == 0 ? AccessLevel.Admin : null), OneTimePassword: true);
+        return (await PatientlyAsync(() => agent.CallAsync(UserApi.Put.At(name), put, cancellationToken), cancellationToken)).OneTimePassword!;
     }
 
     /// <summary>Whether nobody can sign in yet.</summary>
     public async Task<bool> IsEmptyAsync(CancellationToken cancellationToken) =>
-        (await PatientlyAsync(() => agent.GetAsync(ManagementApi.People, NodeApiJson.Default.PersonInfoArray, cancellationToken), cancellationToken)).Length == 0;
+        (await PatientlyAsync(() => agent.CallAsync(UserApi.List, cancellationToken), cancellationToken)).Count == 0;
 
     private async Task<T> PatientlyAsync<T>(Func<Task<T>> ask, CancellationToken cancellationToken)
     {

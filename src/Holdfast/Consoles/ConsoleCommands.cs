@@ -6,6 +6,7 @@ using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Users;
 
@@ -23,14 +24,14 @@ internal static class ConsoleCommands
     private static Verb Address() => new Verb("address", "Show the console's URLs: the management service's virtual address, if any, and every node that is up.", "holdfast console address")
         .Does(async (run, cancellationToken) =>
         {
-            run.Report.Result(await PlacesAsync(run.Agent, cancellationToken), NodeApiJson.Printed.StringArray, places =>
+            run.Report.Result(await PlacesAsync(run.Agent, cancellationToken), CliJson.Printed.StringArray, places =>
             {
                 foreach (var place in places) run.Report.Line(place);
             });
         });
 
     private static async Task<string[]> PlacesAsync(NodeApiClient agent, CancellationToken cancellationToken) => PlacesOf(
-        await agent.GetAsync(NodeApi.Cluster, NodeApiJson.Default.ClusterStatus, cancellationToken), await agent.GetAsync(NodeApi.Role(ManagementRole.Name.Value), NodeApiJson.Default.RoleDetail, cancellationToken));
+        await agent.CallAsync(ClusterApi.Get, cancellationToken), await agent.CallAsync(RoleApi.Get.At(ManagementRole.Name.Value), cancellationToken));
 
     private static string[] PlacesOf(ClusterStatus status, RoleDetail management)
     {
@@ -54,7 +55,7 @@ internal static class ConsoleCommands
             {
                 AccessLevel? wanted = run.Get(level) is { } text ? Enum.Parse<AccessLevel>(text, ignoreCase: true) : null;
                 var password = await new ConsoleAccount(run.Agent, run.Surroundings.Time).OneTimePasswordAsync(run.Get(name), wanted, cancellationToken);
-                if (run.Json) run.Report.JsonText(System.Text.Json.JsonSerializer.Serialize(new PersonDone($"Created a one-time password for {run.Get(name)}.", password), NodeApiJson.Default.PersonDone));
+                if (run.Json) run.Report.JsonText(System.Text.Json.JsonSerializer.Serialize(new PersonDone($"Created a one-time password for {run.Get(name)}.", password), ContractJson.Of<PersonDone>()));
                 else run.Report.Line($"Sign in as {run.Get(name)} with the one-time password {password} at {(await PlacesAsync(run.Agent, cancellationToken))[0]}, then choose a new password.");
             });
     }

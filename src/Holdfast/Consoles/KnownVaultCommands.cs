@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Cli.Consoles;
 
@@ -11,9 +12,9 @@ namespace Holdfast.Cli.Consoles;
 internal static class KnownVaultCommands
 {
     public static Verb List() => new Verb("list", "List the vaults registered for policies and the console.", "holdfast vault list")
-        .Does((run, cancellationToken) => run.ShowAsync(ManagementApi.Vaults, json => json.VaultInfoArray, vaults =>
+        .Does((run, cancellationToken) => run.ShowAsync(VaultApi.List, vaults =>
         {
-            if (vaults.Length == 0)
+            if (vaults.Count == 0)
             {
                 run.Report.Line("No vaults are registered. Register one: holdfast vault set office location=/srv/vault passwordFile=/etc/vault.password");
                 return;
@@ -38,8 +39,8 @@ internal static class KnownVaultCommands
             .Does(async (run, cancellationToken) =>
             {
                 var password = run.Get(changes).Contains($"password={KnownVaultEdit.Asked}") ? await PasswordAsync(run, run.Get(name), cancellationToken) : null;
-                var present = (await run.Agent.GetAsync(ManagementApi.Vaults, NodeApiJson.Default.VaultInfoArray, cancellationToken)).FirstOrDefault(vault => vault.Name == run.Get(name));
-                run.Report.Done(await run.Agent.PutAsync(ManagementApi.Vault(run.Get(name)), KnownVaultEdit.Changed(present, run.Get(changes), password), NodeApiJson.Default.VaultPut, NodeApiJson.Default.Done, cancellationToken));
+                var present = (await run.Agent.CallAsync(VaultApi.List, cancellationToken)).FirstOrDefault(vault => vault.Name == run.Get(name));
+                run.Report.Done(await run.Agent.CallAsync(VaultApi.Put.At(run.Get(name)), KnownVaultEdit.Changed(present, run.Get(changes), password), cancellationToken));
             });
     }
 
@@ -50,7 +51,7 @@ internal static class KnownVaultCommands
             .Does(async (run, cancellationToken) =>
             {
                 Confirmation.Ask(run, yes, $"Unregister vault {run.Get(name)}? Its data is kept.");
-                run.Report.Done(await run.Agent.DeleteAsync(ManagementApi.Vault(run.Get(name)), NodeApiJson.Default.Done, cancellationToken));
+                run.Report.Done(await run.Agent.CallAsync(VaultApi.Delete.At(run.Get(name)), cancellationToken));
             });
     }
 

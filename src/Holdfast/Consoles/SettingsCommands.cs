@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
+using System.Text.Json;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Settings;
@@ -18,12 +18,20 @@ internal static class SettingsCommands
     };
 
     private static Verb Show() => new Verb("show", "Show the settings.", "holdfast settings show", "holdfast settings show --json")
-        .Does((run, cancellationToken) => run.ShowAsync(ManagementApi.Settings, json => json.JsonElement, settings =>
+        .Does(async (run, cancellationToken) =>
         {
+            // Untyped, so that the settings of a newer service are shown too.
+            var text = await run.Agent.GetTextAsync(SettingsApi.Get, cancellationToken);
+            if (run.Json)
+            {
+                run.Report.JsonText(text);
+                return;
+            }
+
             var table = new TextTable("NAME", "VALUE");
-            foreach (var (name, value) in SettingsText.Flat(settings).Where(item => item.Name != "revision")) table.Row(name, value.Length == 0 ? SettingsEdit.Nothing : value);
+            foreach (var (name, value) in SettingsText.Flat(JsonElement.Parse(text)).Where(item => item.Name != "revision")) table.Row(name, value.Length == 0 ? SettingsEdit.Nothing : value);
             table.Write(run.Report.Out, run.Report.Palette, run.Report.Width);
-        }, cancellationToken));
+        });
 
     private static Verb Set()
     {
@@ -31,9 +39,9 @@ internal static class SettingsCommands
         return new Verb("set", "Change one or more settings atomically.", "holdfast settings set history.eventsDays=30", "holdfast settings set secondPerson.all=true", "holdfast settings set consoleAddress=https://holdfast.example.org:7400") { changes }
             .Does(async (run, cancellationToken) =>
             {
-                var settings = await run.Agent.GetAsync(ManagementApi.Settings, NodeApiJson.Default.JsonObject, cancellationToken);
+                var settings = await run.Agent.GetObjectAsync(SettingsApi.Get, cancellationToken);
                 var changed = run.Get(changes).Aggregate(settings, SettingsEdit.Set);
-                run.Report.Done(await run.Agent.PutAsync(ManagementApi.Settings, changed, NodeApiJson.Default.JsonObject, NodeApiJson.Default.Done, cancellationToken));
+                run.Report.Done(await run.Agent.SendObjectAsync(SettingsApi.Put, changed, cancellationToken));
             });
     }
 
@@ -44,8 +52,8 @@ internal static class SettingsCommands
             .Does(async (run, cancellationToken) =>
             {
                 var address = run.Get(file) is { } path ? (await File.ReadAllTextAsync(path, cancellationToken)).Trim() : null;
-                var report = await run.Agent.PostAsync(ManagementApi.TestDatabase, new DatabaseAsked(address), NodeApiJson.Default.DatabaseAsked, NodeApiJson.Default.DatabaseReport, cancellationToken);
-                run.Report.Result(report, NodeApiJson.Printed.DatabaseReport, found =>
+                var report = await run.Agent.CallAsync(SettingsApi.TestDatabase, new DatabaseAsked(address), cancellationToken);
+                run.Report.Result(report, found =>
                 {
                     run.Report.Line($"{found.Database}{(found.Version is { } version ? $", {version}, {found.Milliseconds} ms" : "")}");
                     run.Report.Line(found.Hint is { } hint ? $"{found.Sentence} {hint}" : found.Sentence);

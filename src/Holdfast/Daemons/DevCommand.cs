@@ -12,6 +12,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Leases;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Daemons;
@@ -80,7 +81,7 @@ internal static class DevCommand
         {
             // Nobody else could take over: short leases would only end its roles when the machine stands still for a moment.
             var request = new CreateClusterRequest("dev", Arguments.HostName(), "127.0.0.1", TimingProfile.Wan.Name, SingleNode: true, Management: listen != AgentOptions.NotListening);
-            await ProgressView.FollowAsync(report, "Creating a single-node cluster…", api.CreateClusterAsync(request, cancellationToken), cancellationToken);
+            await ProgressView.FollowAsync(report, "Creating a single-node cluster…", api.FollowAsync(AgentApi.CreateCluster, request, cancellationToken), cancellationToken);
         }
         agent = await WhenAsync(run, api, leash, info => info.State == "member", cancellationToken);
 
@@ -103,7 +104,7 @@ internal static class DevCommand
         report.Line();
 
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var events = EventsCommand.FollowAsync(report, api, new EventQuery(0, null, null), either.Token);
+        var events = EventsCommand.FollowAsync(report, api, EventApi.List.With("limit", "0"), either.Token);
         if (await Task.WhenAny(events, leash.Exited) == leash.Exited)
         {
             await either.CancelAsync();
@@ -123,7 +124,7 @@ internal static class DevCommand
             if (leash.Exited.IsCompleted) throw leash.Failure();
             try
             {
-                var info = await api.AgentAsync(cancellationToken);
+                var info = await api.CallAsync(AgentApi.Get, cancellationToken);
                 if (counts(info)) return info;
                 last = $"it reports '{info.State}: {info.Reason}'";
             }
@@ -140,7 +141,7 @@ internal static class DevCommand
     {
         try
         {
-            await api.AgentAsync(cancellationToken);
+            await api.CallAsync(AgentApi.Get, cancellationToken);
             return true;
         }
         catch (HoldfastException nobody) when (nobody.Kind == ErrorKind.Unavailable)

@@ -3,6 +3,10 @@ using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Roles;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
+using Holdfast.Management.Policies;
 
 namespace Holdfast.Cli.Declarations;
 
@@ -20,15 +24,19 @@ internal static class ApplyCommand
             .Does(async (run, cancellationToken) =>
             {
                 var declaration = await DeclarationFile.ReadAsync(run, run.Get(file), cancellationToken);
-                var applied = await run.Agent.ApplyAsync(declaration.Text, dryRun: false, cancellationToken);
+                var applied = await ApplyAsync(run.Agent, declaration.Text, dryRun: false, cancellationToken);
                 var roles = applied.Changes.Where(change => change.Action != "delete").Select(change => change.Role).ToArray();
                 if (run.Get(wait) && roles.Length > 0)
                 {
                     await RoleWait.UntilAsync(run, roles, "Waiting for the roles…", run.Get(timeout), role => role is not null && IsAsWanted(role), before: null, cancellationToken);
                 }
-                run.Report.Result(applied, NodeApiJson.Printed.ApplyResponse, a => ChangesText.WriteDone(a, run.Report));
+                run.Report.Result(applied, a => ChangesText.WriteDone(a, run.Report));
             });
     }
 
-    private static bool IsAsWanted(Holdfast.Contracts.Nodes.RoleSummary role) => role.State == (role.Desired == DesiredState.Online ? "online" : "offline");
+    /// <summary>Applies a declaration. With policies in it, the management service takes all of it, so that it is checked and applied as one.</summary>
+    public static Task<ApplyResponse> ApplyAsync(NodeApiClient agent, string yaml, bool dryRun, CancellationToken cancellationToken) =>
+        agent.CallAsync((PolicyDocuments.HasPolicy(yaml) ? PolicyApi.Apply : ClusterApi.Apply).With("dryRun", dryRun), yaml, cancellationToken);
+
+    private static bool IsAsWanted(RoleSummary role) => role.State == (role.Desired == DesiredState.Online ? "online" : "offline");
 }

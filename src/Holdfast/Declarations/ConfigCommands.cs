@@ -38,7 +38,7 @@ internal static class ConfigCommands
                 var result = DeclarationCheck.Check(await DeclarationFile.ReadAsync(run, name, cancellationToken));
                 if (!result.Valid) throw DeclarationCheck.Refusal(result);
 
-                run.Report.Result(result, NodeApiJson.Printed.CheckResult, r =>
+                run.Report.Result(result, CliJson.Printed.CheckResult, r =>
                 {
                     foreach (var warning in r.Warnings) run.Report.Warn(warning.ToString());
                     run.Report.Line($"{r.File} is valid: {Contents(r)}.");

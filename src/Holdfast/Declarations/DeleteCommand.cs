@@ -1,7 +1,9 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Cli.Declarations;
 
@@ -38,8 +40,8 @@ internal static class DeleteCommand
     {
         string?[] what = [Phrases.Named(policies, "policy", "policies"), Phrases.Named(roles, "role", "roles")];
         Confirmation.Ask(run, yes, $"{(roles.Count > 0 ? "Stop and delete" : "Delete")} {string.Join(" and ", what.OfType<string>())}?");
-        foreach (var policy in policies) run.Report.Done(await run.Agent.DeletePolicyAsync(policy, cancellationToken)); // First: where the management service is away, nothing is deleted.
-        foreach (var role in roles) run.Report.Done(await run.Agent.DeleteRoleAsync(role, cancellationToken));
+        foreach (var policy in policies) run.Report.Done(await run.Agent.CallAsync(PolicyApi.Delete.At(policy), cancellationToken)); // First: where the management service is away, nothing is deleted.
+        foreach (var role in roles) run.Report.Done(await run.Agent.CallAsync(RoleApi.Delete.At(role), cancellationToken));
     }
 
     private static (IReadOnlyList<string> Roles, IReadOnlyList<string> Policies) NamesOf(DeclarationFile file)

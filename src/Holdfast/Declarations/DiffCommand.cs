@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
 
@@ -26,8 +25,8 @@ internal static class DiffCommand
 
                 if (!run.Has(file) || run.Get(snapshots).Length > 0) throw new UsageException("option-missing", "'holdfast diff' needs -f FILE, or two snapshots.", "For example: holdfast diff -f roles.yaml.");
                 var declaration = await DeclarationFile.ReadAsync(run, run.Get(file), cancellationToken);
-                var plan = await run.Agent.ApplyAsync(declaration.Text, dryRun: true, cancellationToken);
-                run.Report.Result(plan, NodeApiJson.Printed.ApplyResponse, p => ChangesText.WritePlanned(p, run.Report));
+                var plan = await ApplyCommand.ApplyAsync(run.Agent, declaration.Text, dryRun: true, cancellationToken);
+                run.Report.Result(plan, p => ChangesText.WritePlanned(p, run.Report));
             });
     }
 }

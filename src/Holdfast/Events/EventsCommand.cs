@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Events;
@@ -22,26 +23,26 @@ internal static class EventsCommand
         return new Verb("events", "Show events from all nodes, oldest first.", "holdfast events --limit 20", "holdfast events --follow --role web") { follow, limit, role, node }
             .Does((run, cancellationToken) =>
             {
-                var query = new EventQuery(run.Get(limit), run.Get(role), run.Get(node));
+                var query = EventApi.List.With("limit", $"{run.Get(limit)}").With("role", run.Get(role)).With("node", run.Get(node));
                 return run.Get(follow) ? FollowAsync(run.Report, run.Agent, query, cancellationToken)
-                    : run.ShowAsync(NodeApi.Events(query), json => json.ClusterEventArray, all =>
+                    : run.ShowAsync(query, all =>
                     {
-                        if (all.Length == 0) run.Report.Line("No events.");
+                        if (all.Count == 0) run.Report.Line("No events.");
                         foreach (var seen in all) Write(seen, run.Report);
                     }, cancellationToken);
             });
     }
 
-    public static async Task FollowAsync(Report report, NodeApiClient api, EventQuery query, CancellationToken cancellationToken)
+    public static async Task FollowAsync(Report report, NodeApiClient api, Contract<IReadOnlyList<ClusterEvent>> query, CancellationToken cancellationToken)
     {
-        await foreach (var seen in api.FollowEventsAsync(query, cancellationToken)) Write(seen, report);
+        await foreach (var seen in api.FollowAsync(EventApi.Following(query), cancellationToken)) Write(seen, report);
     }
 
     private static void Write(ClusterEvent seen, Report report)
     {
         if (report.Json)
         {
-            report.JsonLine(seen, NodeApiJson.Printed.ClusterEvent);
+            report.JsonLine(seen);
             return;
         }
         var about = (seen.Role, seen.Resource) switch

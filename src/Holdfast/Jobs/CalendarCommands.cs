@@ -1,6 +1,7 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Jobs;
 
@@ -14,12 +15,12 @@ internal static class CalendarCommands
     };
 
     private static Verb List() => new Verb("list", "List the calendars and the jobs that use them.", "holdfast calendar list")
-        .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Calendars, json => json.CalendarInfoArray, all => JobText.WriteCalendars(all, run.Report), cancellationToken));
+        .Does((run, cancellationToken) => run.ShowAsync(JobApi.ListCalendars, all => JobText.WriteCalendars(all, run.Report), cancellationToken));
 
     private static Verb Delete()
     {
         var calendar = new Argument<string>("CALENDAR") { Description = "The calendar." };
         return new Verb("delete", "Delete a calendar that no job uses.", "holdfast calendar delete holidays-2026") { calendar }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.DeleteCalendarAsync(run.Get(calendar), cancellationToken)));
+            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(JobApi.DeleteCalendar.At(run.Get(calendar)), cancellationToken)));
     }
 }

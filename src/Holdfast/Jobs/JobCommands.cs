@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Jobs;
@@ -15,8 +15,8 @@ internal static class JobCommands
         Show(),
         RunJobCommand.Create(),
         Pause(),
-        Act("resume", "Resume a paused job.", "holdfast job resume nightly"),
-        Act("cancel", "Cancel a job's current run and any queued manual runs.", "holdfast job cancel nightly"),
+        Act("resume", () => JobApi.Resume, "Resume a paused job.", "holdfast job resume nightly"),
+        Act("cancel", () => JobApi.Cancel, "Cancel a job's current run and any queued manual runs.", "holdfast job cancel nightly"),
         History(),
         Calendar(),
     };
@@ -24,13 +24,13 @@ internal static class JobCommands
     public static Argument<string> Job() => new("JOB") { Description = "The job." };
 
     private static Verb List() => new Verb("list", "List the jobs.", "holdfast job list", "holdfast job list --json")
-        .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Jobs, json => json.JobInfoArray, all => JobText.WriteList(all, run.Report), cancellationToken));
+        .Does((run, cancellationToken) => run.ShowAsync(JobApi.List, all => JobText.WriteList(all, run.Report), cancellationToken));
 
     private static Verb Show()
     {
         var job = Job();
         return new Verb("show", "Show a job's status, progress and configuration.", "holdfast job show nightly") { job }
-            .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Job(run.Get(job)), json => json.JobDetail, detail => JobText.WriteDetail(detail, run.Report, run.Surroundings.Time.GetUtcNow()), cancellationToken));
+            .Does((run, cancellationToken) => run.ShowAsync(JobApi.Get.At(run.Get(job)), detail => JobText.WriteDetail(detail, run.Report, run.Surroundings.Time.GetUtcNow()), cancellationToken));
     }
 
     private static Verb History()
@@ -39,8 +39,8 @@ internal static class JobCommands
         return new Verb("history", "Show a job's run history, newest first.", "holdfast job history nightly") { job }
             .Does(async (run, cancellationToken) =>
             {
-                var detail = await run.Agent.JobAsync(run.Get(job), cancellationToken);
-                run.Report.Result([.. detail.Runs], NodeApiJson.Printed.RunInfoArray, runs => JobText.WriteRuns(runs, run.Report));
+                var detail = await run.Agent.CallAsync(JobApi.Get.At(run.Get(job)), cancellationToken);
+                run.Report.Result(detail.Runs, runs => JobText.WriteRuns(runs, run.Report));
             });
     }
 
@@ -50,7 +50,7 @@ internal static class JobCommands
         var from = Arguments.Text("--from", "Start of the period, such as 2026-11-21T02:00:00Z; the default is a day ago.", "TIME");
         var to = Arguments.Text("--to", "End of the period; the default is a week from now.", "TIME");
         return new Verb("calendar", "Show a job's past and upcoming runs.", "holdfast job calendar nightly", "holdfast job calendar nightly --from 2026-11-21 --to 2026-12-24") { job, from, to }
-            .Does((run, cancellationToken) => run.ShowAsync(NodeApi.JobCalendar(run.Get(job), run.Get(from), run.Get(to)), json => json.JobCalendar, calendar => JobText.WriteCalendar(calendar, run.Report), cancellationToken));
+            .Does((run, cancellationToken) => run.ShowAsync(JobApi.GetCalendar.At(run.Get(job)).With("from", run.Get(from)).With("to", run.Get(to)), calendar => JobText.WriteCalendar(calendar, run.Report), cancellationToken));
     }
 
     private static Verb Pause()
@@ -58,13 +58,13 @@ internal static class JobCommands
         var job = Job();
         var reason = Arguments.Text("--reason", "A reason to show in status output.", "TEXT");
         return new Verb("pause", "Pause a job. When resumed, its current run continues from the last checkpoint.", "holdfast job pause nightly --reason \"month-end close\"") { job, reason }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.PauseJobAsync(run.Get(job), new JobPauseRequest(run.Get(reason)), cancellationToken)));
+            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(JobApi.Pause.At(run.Get(job)), new JobPauseRequest(run.Get(reason)), cancellationToken)));
     }
 
-    private static Verb Act(string act, string description, string example)
+    private static Verb Act(string act, Func<Contract<Done>> contract, string description, string example)
     {
         var job = Job();
         return new Verb(act, description, example) { job }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.JobActAsync(run.Get(job), act, cancellationToken)));
+            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(contract().At(run.Get(job)), cancellationToken)));
     }
 }

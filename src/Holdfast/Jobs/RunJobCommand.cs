@@ -1,8 +1,9 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Jobs;
 
@@ -20,9 +21,9 @@ internal static class RunJobCommand
             .Does(async (run, cancellationToken) =>
             {
                 var name = run.Get(job);
-                var asked = await run.Agent.RunJobAsync(name, cancellationToken);
+                var asked = await run.Agent.CallAsync(JobApi.Run.At(name), cancellationToken);
                 if (run.Get(wait)) await UntilOverAsync(run, name, asked.Run, run.Get(timeout), cancellationToken);
-                run.Report.Result(asked, NodeApiJson.Printed.JobRunAnswer, answer => run.Report.Line(run.Get(wait) ? $"Job {name} completed run {answer.Run}." : answer.Message));
+                run.Report.Result(asked, answer => run.Report.Line(run.Get(wait) ? $"Job {name} completed run {answer.Run}." : answer.Message));
             });
     }
 
@@ -33,7 +34,7 @@ internal static class RunJobCommand
         {
             while (time.GetElapsedTime(begun) < limit)
             {
-                var detail = await run.Agent.JobAsync(job, cancellationToken);
+                var detail = await run.Agent.CallAsync(JobApi.Get.At(job), cancellationToken);
                 if (detail.Runs.FirstOrDefault(row => row.Id == id) is { } row)
                 {
                     if (row.State == JobState.Completed) return;

@@ -1,5 +1,5 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Jobs;
@@ -15,20 +15,20 @@ internal static class SchedulerCommands
     };
 
     private static Verb List() => new Verb("list", "List each node's scheduler, its jobs and their next run times.", "holdfast scheduler list", "holdfast scheduler list --json")
-        .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Schedulers, json => json.SchedulerInfoArray, all => JobText.WriteSchedulers(all, run.Report), cancellationToken));
+        .Does((run, cancellationToken) => run.ShowAsync(JobApi.ListSchedulers, all => JobText.WriteSchedulers(all, run.Report), cancellationToken));
 
     private static Verb Stop()
     {
         var node = Arguments.Node();
         var reason = Arguments.Text("--reason", "A reason to show in status output.", "TEXT");
         return new Verb("stop", "Stop scheduling jobs on a node. Its jobs move to other eligible nodes and resume there. The setting survives restarts.", "holdfast scheduler stop b --reason \"new disks\"") { node, reason }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.StopSchedulerAsync(run.Get(node), new SchedulerStopRequest(run.Get(reason)), cancellationToken)));
+            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(JobApi.StopScheduler.At(run.Get(node)), new SchedulerStopRequest(run.Get(reason)), cancellationToken)));
     }
 
     private static Verb Start()
     {
         var node = Arguments.Node();
         return new Verb("start", "Resume scheduling jobs on a node.", "holdfast scheduler start b") { node }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.StartSchedulerAsync(run.Get(node), cancellationToken)));
+            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(JobApi.StartScheduler.At(run.Get(node)), cancellationToken)));
     }
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Nodes;
@@ -29,7 +28,7 @@ internal static class JoinCommand
             if (secret.Length == 0) throw new UsageException("token-missing", "The token is empty.", "Create one on a cluster node: holdfast cluster token.");
 
             var request = new JoinRequest(secret, run.Get(node) ?? Arguments.HostName(), run.Get(address) ?? throw Arguments.AddressMissing(), run.Get(witness), run.Get(client));
-            await ProgressView.FollowAsync(run.Report, "Joining…", run.Agent.JoinAsync(request, cancellationToken), cancellationToken);
+            await ProgressView.FollowAsync(run.Report, "Joining…", run.Agent.FollowAsync(AgentApi.Join, request, cancellationToken), cancellationToken);
         });
     }
 }

@@ -1,7 +1,8 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Upgrades;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Nodes;
 
@@ -15,22 +16,22 @@ internal static class NodeCommands
         NodeSettingsCommands.Show(),
         NodeSettingsCommands.Set(),
         TestNodeCommand.Create(),
-        Act("pause", "Stop placing roles on a node. Its current roles keep running."),
-        Act("resume", "Allow roles on a paused, drained or quarantined node again."),
-        Act("drain", "Move all roles off a node and place no new ones there, for example before maintenance."),
+        Act("pause", () => NodesApi.Pause, "Stop placing roles on a node. Its current roles keep running."),
+        Act("resume", () => NodesApi.Resume, "Allow roles on a paused, drained or quarantined node again."),
+        Act("drain", () => NodesApi.Drain, "Move all roles off a node and place no new ones there, for example before maintenance."),
         UpgradeCommands.ForNode(),
-        Act("evict", "Permanently remove a node from the cluster.", "Evict {0}? Its roles will fail over, and it must join again to return."),
-        Act("revoke", "Evict a compromised node and rotate the cluster key.", "Revoke {0}? Its roles will fail over, secrets will be re-encrypted with a new key, and it must join again to return."),
-        Act("renew-certificate", "Renew a node's certificate now, without downtime. Certificates also renew automatically."),
-        Act("confirm-down", "Confirm that a node is powered off (manual fencing), so that other nodes can take over its disks.",
+        Act("evict", () => NodesApi.Evict, "Permanently remove a node from the cluster.", "Evict {0}? Its roles will fail over, and it must join again to return."),
+        Act("revoke", () => NodesApi.Revoke, "Evict a compromised node and rotate the cluster key.", "Revoke {0}? Its roles will fail over, secrets will be re-encrypted with a new key, and it must join again to return."),
+        Act("renew-certificate", () => NodesApi.RenewCertificate, "Renew a node's certificate now, without downtime. Certificates also renew automatically."),
+        Act("confirm-down", () => NodesApi.ConfirmDown, "Confirm that a node is powered off (manual fencing), so that other nodes can take over its disks.",
             "Is {0} powered off? If it is still running, taking over its disks can corrupt them."),
     };
 
     private static Verb List() => new Verb("list", "List the nodes.", "holdfast node list")
-        .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Nodes, json => json.NodeStatusArray,
+        .Does((run, cancellationToken) => run.ShowAsync(NodesApi.List,
             all => StatusText.NodeTable(all).Write(run.Report.Out, run.Report.Palette, run.Report.Width), cancellationToken));
 
-    private static Verb Act(string act, string description, string? question = null)
+    private static Verb Act(string act, Func<Contract<Done>> contract, string description, string? question = null)
     {
         var node = Arguments.Node();
         var yes = Confirmation.Option();
@@ -39,7 +40,7 @@ internal static class NodeCommands
         return verb.Does(async (run, cancellationToken) =>
         {
             if (question is not null) Confirmation.Ask(run, yes, string.Format(null, question, run.Get(node)));
-            run.Report.Done(await run.Agent.NodeActAsync(run.Get(node), act, cancellationToken));
+            run.Report.Done(await run.Agent.CallAsync(contract().At(run.Get(node)), cancellationToken));
         });
     }
 }

@@ -1,11 +1,11 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Consoles;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Nodes;
@@ -17,7 +17,7 @@ internal static class NodeSettingsCommands
     {
         var node = Arguments.Node();
         return new Verb("show", "Show a node's settings and their defaults.", "holdfast node show b", "holdfast node show b --json") { node }
-            .Does((run, cancellationToken) => run.ShowAsync(NodeApi.SettingsOf(run.Get(node)), json => json.NodeSettingsAnswer, answer => Write(answer, run.Report), cancellationToken));
+            .Does((run, cancellationToken) => run.ShowAsync(NodesApi.GetSettings.At(run.Get(node)), answer => Write(answer, run.Report), cancellationToken));
     }
 
     public static Verb Set()
@@ -36,9 +36,9 @@ internal static class NodeSettingsCommands
             .Does(async (run, cancellationToken) =>
             {
                 var asked = run.Get(changes).Contains($"powerPassword={NodeSettingsEdit.Asked}") ? await PasswordAsync(run, run.Get(node), cancellationToken) : null;
-                var present = await run.Agent.GetAsync(NodeApi.SettingsOf(run.Get(node)), NodeApiJson.Default.NodeSettingsAnswer, cancellationToken);
+                var present = await run.Agent.CallAsync(NodesApi.GetSettings.At(run.Get(node)), cancellationToken);
                 var wanted = run.Get(changes).Aggregate(present.Settings, (settings, change) => NodeSettingsEdit.Set(settings, change, asked));
-                run.Report.Done(await run.Agent.SetNodeAsync(run.Get(node), wanted with { Power = await AskSecretOptionsAsync(run, wanted.Power, cancellationToken) }, cancellationToken));
+                run.Report.Done(await run.Agent.CallAsync(NodesApi.PutSettings.At(run.Get(node)), wanted with { Power = await AskSecretOptionsAsync(run, wanted.Power, cancellationToken) }, cancellationToken));
             });
     }
 

@@ -1,6 +1,7 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Nodes;
 
@@ -13,8 +14,8 @@ internal static class TestNodeCommand
         return new Verb("test", "Test the connection to another node and show its round-trip time, clock offset, version and certificate expiry. Exits with 4 if it does not respond.", "holdfast node test b") { node }
             .Does(async (run, cancellationToken) =>
             {
-                var answer = await run.Agent.TestNodeAsync(run.Get(node), cancellationToken);
-                run.Report.Result(answer, NodeApiJson.Printed.NodeTestAnswer, found =>
+                var answer = await run.Agent.CallAsync(NodesApi.Test.At(run.Get(node)), cancellationToken);
+                run.Report.Result(answer, found =>
                 {
                     run.Report.Line(found.Hint is { } hint ? $"{found.Sentence} {hint}" : found.Sentence);
                     if (found.Build is { } build) run.Report.Line($"It runs {build}{(found.Etcd is { } etcd ? $" with etcd {etcd}" : "")}; its clock is {Math.Abs(found.ClockAheadMs ?? 0):0.#} ms {(found.ClockAheadMs < 0 ? "behind" : "ahead")}.");

@@ -31,7 +31,14 @@ internal sealed class Report(Surroundings surroundings, bool json)
         else draw(result);
     }
 
-    public void Done(Done done) => Result(done, NodeApiJson.Printed.Done, result => Line(result.Message));
+    /// <summary>Prints a message of a contract, which needs no serializer of its own.</summary>
+    public void Result<T>(T result, Action<T> draw)
+    {
+        if (Json) JsonLine(result);
+        else draw(result);
+    }
+
+    public void Done(Done done) => Result(done, result => Line(result.Message));
 
     public void Line(string text = "")
     {
@@ -44,6 +51,9 @@ internal sealed class Report(Surroundings surroundings, bool json)
         Out.WriteLine(JsonSerializer.Serialize(value, type));
         Out.Flush();
     }
+
+    /// <summary>The same for a message of a contract.</summary>
+    public void JsonLine<T>(T value) => JsonLine(value, CliJson.ForPrinting<T>());
 
     /// <summary>Prints a document that is JSON already.</summary>
     public void JsonText(string document) => Out.WriteLine(document.Trim());

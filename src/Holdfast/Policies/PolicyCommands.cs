@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Declarations;
 using Holdfast.Cluster;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 
@@ -22,20 +22,16 @@ internal static class PolicyCommands
     };
 
     private static Verb List() => new Verb("list", "List the policies.", "holdfast policy list")
-        .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Policies, () => PolicyJson.Default.ImmutableArrayPolicy, policies =>
-        {
-            PolicyTables.WriteList(policies, run.Report);
-            return Task.CompletedTask;
-        }, cancellationToken));
+        .Does((run, cancellationToken) => run.ShowAsync(PolicyApi.List, policies => PolicyTables.WriteList(policies, run.Report), cancellationToken));
 
     private static Verb Show()
     {
         var name = Name();
         return new Verb("show", "Show a policy's configuration and the status of its protected items.", "holdfast policy show gold") { name }
-            .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Policy(run.Get(name)), () => PolicyJson.Default.Policy, async policy =>
+            .Does((run, cancellationToken) => run.ShowAsync(PolicyApi.Get.At(run.Get(name)), async policy =>
             {
                 run.Report.Line(PolicyText.Write(policy).TrimEnd());
-                PolicyTables.WriteThings(await run.Agent.GetAsync(NodeApi.ThingsOf(policy.Name), ComplianceJson.Default.ImmutableArrayThingCompliance, cancellationToken), run.Report);
+                PolicyTables.WriteThings(await run.Agent.CallAsync(PolicyApi.ListItems.With("policy", policy.Name), cancellationToken), run.Report);
             }, cancellationToken));
     }
 
@@ -59,7 +55,7 @@ internal static class PolicyCommands
 
                 foreach (var policy in policies)
                 {
-                    var preview = await run.Agent.PostAsync($"{NodeApi.Policy(policy.Name)}/preview", policy, PolicyJson.Default.Policy, PolicyJson.Default.PolicyPreview, cancellationToken);
+                    var preview = await run.Agent.CallAsync(PolicyApi.Preview.At(policy.Name), policy, cancellationToken);
                     run.Report.Result(preview, PolicyJson.Default.PolicyPreview, seen => PolicyTables.WritePreview(policy.Name, seen, run.Report));
                 }
             });
@@ -73,7 +69,7 @@ internal static class PolicyCommands
             .Does(async (run, cancellationToken) =>
             {
                 Confirmation.Ask(run, yes, $"Delete policy {run.Get(name)} and its jobs? Its snapshots are kept.");
-                run.Report.Done(await run.Agent.DeletePolicyAsync(run.Get(name), cancellationToken));
+                run.Report.Done(await run.Agent.CallAsync(PolicyApi.Delete.At(run.Get(name)), cancellationToken));
             });
     }
 

@@ -1,8 +1,9 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Declarations;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Resources;
 
@@ -63,7 +64,7 @@ internal static class AddResourceCommand
 
             var resource = EntityName.Require(run.Get(name), "resource");
             var yaml = new YamlMap().Add(resource, ResourceYaml.Of(run.Get(type), properties, run.Get(dependsOn), run.Get(probe))).ToString();
-            run.Report.Done(await run.Agent.AddResourceAsync(run.Get(role), yaml, cancellationToken));
+            run.Report.Done(await run.Agent.CallAsync(RoleApi.AddResource.At(run.Get(role)), yaml, cancellationToken));
         });
     }
 

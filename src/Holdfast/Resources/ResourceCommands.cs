@@ -1,6 +1,7 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Resources;
 
@@ -12,16 +13,16 @@ internal static class ResourceCommands
     {
         AddResourceCommand.Create(),
         TypesCommand.Create(),
-        Act("online", "Bring a resource online. It runs only while its role is online."),
-        Act("offline", "Take a resource offline and keep it offline."),
-        Act("restart", "Restart a resource and the resources that depend on it."),
+        Act("online", () => RoleApi.OnlineResource, "Bring a resource online. It runs only while its role is online."),
+        Act("offline", () => RoleApi.OfflineResource, "Take a resource offline and keep it offline."),
+        Act("restart", () => RoleApi.RestartResource, "Restart a resource and the resources that depend on it."),
     };
 
-    private static Verb Act(string act, string description)
+    private static Verb Act(string act, Func<Contract<Done>> contract, string description)
     {
         var role = Arguments.Role();
         var resource = new Argument<string>("RESOURCE") { Description = "The resource." };
         return new Verb(act, description, $"holdfast resource {act} web nginx") { role, resource }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.ResourceActAsync(run.Get(role), run.Get(resource), act, cancellationToken)));
+            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(contract().At(run.Get(role), run.Get(resource)), cancellationToken)));
     }
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Holdfast.Agent.Resources;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Nodes;
@@ -17,14 +16,14 @@ internal static class TypesCommand
             .Does((run, _) =>
             {
                 IReadOnlyList<IResourceType> shown = run.Get(type) is { } name ? [ResourceTypes.Require(name)] : ResourceTypes.All;
-                run.Report.Result(
-                    [.. shown.Select(type => ResourceTypeInfo.Of(type.Name, type.Properties))], NodeApiJson.Printed.ResourceTypeInfoArray,
+                run.Report.Result<IReadOnlyList<ResourceTypeInfo>>(
+                    [.. shown.Select(type => ResourceTypeInfo.Of(type.Name, type.Properties))],
                     all => (run.Get(type) is null ? TableOf(all) : PropertiesOf(all[0])).Write(run.Report.Out, run.Report.Palette, run.Report.Width));
                 return Task.CompletedTask;
             });
     }
 
-    private static TextTable TableOf(ResourceTypeInfo[] types)
+    private static TextTable TableOf(IReadOnlyList<ResourceTypeInfo> types)
     {
         var table = new TextTable("TYPE", "REQUIRED", "OPTIONAL");
         foreach (var type in types) table.Row(type.Name, Names(type, required: true), Names(type, required: false));

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Declarations;
 using Holdfast.Cli.Output;
@@ -51,14 +50,14 @@ internal static class CreateRoleCommand
                 .Add("resources", resources))).ToString();
 
             // The dry run checks everything and tells a new role from one that exists; a role made in between would be updated, as by 'apply'.
-            var plan = await run.Agent.ApplyAsync(declaration, dryRun: true, cancellationToken);
+            var plan = await ApplyCommand.ApplyAsync(run.Agent, declaration, dryRun: true, cancellationToken);
             if (plan.Changes.FirstOrDefault(change => change.Role == role) is not { Action: "create" })
             {
                 throw new HoldfastException(ErrorKind.Conflict, "role.exists", $"Role '{role}' already exists.", $"See 'holdfast role show {role}'; change it with 'holdfast apply'.");
             }
-            var applied = await run.Agent.ApplyAsync(declaration, dryRun: false, cancellationToken);
+            var applied = await ApplyCommand.ApplyAsync(run.Agent, declaration, dryRun: false, cancellationToken);
             if (run.Get(wait)) await RoleWait.UntilAsync(run, [role], $"Creating role {role}…", run.Get(timeout), r => r?.State == "online", before: null, cancellationToken, r => RoleWait.Overruled(r, DesiredState.Online));
-            run.Report.Result(applied, NodeApiJson.Printed.ApplyResponse, _ =>
+            run.Report.Result(applied, _ =>
             {
                 run.Report.Line($"Role {role} was created.");
                 if (!run.Get(wait)) run.Report.Line($"Check its status: holdfast role show {role}");

@@ -1,6 +1,6 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Roles;
@@ -12,7 +12,7 @@ internal static class ExplainCommand
     {
         var role = Arguments.Role();
         return new Verb("explain", "Explain a role's placement and what would change it.", "holdfast role explain web") { role }
-            .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Explain(run.Get(role)), json => json.RoleExplain, explained => Write(explained, run.Report), cancellationToken));
+            .Does((run, cancellationToken) => run.ShowAsync(RoleApi.Explain.At(run.Get(role)), explained => Write(explained, run.Report), cancellationToken));
     }
 
     private static void Write(RoleExplain explained, Report report)

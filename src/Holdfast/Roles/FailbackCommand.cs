@@ -1,6 +1,7 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Roles;
 
@@ -12,6 +13,6 @@ internal static class FailbackCommand
         var role = Arguments.Role();
         var no = new Option<bool>("--no") { Description = "Decline the failback. The role stays on its node, and you are not asked again until its owner changes." };
         return new Verb("failback", "Move a role back to a preferred node now, regardless of its failback policy.", "holdfast role failback web", "holdfast role failback web --no") { role, no }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.RoleActAsync(run.Get(role), run.Get(no) ? "stay" : "failback", cancellationToken)));
+            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync((run.Get(no) ? RoleApi.Stay : RoleApi.Failback).At(run.Get(role)), cancellationToken)));
     }
 }

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Roles;
@@ -22,10 +22,10 @@ internal static class MaintenanceCommand
         return verb.Does(async (run, cancellationToken) =>
         {
             if (run.Get(end) && (run.Has(time) || run.Has(reason))) throw new UsageException("option-conflict", "--end cannot be used with --for or --reason.", "Remove --for and --reason.");
-            var name = role is null ? null : run.Get(role);
+            var (start, stop) = role is null ? (ClusterApi.StartMaintenance, ClusterApi.EndMaintenance) : (RoleApi.StartMaintenance.At(run.Get(role)), RoleApi.EndMaintenance.At(run.Get(role)));
             run.Report.Done(run.Get(end)
-                ? await run.Agent.EndMaintenanceAsync(name, cancellationToken)
-                : await run.Agent.MaintainAsync(name, new MaintenanceRequest(run.Get(time).TotalSeconds, run.Get(reason)), cancellationToken));
+                ? await run.Agent.CallAsync(stop, cancellationToken)
+                : await run.Agent.CallAsync(start, new MaintenanceRequest(run.Get(time).TotalSeconds, run.Get(reason)), cancellationToken));
         });
     }
 }

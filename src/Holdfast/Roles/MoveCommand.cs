@@ -1,9 +1,9 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Roles;
@@ -22,10 +22,10 @@ internal static class MoveCommand
             {
                 var name = run.Get(role);
                 var target = NodeName.Normalize(run.Get(to));
-                var before = run.Get(wait) ? Epoch.Parse((await run.Agent.RoleAsync(name, cancellationToken)).Summary.Epoch) : default;
+                var before = run.Get(wait) ? Epoch.Parse((await run.Agent.CallAsync(RoleApi.Get.At(name), cancellationToken)).Summary.Epoch) : default;
                 // The first watch compiles code here and in the agent. That must not compete with the move for the processor.
                 if (run.Get(wait)) await StatusStream.FirstAsync(run, cancellationToken);
-                var done = await run.Agent.MoveAsync(name, new MoveRequest(target), cancellationToken);
+                var done = await run.Agent.CallAsync(RoleApi.Move.At(name), new MoveRequest(target), cancellationToken);
                 if (run.Get(wait)) await RoleWait.UntilAsync(run, [name], done.Message, run.Get(timeout), r => HasMoved(r, before, target), before, cancellationToken, r => Missed(r, before, target));
                 run.Report.Done(done);
             });

@@ -1,8 +1,8 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Declarations;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Roles;
@@ -17,8 +17,8 @@ internal static class RoleCommands
         ShowRoleCommand.Create(),
         MoveCommand.Create(),
         FailbackCommand.Create(),
-        StartOrStop("start", "Bring a role online, including one that exceeded its failover limit.", DesiredState.Online, role => role?.State == "online"),
-        StartOrStop("stop", "Take a role offline and keep it offline.", DesiredState.Offline, role => role is { State: "offline" } or { Phase: PlacementPhase.Failed }),
+        StartOrStop("start", () => RoleApi.Start, "Bring a role online, including one that exceeded its failover limit.", DesiredState.Online, role => role?.State == "online"),
+        StartOrStop("stop", () => RoleApi.Stop, "Take a role offline and keep it offline.", DesiredState.Offline, role => role is { State: "offline" } or { Phase: PlacementPhase.Failed }),
         MaintenanceCommand.CreateForRole(),
         ExplainCommand.Create(),
         StandbyCommand.Create(),
@@ -26,13 +26,13 @@ internal static class RoleCommands
     };
 
     private static Verb List() => new Verb("list", "List the roles.", "holdfast role list", "holdfast role list --json")
-        .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Roles, json => json.RoleSummaryArray, all =>
+        .Does((run, cancellationToken) => run.ShowAsync(RoleApi.List, all =>
         {
-            if (all.Length == 0) run.Report.Line("No roles yet. Create one: holdfast role create NAME --process COMMAND");
+            if (all.Count == 0) run.Report.Line("No roles yet. Create one: holdfast role create NAME --process COMMAND");
             else StatusText.RoleTable(all).Write(run.Report.Out, run.Report.Palette, run.Report.Width);
         }, cancellationToken));
 
-    private static Verb StartOrStop(string act, string description, DesiredState wanted, Func<RoleSummary?, bool> reached)
+    private static Verb StartOrStop(string act, Func<Contract<Done>> contract, string description, DesiredState wanted, Func<RoleSummary?, bool> reached)
     {
         var role = Arguments.Role();
         var wait = Arguments.Wait();
@@ -41,8 +41,8 @@ internal static class RoleCommands
             .Does(async (run, cancellationToken) =>
             {
                 var name = run.Get(role);
-                Epoch? before = run.Get(wait) ? Epoch.Parse((await run.Agent.RoleAsync(name, cancellationToken)).Summary.Epoch) : null;
-                var done = await run.Agent.RoleActAsync(name, act, cancellationToken);
+                Epoch? before = run.Get(wait) ? Epoch.Parse((await run.Agent.CallAsync(RoleApi.Get.At(name), cancellationToken)).Summary.Epoch) : null;
+                var done = await run.Agent.CallAsync(contract().At(name), cancellationToken);
                 if (run.Get(wait)) await RoleWait.UntilAsync(run, [name], done.Message, run.Get(timeout), reached, before, cancellationToken, r => RoleWait.Overruled(r, wanted));
                 run.Report.Done(done);
             });

@@ -1,6 +1,6 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Roles;
@@ -12,7 +12,7 @@ internal static class ShowRoleCommand
     {
         var role = Arguments.Role();
         return new Verb("show", "Show a role's status, resources, configuration and history.", "holdfast role show web") { role }
-            .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Role(run.Get(role)), json => json.RoleDetail, detail => Write(detail, run.Report), cancellationToken));
+            .Does((run, cancellationToken) => run.ShowAsync(RoleApi.Get.At(run.Get(role)), detail => Write(detail, run.Report), cancellationToken));
     }
 
     private static void Write(RoleDetail detail, Report report)

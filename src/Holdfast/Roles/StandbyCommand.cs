@@ -1,6 +1,6 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Roles;
@@ -12,12 +12,12 @@ internal static class StandbyCommand
     {
         var role = Arguments.Role();
         return new Verb("standby", "Show a role's standby nodes and estimated failover times.", "holdfast role standby web") { role }
-            .Does((run, cancellationToken) => run.ShowAsync(NodeApi.Standby(run.Get(role)), json => json.StandbyArray, all => Write(all, run.Report), cancellationToken));
+            .Does((run, cancellationToken) => run.ShowAsync(RoleApi.ListStandbys.At(run.Get(role)), all => Write(all, run.Report), cancellationToken));
     }
 
-    private static void Write(Standby[] standbys, Report report)
+    private static void Write(IReadOnlyList<Standby> standbys, Report report)
     {
-        if (standbys.Length == 0)
+        if (standbys.Count == 0)
         {
             report.Line("The role has no other possible owner.");
             return;

@@ -38,7 +38,7 @@ internal static class RestartPatience
             string why;
             try
             {
-                var answer = await agent.AgentAsync(cancellationToken);
+                var answer = await agent.CallAsync(AgentApi.Get, cancellationToken);
                 if (gone && answer.State == "member") return;
                 why = answer.Reason;
             }

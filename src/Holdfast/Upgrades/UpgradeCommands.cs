@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Upgrades;
@@ -18,7 +18,7 @@ internal static class UpgradeCommands
             .Does(async (run, cancellationToken) =>
             {
                 if (run.Get(check) && run.Get(finish)) throw new UsageException("check-and-finish", "--check and --finish cannot be used together.", "Give one of them.");
-                if (run.Get(check)) await run.ShowAsync(NodeApi.Upgrade, json => json.UpgradeStatus, status => Write(status, run.Report), cancellationToken);
+                if (run.Get(check)) await run.ShowAsync(UpgradeApi.Get, status => Write(status, run.Report), cancellationToken);
                 else await WalkAsync(run, null, run.Get(finish), cancellationToken);
             });
     }
@@ -31,7 +31,7 @@ internal static class UpgradeCommands
     }
 
     private static Task WalkAsync(Invocation run, string? node, bool finish, CancellationToken cancellationToken) =>
-        ProgressView.FollowAsync(run.Report, "Upgrading…", RestartPatience.FollowAsync(run.Agent, () => run.Agent.UpgradeAsync(node, finish, cancellationToken), run.Surroundings.Time, cancellationToken), cancellationToken);
+        ProgressView.FollowAsync(run.Report, "Upgrading…", RestartPatience.FollowAsync(run.Agent, () => run.Agent.FollowAsync(UpgradeApi.Run.With("finish", finish).With("node", node), cancellationToken), run.Surroundings.Time, cancellationToken), cancellationToken);
 
     private static void Write(UpgradeStatus status, Report report)
     {

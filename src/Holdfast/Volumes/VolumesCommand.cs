@@ -1,4 +1,3 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
@@ -24,7 +23,7 @@ internal static class VolumesCommand
     {
         try
         {
-            return [.. (await run.Agent.GetAsync(NodeApi.SharedVolumes, NodeApiJson.Default.SharedVolumeInfoArray, cancellationToken)).Select(FactsOf)];
+            return [.. (await run.Agent.CallAsync(AgentApi.ListSharedVolumes, cancellationToken)).Select(FactsOf)];
         }
         catch (HoldfastException nobody) when (nobody.Code is "agent.not-running" or "agent.forbidden" or "access.denied" or "node.unconfigured")
         {
