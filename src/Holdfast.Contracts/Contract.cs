@@ -50,6 +50,9 @@ public abstract record Contract
     /// <summary>Gets whether the agent records calls in the audit log, except dry runs. By default, all above viewer access.</summary>
     public bool IsAudited { get; init; }
 
+    /// <summary>Gets whether the audit log leaves the body out, because it holds a secret or is huge.</summary>
+    public bool HidesBody { get; init; }
+
     /// <summary>Gets the query parameters. A state-changing request with any other is refused.</summary>
     public ImmutableArray<(string Name, string Meaning)> Query { get; init; } = [];
 

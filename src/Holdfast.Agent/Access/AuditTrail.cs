@@ -8,6 +8,7 @@ using Holdfast.Agent.Events;
 using Holdfast.Agent.Local;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Fencing;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
@@ -26,20 +27,17 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     private const int ForgetEvery = 50;
 
-    // Bodies with secrets (a token's, a database's password), and one that is as large as everything that the cluster has.
-    private static readonly string[] Secretive = ["/v1/join", "/v1/cluster", "/v1/move-store", "/v1/restore"];
-
     /// <summary>For when the store has no majority and never will: what cannot be recorded there is on record in this node's journal alone.</summary>
-    private const string Recovery = "/v1/recover";
+    private static readonly string Recovery = AgentApi.Recover.Path;
 
     /// <summary>Records a change, lets it be carried out, and records what came of it.</summary>
-    public async Task FollowAsync(HttpContext http, RequestDelegate next, Caller caller)
+    public async Task FollowAsync(HttpContext http, RequestDelegate next, Caller caller, Contract? contract)
     {
-        var record = new AuditRecord(time.GetUtcNow(), caller.Who, caller.From, node()?.Name.Value ?? "", await DescribeAsync(http));
+        var record = new AuditRecord(time.GetUtcNow(), caller.Who, caller.From, node()?.Name.Value ?? "", await DescribeAsync(http, contract));
         var (key, revision) = (KeyOf(record.At), 0L);
         try
         {
-            if (node() is { } local && http.Request.Path != Recovery) revision = await PutAsync(local, key, record, 0, http.RequestAborted);
+            if (node() is { } local && contract?.Path != Recovery) revision = await PutAsync(local, key, record, 0, http.RequestAborted);
         }
         catch (HoldfastException error)
         {
@@ -67,10 +65,10 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
     private static string KeyOf(DateTimeOffset at) =>
         RegistryKeys.Audit + at.UtcDateTime.ToString("yyyyMMdd'T'HHmmssfffffff", CultureInfo.InvariantCulture) + "-" + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(3));
 
-    private static async Task<string> DescribeAsync(HttpContext http)
+    private static async Task<string> DescribeAsync(HttpContext http, Contract? contract)
     {
         var what = $"{http.Request.Method} {http.Request.Path}{http.Request.QueryString}";
-        if (Secretive.Contains(http.Request.Path.Value)) return what;
+        if (contract is null or { HidesBody: true }) return what;
         http.Request.EnableBuffering();
         using var body = new MemoryStream();
         await http.Request.Body.CopyToAsync(body, http.RequestAborted);

@@ -114,7 +114,7 @@ internal sealed class Gate(Func<LocalNode?> self, EventJournal journal, TimeProv
 
         http.Features.Set(caller);
         if (!AccessRules.IsAudited(http.Request, contract)) await next(http);
-        else await new AuditTrail(self, journal, time).FollowAsync(http, next, caller);
+        else await new AuditTrail(self, journal, time).FollowAsync(http, next, caller, contract);
     }
 
     private static string Word(AccessLevel level) => level.ToString().ToLowerInvariant();

@@ -46,7 +46,7 @@ internal sealed class Forwarder : IDisposable
     {
         ManagementPlace.Here => PassAsync(http, _here, Here(http, path), said),
         ManagementPlace.There(var node) when _peers is not null =>
-            PassAsync(http, _peers, new Uri($"https://{DoorAddress.At(node.Address, node.ApiPort)}{PeerPrefix}{path}{http.Request.QueryString}"), said),
+            PassAsync(http, _peers, Below($"https://{DoorAddress.At(node.Address, node.ApiPort)}{PeerPrefix}", path, http.Request.QueryString), said),
         ManagementPlace.Nowhere(var reason) => AwayAsync(http, reason),
         _ => AwayAsync(http, "This node cannot forward requests to other nodes."),
     };
@@ -58,6 +58,13 @@ internal sealed class Forwarder : IDisposable
         _peers?.Dispose();
     }
 
+    /// <summary>
+    /// Appends a decoded path, escaping it again. Otherwise '#' would cut a name short, and "%2e%2e" or a backslash would leave the root, to which this node connects with its own certificate.
+    /// </summary>
+    /// <remarks>The server has removed dot segments, and has left encoded slashes encoded.</remarks>
+    internal static Uri Below(string root, string path, QueryString query) =>
+        new(root + string.Join('/', path.Split('/').Select(Uri.EscapeDataString)).Replace("%252F", "%2F", StringComparison.OrdinalIgnoreCase) + query);
+
     private static SocketsHttpHandler Plain(SocketsHttpHandler handler)
     {
         (handler.AllowAutoRedirect, handler.UseCookies, handler.UseProxy, handler.AutomaticDecompression) = (false, false, false, DecompressionMethods.None);
@@ -65,7 +72,7 @@ internal sealed class Forwarder : IDisposable
         return handler;
     }
 
-    private static Uri Here(HttpContext http, string path) => new($"http://management{path}{http.Request.QueryString}");
+    private static Uri Here(HttpContext http, string path) => Below("http://management", path, http.Request.QueryString);
 
     private static async Task PassAsync(HttpContext http, HttpMessageInvoker client, Uri target, Said? said)
     {

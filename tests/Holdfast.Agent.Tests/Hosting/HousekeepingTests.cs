@@ -41,11 +41,11 @@ public sealed class HousekeepingTests : IDisposable
         await using var follower = new LocalNode(new NodeIdentity { ClusterId = "id", ClusterName = "office", Node = "a", Address = "", Store = StoreKind.Embedded, Voter = true, Voters = [], Profile = "lan" }, options);
         var obstacle = Directory.CreateDirectory(NodeIdentity.PathIn(_state) + ".new");
 
-        Assert.ThrowsAny<Exception>(() => follower.Keep(known => known with { Generation = 7 }, _state));
+        Assert.ThrowsAny<Exception>(() => follower.Keep(known => known with { Generation = 7 }));
         Assert.Equal(0, follower.Identity.Generation);
 
         obstacle.Delete();
-        follower.Keep(known => known with { Generation = 7 }, _state);
+        follower.Keep(known => known with { Generation = 7 });
         Assert.Equal((7, 7), (follower.Identity.Generation, NodeIdentity.Load(_state)!.Generation));
     }
 }

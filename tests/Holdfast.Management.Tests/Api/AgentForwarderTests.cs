@@ -1,6 +1,4 @@
 using System.Net;
-using Holdfast.Cluster.Access;
-using Holdfast.Contracts.Http;
 using Holdfast.Management.Tests.Service;
 
 namespace Holdfast.Management.Tests.Api;
@@ -14,10 +12,7 @@ public sealed class AgentForwarderTests(DevService dev)
     [InlineData("management%3Fold", HttpStatusCode.BadRequest)]
     public async Task A_path_parameter_reaches_the_agent_whole(string role, HttpStatusCode expected)
     {
-        using var service = dev.OnSocket("management.sock");
-        service.DefaultRequestHeaders.Add(CallerText.Header, CallerText.Write(AccessLevel.Viewer, "local", "anna"));
-
-        using var answer = await service.GetAsync($"api/v1/roles/{role}");
+        using var answer = await dev.Admin.Http.GetAsync($"api/v1/roles/{role}");
 
         Assert.Equal(expected, answer.StatusCode);
     }
