@@ -11,8 +11,8 @@ using Xunit.Abstractions;
 namespace Holdfast.EndToEnd.Tests.Answers;
 
 /// <summary>What the product says would happen, beside what then happens.</summary>
-[Collection(Alone.Name)]
-public sealed class OutlookTests(ThreeNodes lab, ITestOutputHelper output) : IClassFixture<ThreeNodes>, IAsyncLifetime
+[Collection(ShortLeases.Name)]
+public sealed class OutlookTests(ThreeNodes lab, ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Known = 4;
     private const int Judged = 10;
@@ -68,6 +68,7 @@ public sealed class OutlookTests(ThreeNodes lab, ITestOutputHelper output) : ICl
 
     /// <summary>Each outage is foretold before it happens, and then seen by a client. No time is asserted on, only that the two agree.</summary>
     [ClusterFact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Nine_of_ten_outages_last_as_long_as_was_foretold_within_a_factor_of_two()
     {
         await Cluster.ApplyAsync(lab["a"], Declarations.Echo("told", "10.77.0.181", 7181));

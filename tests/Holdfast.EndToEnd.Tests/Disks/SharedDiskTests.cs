@@ -7,7 +7,8 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Disks;
 
 /// <summary>A service with its data on a shared disk and its address, as people have them.</summary>
-public sealed class SharedDiskTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeNodesWithDisk>, IAsyncLifetime
+[Collection(SharedByDisks.Name)]
+public sealed class SharedDiskTests(ThreeNodesWithDisk lab) : IAsyncLifetime
 {
     private const string Target = "/srv/orders";
 
@@ -22,6 +23,7 @@ public sealed class SharedDiskTests(ThreeNodesWithDisk lab) : IClassFixture<Thre
     {
         await Cluster.ApplyAsync(lab["a"], Orders("orders", "lease", "preferred-owners: [b, c, a]"));
         var owner = await lab.OnlineAsync("orders");
+        await lab.RenewedAsync(owner);
         await owner.ShellAsync($"echo kept >{Target}/kept; sync {Target}/kept; echo lost >{Target}/lost");
         var number = await SyncedAsync(owner);
 
@@ -137,6 +139,7 @@ public sealed class SharedDiskTests(ThreeNodesWithDisk lab) : IClassFixture<Thre
     {
         await Cluster.ApplyAsync(lab["a"], Orders("orders", "lease", "preferred-owners: [b, c, a]"));
         var owner = await lab.OnlineAsync("orders");
+        await lab.RenewedAsync(owner);
         await owner.ShellAsync($"echo kept >{Target}/pulled; sync {Target}/pulled");
 
         await owner.PullCableAsync();
@@ -155,6 +158,7 @@ public sealed class SharedDiskTests(ThreeNodesWithDisk lab) : IClassFixture<Thre
     {
         await Cluster.ApplyAsync(lab["a"], Orders("orders", "lease", "preferred-owners: [b, c, a]"));
         var owner = await lab.OnlineAsync("orders");
+        await lab.RenewedAsync(owner);
         await owner.ShellAsync($"for i in $(seq 200); do head -c 20000 /dev/urandom >{Target}/old$i; done"); // Not synced: blocks that wait to be written.
         var leash = Assert.Single(owner.Find(ProductProcess.Leash));
         var epoch = (await Cluster.RoleAsync(owner, "orders")).Text("epoch");

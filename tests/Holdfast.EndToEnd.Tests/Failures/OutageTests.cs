@@ -31,8 +31,6 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
     private const int BeatPort = 7170;
     private const int SessionPort = 7171;
 
-    private static readonly bool IsLong = Environment.GetEnvironmentVariable("HOLDFAST_LONG") == "1";
-
     private LabHost Owner => lab["a"];
 
     public async Task InitializeAsync()
@@ -155,9 +153,9 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
 
     private async Task WithEachProfileAsync(Func<Task> outage)
     {
-        foreach (var profile in IsLong ? (string[])["standard", "lan"] : ["standard"])
+        foreach (var profile in Tier.IsLong ? (string[])["standard", "lan"] : ["standard"])
         {
-            if (IsLong)
+            if (Tier.IsLong)
                 await lab.Cluster.CommandAsync(Owner, "cluster", "profile", profile);
 
             await outage();
@@ -173,7 +171,7 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
     /// <summary>Waits for a lease state and requires it for the rest of the outage. Returns when it was first seen.</summary>
     private async Task<TimeSpan> StaysInAsync(string state, int seconds)
     {
-        var end = BootClock.Now + TimeSpan.FromSeconds(IsLong ? seconds : Math.Min(seconds, 6));
+        var end = BootClock.Now + TimeSpan.FromSeconds(Tier.IsLong ? seconds : Math.Min(seconds, 6));
         await lab.UntilAsync(async () => await LeaseAsync() == state, $"the lease is in state {state}");
         var since = BootClock.Now;
         await Waiting.UntilAsync(

@@ -99,6 +99,16 @@ public sealed class JobTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
         }
     }
 
+    [ClusterFact]
+    public async Task A_scheduled_job_runs_when_it_is_due()
+    {
+        await ApplyAsync(lab["a"], "due", 1, "schedule: every 10s");
+
+        await lab.UntilAsync(async () => await LastAsync(lab["b"], "due") is { } last && last.Text("state") == "completed", "a run is completed");
+
+        Assert.Equal(1, Counted("due")[0].Number);
+    }
+
     private Task ApplyAsync(LabHost host, string name, int last, string more) => Cluster.ApplyAsync(host, $$"""
         kind: Job
         name: {{name}}

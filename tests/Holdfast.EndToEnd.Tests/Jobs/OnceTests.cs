@@ -7,9 +7,10 @@ namespace Holdfast.EndToEnd.Tests.Jobs;
 
 /// <summary>What the simulation says of jobs (<c>JobStorm</c>), said of real processes. HOLDFAST_LONG=1 strikes 200 times; HOLDFAST_SEED repeats a run's choices (moments depend on the machine, too).</summary>
 [Collection(ShortLeases.Name)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class OnceTests(ThreeNodes lab, ITestOutputHelper output) : IAsyncLifetime
 {
-    private static readonly int Blows = Environment.GetEnvironmentVariable("HOLDFAST_LONG") == "1" ? 200 : 4;
+    private static readonly int Blows = Tier.IsLong ? 200 : 4;
 
     public Task InitializeAsync() => lab.ReadyAsync();
 

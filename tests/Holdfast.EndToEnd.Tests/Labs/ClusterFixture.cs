@@ -111,7 +111,8 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
 
         foreach (var host in Cluster.Hosts.Concat(_spares).Where(host => host.IsOn)) await AgentAnswersAsync(host);
         await AllUpAsync();
-        foreach (var node in (await Cluster.SeeAsync(Cluster.Hosts[0], "nodes")).EnumerateArray().Where(node => node.Text("intent") != "active")) await Cluster.CommandAsync(Cluster.Hosts[0], "node", "resume", node.Text("name"));
+        // Also active nodes: the losses of several tests would add up to a quarantine.
+        foreach (var host in Cluster.Hosts) await UntilAsync(() => Cluster.Hosts[0].ResumeNodeAsync(host.Name), $"{host.Name} is resumed");
         foreach (var role in await OwnRolesAsync(Cluster.Hosts[0])) await UntilAsync(() => Cluster.Hosts[0].DeleteAsync($"roles/{role.Text("name")}"), $"role {role.Text("name")} of an earlier test is deleted");
         foreach (var host in Cluster.Hosts)
             await UntilAsync(async () => (await OwnRolesAsync(host)).Count == 0, "no role is left from an earlier test");
@@ -153,6 +154,21 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
             async () => (owner = await Cluster.OwnerAsync(role, asked)) is not null && (on is null || owner == on),
             $"role {role} is online{(on is null ? "" : $" on {on.Name}")}");
         return owner!;
+    }
+
+    /// <summary>
+    /// Waits until a node's lease records the roles that it has now. A disk with <c>fence: lease</c> whose owner is lost before that
+    /// fails over 46 s later (leases rule 27), which leaves little of <see cref="Limit"/>.
+    /// </summary>
+    public async Task RenewedAsync(LabHost host)
+    {
+        for (var renewal = 0; renewal < 2; renewal++) // The first may have been sent already.
+        {
+            var since = BootClock.Now;
+            await UntilAsync(
+                async () => (BootClock.Now - since).TotalMilliseconds > (await Cluster.NodeAsync(host, host.Name)).GetProperty("leaseAgeMs").GetDouble(),
+                $"{host.Name} renews its lease");
+        }
     }
 
     /// <summary>Waits until the agent of a host answers.</summary>

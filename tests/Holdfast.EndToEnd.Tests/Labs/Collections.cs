@@ -23,6 +23,22 @@ public sealed class SharedByServices : ICollectionFixture<ThreeNodesWithStandbys
     public const string Name = "services";
 }
 
+/// <summary>So do tests that keep files on a shared disk.</summary>
+[CollectionDefinition(Name)]
+public sealed class SharedByDisks : ICollectionFixture<ThreeNodesWithDisk>
+{
+    /// <summary>Its name.</summary>
+    public const string Name = "disks";
+}
+
+/// <summary>So do tests that remove a node and let it join again.</summary>
+[CollectionDefinition(Name)]
+public sealed class SharedByRemovals : ICollectionFixture<ThreePatientNodes>
+{
+    /// <summary>Its name.</summary>
+    public const string Name = "removals";
+}
+
 /// <summary>So do tests of the management service.</summary>
 [CollectionDefinition(Name)]
 public sealed class ManagedCluster : ICollectionFixture<ThreeManagedNodes>
@@ -50,7 +66,7 @@ public static class Alone
 /// <summary>Clusters that several classes share are at work the longest: they begin first, then classes that take more than a minute, so that none is left over at the end.</summary>
 public sealed class LongestFirst : ITestCollectionOrderer
 {
-    private static readonly string[] Long = [nameof(Types.FileShareTests), nameof(Trust.AuthorityTests), nameof(Stores.SharedDatabaseTests), nameof(Types.OcfTests)];
+    private static readonly string[] Long = [nameof(Trust.AuthorityTests), nameof(Jobs.BackupJobTests), nameof(Jobs.ClientTests), nameof(Stores.RecoveryTests), nameof(Roles.TimedPolicyTests)];
 
     /// <inheritdoc/>
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>

@@ -18,6 +18,9 @@ internal static class Repository
     /// <exception cref="InvalidOperationException">There is none yet.</exception>
     public static string ReleasedProduct => Find("artifacts/released", "./build --released");
 
+    /// <summary>Gets the commit of the last release.</summary>
+    public static string ReleasedCommit => File.ReadAllText(Path.Combine(Root, "packaging", "released-commit")).Trim();
+
     private static string Find(string folder, string command) =>
         Path.Combine(Root, folder) is var path && File.Exists(Path.Combine(path, "holdfast")) && File.Exists(Path.Combine(path, "holdfast-leash")) ? path
         : throw new InvalidOperationException($"There is no product in {path}: run {command} first.");

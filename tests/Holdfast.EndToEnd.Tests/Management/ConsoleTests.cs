@@ -109,7 +109,8 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
     private static async Task PagesAreUsableAsync(Window window, string node)
     {
         List<string> faults = [];
-        foreach (var (path, title) in ((string, string)[])[("/", "Overview"), ("/cluster", "Topology"), ("/nodes", "Nodes"), ($"/nodes/{node}", node), ("/roles/web", "web"), ("/machines", "Machines"), ($"/machines/{node}", node), ("/schedules", "Schedules")])
+        (string, string)[] pages = [("/cluster", "Topology"), ("/", "Overview"), ("/nodes", "Nodes"), ($"/nodes/{node}", node), ("/roles/web", "web"), ("/machines", "Machines"), ($"/machines/{node}", node), ("/schedules", "Schedules")];
+        foreach (var (path, title) in Tier.IsLong ? pages : pages[..1]) // PageTests has all of them with one node.
         {
             await window.GoAsync(path, title);
             await Assertions.Expect(window.Page.Locator("[aria-busy=true]")).ToHaveCountAsync(0);

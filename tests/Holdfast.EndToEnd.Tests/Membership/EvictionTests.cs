@@ -6,7 +6,8 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Membership;
 
 /// <summary>A node that is put out of the cluster.</summary>
-public sealed class EvictionTests(ThreePatientNodes lab) : IClassFixture<ThreePatientNodes>, IAsyncLifetime
+[Collection(SharedByRemovals.Name)]
+public sealed class EvictionTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;
 

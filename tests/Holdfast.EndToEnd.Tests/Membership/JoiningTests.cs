@@ -23,7 +23,8 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
 
     public async Task DisposeAsync()
     {
-        if ((await Cluster.QueryAsync(A, "node", "list")).EnumerateArray().Any(node => node.Text("name") == "c")) await Cluster.CommandAsync(A, "node", "evict", "c", "--yes");
+        if (!(await Cluster.SeeAsync(A, "nodes")).EnumerateArray().Any(node => node.Text("name") == "c")) return;
+        await Cluster.CommandAsync(A, "node", "evict", "c", "--yes");
         await lab.ClearAsync(C);
     }
 
@@ -39,7 +40,7 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
 
         Assert.Contains("already used, by c", error, StringComparison.Ordinal);
         Assert.Contains("holdfast cluster token", error, StringComparison.Ordinal);
-        await RequireNothingDoneAndJoinAsync();
+        await RequireNothingDoneAsync();
     }
 
     [ClusterFact]
@@ -69,7 +70,7 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
 
         await Cluster.RefusedAsync(C, 6, "token.unknown", "node", "join", "--token", string.Join('.', token), "--address", C.Address, "--node", "c");
 
-        await RequireNothingDoneAndJoinAsync();
+        await RequireNothingDoneAsync();
     }
 
     [ClusterFact]
@@ -80,7 +81,7 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
 
         await Cluster.RefusedAsync(C, 6, "join.not-this-cluster", "node", "join", "--token", string.Join('.', token), "--address", C.Address, "--node", "c");
 
-        await RequireNothingDoneAndJoinAsync();
+        await RequireNothingDoneAsync();
     }
 
     [ClusterFact]
@@ -91,7 +92,7 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
         var error = await Cluster.RefusedAsync(C, 2, "token.malformed", "node", "join", "--token", token[..^30], "--address", C.Address, "--node", "c");
 
         Assert.Contains("Copy the complete token", error, StringComparison.Ordinal);
-        await RequireNothingDoneAndJoinAsync(token);
+        await RequireNothingDoneAsync(token);
     }
 
     [ClusterFact]
@@ -102,7 +103,7 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
         var error = await Cluster.RefusedAsync(C, 4, "node.exists", "node", "join", "--token", token, "--address", C.Address, "--node", "b");
 
         Assert.Contains(lab["b"].Address, error, StringComparison.Ordinal);
-        await RequireNothingDoneAndJoinAsync(token);
+        await RequireNothingDoneAsync(token);
     }
 
     [ClusterFact]
@@ -113,7 +114,7 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
         var error = await Cluster.RefusedAsync(C, 2, "address.not-local", "node", "join", "--token", token, "--address", "10.77.0.99", "--node", "c");
 
         Assert.Contains(C.Address, error, StringComparison.Ordinal); // It names what would be right.
-        await RequireNothingDoneAndJoinAsync(token);
+        await RequireNothingDoneAsync(token);
     }
 
     [ClusterFact]
@@ -123,7 +124,7 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
 
         await Cluster.RefusedAsync(C, 2, "name.invalid", "node", "join", "--token", token, "--address", C.Address, "--node", "Node_C");
 
-        await RequireNothingDoneAndJoinAsync(token);
+        await RequireNothingDoneAsync(token);
     }
 
     [ClusterFact]
@@ -140,7 +141,7 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
             await C.PlugCableAsync();
         }
 
-        await RequireNothingDoneAndJoinAsync(token);
+        await RequireNothingDoneAsync(token);
     }
 
     [ClusterFact]
@@ -194,16 +195,46 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
         await Cluster.RefusedAsync(A, 4, "node.configured", "node", "join", "--token", token, "--address", A.Address, "--node", "a2");
         await Cluster.RefusedAsync(A, 4, "node.configured", "cluster", "create", "other", "--address", A.Address, "--node", "a");
 
-        await RequireNothingDoneAndJoinAsync(token);
+        await RequireNothingDoneAsync(token);
     }
 
-    private async Task RequireNothingDoneAndJoinAsync(string? token = null)
+    [ClusterFact]
+    public async Task A_machine_joins_with_a_token_after_every_refusal_that_spares_it()
+    {
+        var token = await Cluster.TokenAsync(A);
+        await Cluster.RefusedAsync(C, 2, "token.malformed", "node", "join", "--token", token[..^30], "--address", C.Address, "--node", "c");
+        await Cluster.RefusedAsync(C, 4, "node.exists", "node", "join", "--token", token, "--address", C.Address, "--node", "b");
+        await Cluster.RefusedAsync(C, 2, "address.not-local", "node", "join", "--token", token, "--address", "10.77.0.99", "--node", "c");
+        await Cluster.RefusedAsync(C, 2, "name.invalid", "node", "join", "--token", token, "--address", C.Address, "--node", "Node_C");
+        await Cluster.RefusedAsync(A, 4, "node.configured", "node", "join", "--token", token, "--address", A.Address, "--node", "a2");
+
+        await RequireJoinsAsync(token);
+    }
+
+    [ClusterFact]
+    public async Task A_build_that_cannot_read_the_cluster_s_records_is_refused()
+    {
+        var answer = await C.ShellAsync($$"""
+            curl -sk -H 'Content-Type: application/json' https://{{A.Address}}:7443/v1/peer/join \
+              -d '{"tokenId":"","tokenSecret":"","node":"c","address":"{{C.Address}}","apiPort":7443,"witness":false,"certificateRequest":"","format":1}'
+            """);
+
+        Assert.Contains("node.outdated", answer, StringComparison.Ordinal);
+    }
+
+    /// <summary>A join and its eviction take ten seconds, so only the long tier has one after each refusal.</summary>
+    private async Task RequireNothingDoneAsync(string? token = null)
     {
         await RequireUnconfiguredAsync();
         Assert.Equal(["a", "b"], (await Cluster.QueryAsync(A, "node", "list")).EnumerateArray().Select(node => node.Text("name")));
         Assert.Empty(C.Find(ProductProcess.Etcd));
 
-        await JoinAsync(C, token ?? await Cluster.TokenAsync(A));
+        if (Tier.IsLong) await RequireJoinsAsync(token ?? await Cluster.TokenAsync(A));
+    }
+
+    private async Task RequireJoinsAsync(string token)
+    {
+        await JoinAsync(C, token);
 
         await lab.UntilAsync(async () => (await Cluster.NodeAsync(A, "c")).Text("state") == "up", "c is up");
         Assert.True((await Cluster.NodeAsync(A, "c")).GetProperty("voter").GetBoolean());

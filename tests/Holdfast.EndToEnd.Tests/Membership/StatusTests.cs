@@ -36,7 +36,7 @@ public sealed class StatusTests(ThreePatientNodes lab) : IAsyncLifetime
     [ClusterFact]
     public async Task Any_node_carries_a_role_through_its_whole_life()
     {
-        foreach (var host in Cluster.Hosts)
+        foreach (var host in Tier.IsLong ? Cluster.Hosts : [lab["b"]]) // b joined; a created the cluster.
         {
             var (role, others) = ($"life-{host.Name}", Cluster.Hosts.Where(other => other != host).ToList());
             await Cluster.CommandAsync(host, "role", "create", role, "--process", "/usr/bin/sleep infinity", "--user", "nobody", "--preferred-owners", host.Name, "--wait");

@@ -79,14 +79,7 @@ public sealed class AuthorityTests(ThreePatientNodesAndSpare lab, ITestOutputHel
         var writer = lab.Lab.Client.Start(["perl", "/opt/services/writer.pl", "10.77.0.193", "7193", "/opt/beats/acknowledged"]);
         await lab.UntilAsync(() => lab.Numbers("acknowledged").Count > 20, "the writer writes");
 
-        // The new one signs already, and the node that sees to it loses its power.
-        A.Start(["holdfast", "cluster", "authority", "replace"]);
-        await lab.UntilAsync(async () => (await Cluster.TryQueryAsync(B, "cluster", "authority", "show"))?.TryGetProperty("former", out var former) == true && former.ValueKind == JsonValueKind.Object, "the new authority signs");
-        await A.PowerOffAsync();
-        await lab.UntilAsync(async () => await Cluster.TryCommandAsync(B, "cluster", "authority", "replace") is { ExitCode: 4 } held && held.Output.Contains("a is down", StringComparison.Ordinal) && held.Output.TrimEnd().EndsWith("[authority.node-down]", StringComparison.Ordinal), "b says that a holds it up"); // Not before the store has a leader again.
-        await A.PowerOnAsync();
-        await lab.AllUpAsync();
-        output.WriteLine(await ReplaceAsync(B));
+        if (Tier.IsLong) await InterruptReplacementAsync();
 
         // Another takes the place of c, which misses the next one altogether.
         await C.PowerOffAsync();
@@ -110,6 +103,19 @@ public sealed class AuthorityTests(ThreePatientNodesAndSpare lab, ITestOutputHel
         output.WriteLine($"{acknowledged.Count} acknowledged");
         Assert.Empty(acknowledged.Except((await B.ShellAsync($"cat {Numbers}")).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(number => int.Parse(number, CultureInfo.InvariantCulture))));
         Assert.Equal(["firstStart"], (await Cluster.QueryAsync(A, "role", "show", "ledger")).GetProperty("history").EnumerateArray().Select(decision => decision.Text("kind"))); // It was where it is all the time.
+    }
+
+    /// <summary>The new one signs already, and the node that sees to it loses its power.</summary>
+    private async Task InterruptReplacementAsync()
+    {
+        A.Start(["holdfast", "cluster", "authority", "replace"]);
+        // This phase can be as short as a second, which a command could miss.
+        await lab.UntilAsync(async () => (await B.LookAsync("authority"))?.TryGetProperty("former", out var former) == true && former.ValueKind == JsonValueKind.Object, "the new authority signs");
+        await A.PowerOffAsync();
+        await lab.UntilAsync(async () => await Cluster.TryCommandAsync(B, "cluster", "authority", "replace") is { ExitCode: 4 } held && held.Output.Contains("a is down", StringComparison.Ordinal) && held.Output.TrimEnd().EndsWith("[authority.node-down]", StringComparison.Ordinal), "b says that a holds it up"); // Not before the store has a leader again.
+        await A.PowerOnAsync();
+        await lab.AllUpAsync();
+        output.WriteLine(await ReplaceAsync(B));
     }
 
     private static string Ledger => $$"""

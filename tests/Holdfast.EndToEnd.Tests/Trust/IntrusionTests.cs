@@ -6,7 +6,8 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Trust;
 
 /// <summary>People and programs that try to get in. That a join token cannot be used twice, and that an evicted node's keys get it nothing, is tested with joining and eviction.</summary>
-public sealed class IntrusionTests(ThreePatientNodes lab) : IClassFixture<ThreePatientNodes>, IAsyncLifetime
+[Collection(SharedByRoles.Name)]
+public sealed class IntrusionTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private const string Look = "/v1/roles";
     private const string Pause = "/v1/nodes/c/pause";

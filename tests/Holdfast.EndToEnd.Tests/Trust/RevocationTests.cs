@@ -6,7 +6,8 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Trust;
 
 /// <summary>Certificates and keys are replaced while everything goes on.</summary>
-public sealed class RevocationTests(ThreePatientNodes lab) : IClassFixture<ThreePatientNodes>, IAsyncLifetime
+[Collection(SharedByRemovals.Name)]
+public sealed class RevocationTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private const string Trust = "/var/lib/holdfast/trust";
 

@@ -10,7 +10,8 @@ using Xunit.Abstractions;
 namespace Holdfast.EndToEnd.Tests.Types;
 
 /// <summary>A folder of a shared disk for clients of NFS and SMB, by Debian's NFS-Ganesha and Samba.</summary>
-public sealed class FileShareTests(ThreeNodesWithDisk lab, ITestOutputHelper output) : IClassFixture<ThreeNodesWithDisk>, IAsyncLifetime
+[Collection(SharedByDisks.Name)]
+public sealed class FileShareTests(ThreeNodesWithDisk lab, ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Address = "10.77.0.190";
     private const string Target = "/srv/files";
@@ -62,6 +63,7 @@ public sealed class FileShareTests(ThreeNodesWithDisk lab, ITestOutputHelper out
     }
 
     [ShareFact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_client_whose_request_was_received_before_the_power_went_is_woken()
     {
         await Cluster.ApplyAsync(lab["a"], Files());
@@ -90,6 +92,7 @@ public sealed class FileShareTests(ThreeNodesWithDisk lab, ITestOutputHelper out
     {
         await Cluster.ApplyAsync(lab["a"], Files());
         var owner = await lab.OnlineAsync("files");
+        await lab.RenewedAsync(owner);
 
         await ClientAsync($"timeout 40 /usr/bin/python3 /opt/services/nfs-client.py {Address} data mkdir made");
         await owner.PowerOffAsync();

@@ -58,6 +58,7 @@ public sealed class OcfTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeNodesW
     }
 
     [TypeFact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_database_on_a_disk_of_agents_keeps_what_it_acknowledged_through_a_power_off()
     {
         await Cluster.ApplyAsync(lab["a"], Database());

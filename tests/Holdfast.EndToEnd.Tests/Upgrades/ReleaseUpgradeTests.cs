@@ -2,32 +2,27 @@ using Holdfast.EndToEnd.Tests.Labs;
 using Holdfast.Lab.Clusters;
 using Holdfast.Lab.Linux;
 using Xunit;
-using static Holdfast.EndToEnd.Tests.Upgrades.RollingUpgradeTests;
+using static Holdfast.EndToEnd.Tests.Labs.UpgradeSteps;
 
 namespace Holdfast.EndToEnd.Tests.Upgrades;
 
 /// <summary>The upgrade guide's steps, on a cluster that the last release created.</summary>
 [Collection(Alone.Name)]
-public sealed class ReleaseUpgradeTests : IAsyncLifetime
+[Trait(Tier.Name, Tier.Long)]
+public sealed class ReleaseUpgradeTests(ReleasedCluster lab) : IClassFixture<ReleasedCluster>
 {
-    // Not a class fixture, which would be created for a skipped test too.
-    private readonly ReleasedCluster _lab = new();
+    private LabCluster Cluster => lab.Cluster;
 
-    private LabCluster Cluster => _lab.Cluster;
-
-    public Task InitializeAsync() => _lab.InitializeAsync();
-
-    public Task DisposeAsync() => _lab.DisposeAsync();
-
-    [LongClusterFact]
+    [ClusterFact]
     public async Task A_released_cluster_upgrades_downgrades_and_upgrades_again_without_losing_a_write()
     {
-        var a = _lab["a"];
+        var a = lab["a"];
+        var release = $"+{Repository.ReleasedCommit}";
         await Cluster.ApplyAsync(a, Ledger);
         await Cluster.ApplyAsync(a, Declarations.Beating("beat", "10.77.0.181", 7181));
-        await _lab.OnlineAsync("ledger");
-        await _lab.OnlineAsync("beat");
-        var writer = _lab.Lab.Client.Start([
+        await lab.OnlineAsync("ledger");
+        await lab.OnlineAsync("beat");
+        var writer = lab.Lab.Client.Start([
             "perl",
             "/opt/services/writer.pl",
             "10.77.0.180",
@@ -43,7 +38,7 @@ public sealed class ReleaseUpgradeTests : IAsyncLifetime
             var status = await Cluster.QueryAsync(a, "cluster", "upgrade", "--check");
             Assert.Equal(1, status.Number("format"));
             Assert.All(status.GetProperty("nodes").EnumerateArray(), node =>
-                Assert.Equal(build == 1, node.Text("agent").EndsWith("+fe3fad6b", StringComparison.Ordinal))
+                Assert.Equal(build == 1, node.Text("agent").EndsWith(release, StringComparison.Ordinal))
             );
         }
 
@@ -52,10 +47,10 @@ public sealed class ReleaseUpgradeTests : IAsyncLifetime
         await WalkAsync(a, "cluster", "profile", "standard");
         await WriterProgressesAsync();
 
-        _lab.Lab.Client.Send(writer.Id!.Value, Signal.Kill);
-        var stored = await (await _lab.OnlineAsync("ledger")).ShellAsync($"cat {Data}");
-        Assert.Empty(_lab.Lines("acknowledged").Except(stored.Split('\n')));
-        _lab.Beats("beat").RequireOneAtATime();
+        lab.Lab.Client.Send(writer.Id!.Value, Signal.Kill);
+        var stored = await (await lab.OnlineAsync("ledger")).ShellAsync($"cat {Data}");
+        Assert.Empty(lab.Lines("acknowledged").Except(stored.Split('\n')));
+        lab.Beats("beat").RequireOneAtATime();
         Assert.All(Cluster.Hosts, host => Assert.Equal(0, host.Resets));
         foreach (var role in (string[])["ledger", "beat"])
         {
@@ -68,7 +63,7 @@ public sealed class ReleaseUpgradeTests : IAsyncLifetime
 
     private Task WriterProgressesAsync()
     {
-        var before = _lab.Lines("acknowledged").Count;
-        return _lab.UntilAsync(() => _lab.Lines("acknowledged").Count > before + 20, "the writer writes");
+        var before = lab.Lines("acknowledged").Count;
+        return lab.UntilAsync(() => lab.Lines("acknowledged").Count > before + 20, "the writer writes");
     }
 }

@@ -3,7 +3,7 @@ using Holdfast.EndToEnd.Tests.Labs;
 namespace Holdfast.EndToEnd.Tests.Upgrades;
 
 /// <summary>Three members that run the last release and can upgrade to this build, with a shared disk.</summary>
-internal sealed class ReleasedCluster() : ClusterFixture(["a", "b", "c"], profile: "wan", standbyAgents: true)
+public sealed class ReleasedCluster() : ClusterFixture(["a", "b", "c"], profile: "wan", standbyAgents: true)
 {
     protected override string Product => Repository.ReleasedProduct;
 

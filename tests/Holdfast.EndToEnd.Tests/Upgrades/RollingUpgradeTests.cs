@@ -6,15 +6,14 @@ using Holdfast.Lab.Hosts;
 using Holdfast.Lab.Linux;
 using Xunit;
 using Xunit.Abstractions;
+using static Holdfast.EndToEnd.Tests.Labs.UpgradeSteps;
 
 namespace Holdfast.EndToEnd.Tests.Upgrades;
 
-/// <summary>From one build to another that is really different: a newer record format, with one more key. A writer and a service that beats run all the time.</summary>
+/// <summary>From one build to another. In the long tier the other has a newer record format, with one more key. A writer and a service that beats run all the time.</summary>
 [Collection(Alone.Name)]
 public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputHelper output) : IClassFixture<ThreeNodesAndNextBuild>, IAsyncLifetime
 {
-    internal const string Data = "/srv/ledger/data/numbers";
-
     private LabCluster Cluster => lab.Cluster;
 
     public Task InitializeAsync() => lab.ReadyAsync();
@@ -59,8 +58,11 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         await Cluster.CommandAsync(a, "delete", "pinned", "--yes");
         Assert.Equal(["0.1.0", "0.1.0", "0.2.0"], (await BuildsAsync(a)).Select(node => node.Text("agent").Split('+')[0]));
         var file = await c.WriteAsync(Declarations.Sleeping("told", "purpose: a key that the older build does not know"));
-        Assert.Contains("'purpose'", await Cluster.RefusedAsync(c, 4, "format.not-yet", "apply", "-f", file), StringComparison.Ordinal);
-        Assert.DoesNotContain(await Cluster.RolesAsync(a), role => role.Text("name") == "told");
+        if (Tier.IsLong)
+        {
+            Assert.Contains("'purpose'", await Cluster.RefusedAsync(c, 4, "format.not-yet", "apply", "-f", file), StringComparison.Ordinal);
+            Assert.DoesNotContain(await Cluster.RolesAsync(a), role => role.Text("name") == "told");
+        }
 
         // Interrupted half-way, and taken up again by the node that is restarted in the course of it.
         await InterruptAsync(b);
@@ -68,11 +70,14 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         output.WriteLine(told);
         Assert.Equal(["0.2.0", "0.2.0", "0.2.0"], (await BuildsAsync(a)).Select(node => node.Text("agent").Split('+')[0]));
         Assert.All((await Cluster.QueryAsync(a, "node", "list")).EnumerateArray(), node => Assert.Equal("active", node.Text("intent")));
-        await Cluster.RefusedAsync(c, 4, "format.not-yet", "apply", "-f", file);
+        if (Tier.IsLong) await Cluster.RefusedAsync(c, 4, "format.not-yet", "apply", "-f", file);
 
         await WalkAsync(b, "cluster", "upgrade", "--finish");
-        await Cluster.CommandAsync(c, "apply", "-f", file);
-        await lab.OnlineAsync("told");
+        if (Tier.IsLong)
+        {
+            await Cluster.CommandAsync(c, "apply", "-f", file);
+            await lab.OnlineAsync("told");
+        }
 
         // What people had of it: every acknowledged number, one owner at a time, and owners that changed by plan alone.
         lab.Lab.Client.Send(writer.Id!.Value, Signal.Kill);
@@ -98,7 +103,12 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
             Assert.Contains("drain", history);
         }
 
-        // The older build is no way back from here: it neither joins nor starts anything, and says why.
+        if (Tier.IsLong) await RequireOlderBuildRefusedAsync(a, c);
+    }
+
+    /// <summary>The older build is no way back from here: it neither joins nor starts anything, and says why.</summary>
+    private async Task RequireOlderBuildRefusedAsync(LabHost a, LabHost c)
+    {
         var token = await Cluster.TokenAsync(a);
         Assert.Contains("format", await Cluster.RefusedAsync(lab.Spare, 4, "node.outdated", "node", "join", "--token", token, "--address", lab.Spare.Address, "--node", "d"), StringComparison.Ordinal);
         await InstallAsync(1, c);
@@ -180,37 +190,6 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         var process = host.Find(ProductProcess.Etcd)[^1];
         var arguments = host.CommandLine(process);
         return (process, arguments[arguments.ToList().IndexOf("--election-timeout") + 1]);
-    }
-
-    internal static string Ledger => $$"""
-        roles:
-          ledger:
-            preferred-owners: [a]
-            resources:
-              disk: { type: disk, device: /dev/shared/ledger, target: /srv/ledger, fence: lease }
-              folder: { type: script, online: [/usr/bin/install, -d, -o, nobody, /srv/ledger/data], offline: [/usr/bin/true], depends-on: [disk], user: root }
-              address: { type: ip-address, address: 10.77.0.180/24 }
-              service:
-                type: process
-                command: [/usr/bin/perl, /opt/services/ledger.pl, "7180", {{Data}}]
-                user: nobody
-                depends-on: [folder, address]
-                probes:
-                  - { tcp: "127.0.0.1:7180" }
-        """;
-
-    /// <summary>What an installer leaves: the link leads to the other build. What runs, runs on.</summary>
-    internal static async Task InstallAsync(int build, params LabHost[] hosts)
-    {
-        foreach (var host in hosts) await host.ShellAsync($"ln -sfn /opt/builds/{build} /opt/holdfast");
-    }
-
-    /// <summary>A walk takes longer than other commands.</summary>
-    internal static async Task<string> WalkAsync(LabHost host, params string[] arguments)
-    {
-        var result = await host.RunAsync(["holdfast", .. arguments], TimeSpan.FromMinutes(4));
-        Assert.True(result.ExitCode == 0, $"{result.ExitCode}: {result.Output}");
-        return result.Output;
     }
 
     /// <summary>The interrupted walk may already have restarted the node that is asked, whose agent is then away for a moment.</summary>

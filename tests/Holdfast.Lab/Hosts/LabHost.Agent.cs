@@ -28,6 +28,13 @@ public sealed partial class LabHost
         return answer is { IsSuccessStatusCode: true } or { StatusCode: HttpStatusCode.NotFound };
     }
 
+    /// <summary>Has the agent resume a node, which also forgets its losses and ends its quarantine; returns whether it did.</summary>
+    public async Task<bool> ResumeNodeAsync(string node)
+    {
+        using var answer = await AskAgentAsync(HttpMethod.Post, $"nodes/{node}/resume");
+        return answer is { IsSuccessStatusCode: true };
+    }
+
     // With its whole content; null when there is no answer.
     private async Task<HttpResponseMessage?> AskAgentAsync(HttpMethod method, string what)
     {
