@@ -142,9 +142,8 @@ public sealed class BackupTests : IAsyncLifetime
     public void Restic_reads_what_is_written_east_of_Greenwich(string zone)
     {
         _scratch.Write("data/a+b.txt", "one");
-        var program = Path.Combine(AppContext.BaseDirectory, "holdfast.dll");
 
-        _scratch.Run(Environment.ProcessPath!, [program, "backup", _scratch["data"]], zone);
+        _scratch.Run(ProductProgram.FileName, ProductProgram.Arguments("backup", _scratch["data"]), zone);
 
         Assert.Contains(_scratch["data/a+b.txt"], _scratch.Restic("ls", "latest"), StringComparison.Ordinal);
         Assert.Contains("no errors were found", _scratch.Restic("check", "--read-data"), StringComparison.Ordinal);

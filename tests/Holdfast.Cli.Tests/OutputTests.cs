@@ -80,7 +80,7 @@ public sealed class OutputTests : IAsyncLifetime
     public void A_name_cannot_pass_for_anything_else_on_a_terminal(string name, string shown) => Assert.Equal(shown, NameText.ForPeople(name));
 
     private string Shell(string script) =>
-        _scratch.Run("/bin/bash", "-c", $"holdfast() {{ {Environment.ProcessPath} {Path.Combine(AppContext.BaseDirectory, "holdfast.dll")} \"$@\"; }}; {script}");
+        _scratch.Run("/bin/bash", "-c", $"holdfast() {{ {ProductProgram.InShell} \"$@\"; }}; {script}");
 
     private sealed class ClosedOutput : TextWriter
     {

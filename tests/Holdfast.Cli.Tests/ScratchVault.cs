@@ -23,10 +23,16 @@ public sealed class ScratchVault : IDisposable
     public static async Task<ScratchVault> MakeAsync(string? parent = null)
     {
         var scratch = new ScratchVault(Directory.CreateDirectory(Path.Combine(parent ?? Path.GetTempPath(), $"holdfast-cli-{Guid.NewGuid():N}")).FullName);
-        using var password = new VaultPassword(Password);
-        await using var backend = new DirectoryBackend(scratch.Vault);
-        await using var vault = await VaultRepository.InitAsync(backend, password, new() { KeyDerivation = new(1024, 8, 1) }, default);
+        await InitAsync(scratch.Vault);
         return scratch;
+    }
+
+    /// <summary>Creates a vault whose key is quick to open. Its password is "secret".</summary>
+    public static async Task InitAsync(string path)
+    {
+        using var password = new VaultPassword(Password);
+        await using var backend = new DirectoryBackend(path);
+        await using var vault = await VaultRepository.InitAsync(backend, password, new() { KeyDerivation = new(1024, 8, 1) }, default);
     }
 
     /// <summary>Writes a file, and returns its path.</summary>

@@ -35,7 +35,7 @@ public sealed class SourceListTests : IAsyncLifetime
         Bash($"printf '{list}' > list");
 
         _scratch.Run("/usr/bin/restic", "--no-cache", "-r", _scratch.Vault, "backup", "--host", "theirs", option, "list", "t/c");
-        _scratch.Run(Environment.ProcessPath!, Path.Combine(AppContext.BaseDirectory, "holdfast.dll"), "backup", "--host", "ours", option, "list", "t/c");
+        _scratch.Run(ProductProgram.FileName, ProductProgram.Arguments("backup", "--host", "ours", option, "list", "t/c"));
 
         var (theirs, ours) = (Snapshot("theirs"), Snapshot("ours"));
         if (theirs.Tree != ours.Tree) Assert.Equal(Names(theirs.Id), Names(ours.Id));

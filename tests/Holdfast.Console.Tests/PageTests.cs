@@ -1,6 +1,6 @@
 namespace Holdfast.Console.Tests;
 
-/// <summary>Every page of a service that has been at work, on a desktop in light and on a phone in dark: that it is there, that axe finds no serious fault, that nothing is wider than the window. What it looked like is kept.</summary>
+/// <summary>Every page of a service that has been at work, on a desktop in light or on a phone in dark, and in the long tier on both: that it is there, that axe finds no serious fault, that nothing is wider than the window. What it looked like is kept.</summary>
 [Collection(BrowserCollection.Name)]
 public sealed class PageTests(Browser browser)
 {
@@ -28,7 +28,7 @@ public sealed class PageTests(Browser browser)
             if (Seen.GetValueOrDefault(path) is { } text) await window.SeesAsync(text);
             await LookAsync(path, name);
             await window.ShowAsAsync(phone = !phone); // The next page is loaded as this one is now: half of them on each.
-            await LookAsync(path, name);
+            if (Tier.IsLong) await LookAsync(path, name);
         }
 
         Assert.True(faults.Count == 0, string.Join('\n', faults));

@@ -2,10 +2,10 @@ using Holdfast.Simulation.Jobs;
 
 namespace Holdfast.Simulation.Tests;
 
-/// <summary>Owners of jobs are killed around due times, 200 times and with HOLDFAST_LONG=1 five thousand: one row a due run, and one effect a completed one.</summary>
+/// <summary>Owners of jobs are killed around due times, 80 times and with HOLDFAST_LONG=1 five thousand: one row a due run, and one effect a completed one.</summary>
 public sealed class JobStormTests
 {
-    private static readonly int Kills = Environment.GetEnvironmentVariable("HOLDFAST_LONG") == "1" ? 5_000 : 200;
+    private static readonly int Kills = Tier.IsLong ? 5_000 : 80;
 
     [Fact]
     public void Each_due_run_has_one_row_and_each_completed_one_its_one_effect_whenever_owners_are_killed()

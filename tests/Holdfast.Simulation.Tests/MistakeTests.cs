@@ -18,6 +18,7 @@ public sealed class MistakeTests
 
     [Theory]
     [MemberData(nameof(MetByStorms))]
+    [Trait(Tier.Name, Tier.Long)]
     public void A_rule_that_is_not_kept_is_noticed_by_some_storm(Mistake mistake)
     {
         // One after the other: a storm that goes wrong can take a hundred times as long, and one is enough.

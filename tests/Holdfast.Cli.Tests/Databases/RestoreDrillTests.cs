@@ -17,8 +17,7 @@ public sealed class RestoreDrillTests(ITestOutputHelper output) : IDisposable
         Rewind,
     }
 
-    public static TheoryData<int> Seeds =>
-        [.. Enumerable.Range(1, Environment.GetEnvironmentVariable("HOLDFAST_LONG") == "1" ? 8 : 1)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.IsLong ? 8 : 1)];
 
     public void Dispose() => _site.Dispose();
 
@@ -58,6 +57,7 @@ public sealed class RestoreDrillTests(ITestOutputHelper output) : IDisposable
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Random_histories_restore_the_rows_of_the_model(int seed)
     {
         var random = new Random(seed);

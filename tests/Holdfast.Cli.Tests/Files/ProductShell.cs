@@ -48,11 +48,8 @@ internal static class ProductShell
 
     private static async Task SetEnvironmentAsync(ProcessStartInfo start, string home)
     {
-        var program = Environment.GetEnvironmentVariable("HOLDFAST_PROGRAM") is { Length: > 0 } shipped
-            ? $"'{shipped}'"
-            : $"'{Environment.ProcessPath}' '{Path.Combine(AppContext.BaseDirectory, "holdfast.dll")}'";
         var launcher = Path.Combine(Directory.CreateDirectory(Path.Combine(home, "bin")).FullName, "holdfast");
-        await File.WriteAllTextAsync(launcher, $"#!/bin/sh\nexec {program} \"$@\"\n");
+        await File.WriteAllTextAsync(launcher, $"#!/bin/sh\nexec {ProductProgram.InShell} \"$@\"\n");
         File.SetUnixFileMode(launcher, UnixFileMode.UserRead | UnixFileMode.UserExecute);
 
         start.Environment.Clear();

@@ -19,7 +19,7 @@ public sealed class WorkerFolder : IAsyncLifetime
     public async Task InitializeAsync()
     {
         await File.WriteAllTextAsync(PasswordFile, "secret\n");
-        Assert.Equal(0, (await CommandLineRun.OfAsync(["vault", "init", "--vault", Vault, "--password-file", PasswordFile])).Exit);
+        await ScratchVault.InitAsync(Vault);
     }
 
     public Task DisposeAsync()

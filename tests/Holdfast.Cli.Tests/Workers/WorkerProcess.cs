@@ -16,8 +16,7 @@ internal sealed class WorkerProcess : IDisposable
 
     public static WorkerProcess Start(string kind, WorkerAssignment assignment)
     {
-        var host = Environment.ProcessPath is { } path && Path.GetFileName(path) == "dotnet" ? path : "dotnet";
-        var process = Process.Start(new ProcessStartInfo(host, [Path.Combine(AppContext.BaseDirectory, "holdfast.dll"), "worker", kind]) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        var process = Process.Start(new ProcessStartInfo(ProductProgram.FileName, ProductProgram.Arguments("worker", kind)) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
         var worker = new WorkerProcess(process);
         worker.Write(JsonSerializer.Serialize(assignment, WorkerJson.Default.WorkerAssignment));
         return worker;

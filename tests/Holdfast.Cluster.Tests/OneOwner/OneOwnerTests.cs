@@ -51,6 +51,7 @@ public sealed class OneOwnerTests
 
     [Theory]
     [MemberData(nameof(MissingGuards))]
+    [Trait(Tier.Name, Tier.Long)]
     public void The_model_notices_a_missing_guard(string guard)
     {
         var found = Enumerable.Range(1, 3000).FirstOrDefault(seed => Violation(ScriptOf(seed), Mutations[guard]) is not null);

@@ -27,7 +27,7 @@ public sealed class CrashTests
     public async Task A_leash_killed_at_any_moment_of_a_start_leaves_nothing_behind()
     {
         await using var leash = await RunningLeash.StartAsync();
-        for (var round = 0; round < 20; round++)
+        for (var round = 0; round < (Tier.IsLong ? 20 : 5); round++)
         {
             if (round > 0) await leash.LaunchAsync();
             await leash.ArmedAsync();

@@ -231,7 +231,7 @@ public sealed class AlertEngineTests
     {
         var random = new Random(seed);
         string[] jobs = ["a", "b", "c"];
-        for (var round = 0; round < 8; round++)
+        for (var round = 0; round < (Tier.IsLong ? 8 : 2); round++)
         {
             var world = new AlertWorld
             {

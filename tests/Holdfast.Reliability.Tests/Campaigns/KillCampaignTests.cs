@@ -6,7 +6,7 @@ namespace Holdfast.Reliability.Tests.Campaigns;
 /// <summary>HOLDFAST_LONG=1 kills 200 times; HOLDFAST_SEED repeats a run's choices (moments depend on the machine, too).</summary>
 public sealed class KillCampaignTests(ITestOutputHelper output)
 {
-    private static readonly int Moments = Environment.GetEnvironmentVariable("HOLDFAST_LONG") == "1" ? 200 : 8;
+    private static readonly int Moments = Tier.IsLong ? 200 : 4;
 
     [Fact]
     public async Task Killed_at_any_moment_no_completed_snapshot_is_harmed_and_the_next_run_cleans_up()
@@ -18,9 +18,10 @@ public sealed class KillCampaignTests(ITestOutputHelper output)
         await campaign.PrepareAsync();
 
         var operations = Enum.GetValues<Operation>();
-        for (var number = 0; number < Moments; number++)
+        // A few kills may all miss by chance; then there are more.
+        for (var number = 0; number < Moments || (campaign.Midway < Moments / 4 && number < Moments + 12); number++)
         {
-            var remote = number / operations.Length % 2 == 1;
+            var remote = (number + (number / operations.Length)) % 2 == 1;
             await campaign.RoundAsync(number, operations[number % operations.Length], remote, killServer: remote && choices.Next(3) == 0);
         }
 

@@ -7,13 +7,12 @@ namespace Holdfast.Reliability.Tests.Comparison;
 /// <summary>HOLDFAST_LONG=1 goes on for 500 rounds with choices that nobody has tried yet; HOLDFAST_SEED makes those of an earlier run again.</summary>
 public sealed class RefereeTests(ITestOutputHelper output)
 {
-    private static readonly bool IsLong = Environment.GetEnvironmentVariable("HOLDFAST_LONG") == "1";
-    private static readonly int Rounds = IsLong ? 500 : 12;
+    private static readonly int Rounds = Tier.IsLong ? 500 : 4;
 
     [RootFact]
     public async Task Restic_and_we_make_keep_and_restore_the_same_whatever_is_in_the_tree()
     {
-        var seed = Environment.GetEnvironmentVariable("HOLDFAST_SEED") is { Length: > 0 } given ? int.Parse(given, CultureInfo.InvariantCulture) : IsLong ? Random.Shared.Next() : 1;
+        var seed = Environment.GetEnvironmentVariable("HOLDFAST_SEED") is { Length: > 0 } given ? int.Parse(given, CultureInfo.InvariantCulture) : Tier.IsLong ? Random.Shared.Next() : 1;
         output.WriteLine($"HOLDFAST_SEED={seed}");
         using var referee = new Referee(seed, output);
         await referee.PrepareAsync();

@@ -13,7 +13,7 @@ public sealed class SqliteCrashTests
         var random = new Random(20);
         var (lastNumber, lastRevision) = (0, 1L);
 
-        for (var round = 0; round < 20; round++)
+        for (var round = 0; round < (Tier.IsLong ? 20 : 5); round++)
         {
             var acknowledged = await KillAfterAsync(folder.Path, random.Next(1, 120), random.Next(0, 3000));
 

@@ -31,7 +31,7 @@ internal static class PlainChunker
             for (var bit = 7; bit >= 0; bit--)
             {
                 remainder = (remainder << 1) | ((uint)value >> bit & 1);
-                if ((remainder >> degree & 1) != 0) remainder ^= polynomial;
+                remainder ^= polynomial * (remainder >> degree & 1); // A branch here would be mispredicted half of the time.
             }
         }
 

@@ -10,7 +10,7 @@ namespace Holdfast.Vault.Tests.Fuzzing;
 /// <summary>Answers that no honest server gives: each is read, or refused with a code.</summary>
 public sealed class AnswerFuzzTests
 {
-    private const int Answers = 3000;
+    private static readonly int Answers = Tier.IsLong ? 3000 : 600;
     private const string Id = "5ac2f6b3a9d4c07f8e1b2d3c4f5a69788796a5b4c3d2e1f00f1e2d3c4b5a6978";
 
     private static readonly string RestListing = $$"""[{"name":"{{Id}}","size":123},{"name":"other","size":0}]""";
