@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Accounts;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Agent.Access;
 
@@ -8,16 +10,15 @@ namespace Holdfast.Agent.Access;
 /// <param name="ProcessId">Its process then.</param>
 /// <param name="UserId">Its effective user.</param>
 /// <param name="Groups">Its effective group and every supplementary one.</param>
-internal sealed partial record PeerCredentials(int ProcessId, uint UserId, uint[] Groups)
+internal sealed record PeerCredentials(int ProcessId, uint UserId, uint[] Groups)
 {
     private const int SolSocket = 1;
     private const int SoPeerCred = 17;
     private const int SoPeerGroups = 59;
     private const int MostGroups = 65_536; // NGROUPS_MAX
-    private const int NameBytes = 16 * 1024;
 
     /// <summary>This process's own user.</summary>
-    public static uint Own => geteuid();
+    public static uint Own => LibC.geteuid();
 
     /// <summary>Asks the kernel.</summary>
     /// <exception cref="SocketException">It is no Unix socket.</exception>
@@ -39,35 +40,8 @@ internal sealed partial record PeerCredentials(int ProcessId, uint UserId, uint[
     }
 
     /// <summary>The user's name; null when the name service knows none.</summary>
-    public static unsafe string? NameOfUser(uint id)
-    {
-        var buffer = new byte[NameBytes];
-        fixed (byte* texts = buffer)
-        {
-            nint* entry = stackalloc nint[8]; // struct passwd; the name is its first field.
-            return getpwuid_r(id, entry, texts, NameBytes, out var found) == 0 && found != 0 ? Text(entry[0]) : null;
-        }
-    }
+    public static string? NameOfUser(uint id) => Account.NameOfUser(id);
 
     /// <summary>The group's name; null when the name service knows none.</summary>
-    public static unsafe string? NameOfGroup(uint id)
-    {
-        var buffer = new byte[NameBytes];
-        fixed (byte* texts = buffer)
-        {
-            nint* entry = stackalloc nint[8]; // struct group; the name is its first field.
-            return getgrgid_r(id, entry, texts, NameBytes, out var found) == 0 && found != 0 ? Text(entry[0]) : null;
-        }
-    }
-
-    private static string? Text(nint text) => Marshal.PtrToStringUTF8(text);
-
-    [LibraryImport("libc")]
-    private static partial uint geteuid();
-
-    [LibraryImport("libc")]
-    private static unsafe partial int getpwuid_r(uint id, nint* entry, byte* buffer, nuint length, out nint found);
-
-    [LibraryImport("libc")]
-    private static unsafe partial int getgrgid_r(uint id, nint* entry, byte* buffer, nuint length, out nint found);
+    public static string? NameOfGroup(uint id) => Account.NameOfGroup(id);
 }

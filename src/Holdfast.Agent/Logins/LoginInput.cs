@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using Holdfast.Contracts.Nodes;
 
@@ -13,17 +12,12 @@ public static class LoginInput
     private const string FromInput = "input";
     private const int Longest = 64 * 1024;
 
-    /// <summary>Says to a command that is about to start that it will be given logins.</summary>
-    public static void Announce(ProcessStartInfo start, IReadOnlyDictionary<string, VaultLogin> logins)
-    {
-        if (logins.Count > 0) start.Environment[Variable] = FromInput;
-    }
+    /// <summary>The variables that tell a command that it will be given logins.</summary>
+    public static Dictionary<string, string?> EnvironmentFor(IReadOnlyDictionary<string, VaultLogin> logins) => logins.Count > 0 ? new() { [Variable] = FromInput } : [];
 
-    /// <summary>Gives them to the command, before anything else that it reads.</summary>
-    public static async Task GiveAsync(Process command, IReadOnlyDictionary<string, VaultLogin> logins, CancellationToken cancellationToken)
-    {
-        if (logins.Count > 0) await command.StandardInput.WriteLineAsync(JsonSerializer.Serialize(logins, ApiJson.Default.IReadOnlyDictionaryStringVaultLogin).AsMemory(), cancellationToken);
-    }
+    /// <summary>The start of that command's standard input; empty without logins.</summary>
+    public static string LineFor(IReadOnlyDictionary<string, VaultLogin> logins) =>
+        logins.Count > 0 ? JsonSerializer.Serialize(logins, ApiJson.Default.IReadOnlyDictionaryStringVaultLogin) + "\n" : "";
 
     /// <summary>Takes what this process was given, and leaves the rest of its input to whoever reads that.</summary>
     public static IReadOnlyDictionary<string, VaultLogin> Take(Func<Stream> openInput)

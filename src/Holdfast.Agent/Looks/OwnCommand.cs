@@ -1,9 +1,10 @@
-using System.Diagnostics;
+using System.Text;
 using System.Text.Json;
 using Holdfast.Agent.Logins;
 using Holdfast.Cluster;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Agent.Looks;
 
@@ -23,27 +24,16 @@ internal static class OwnCommand
     /// <exception cref="HoldfastException">What the command says, or codes <c>look.too-long</c>, <c>look.timeout</c>, <c>look.failed</c>.</exception>
     public static async Task<(byte[] Answer, string Warnings)> RunAsync(IReadOnlyList<string> arguments, VaultLogins logins, TimeProvider time, CancellationToken cancellationToken, string? input = null)
     {
-        var known = await logins.FindAsync(VaultPlace.AmongArguments(arguments), cancellationToken);
-        using var process = Start(arguments, known);
-        using var timeout = new CancellationTokenSource(Limit, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        byte[] answer = [];
+        var options = new RunOptions { ReadOutput = async (output, token) => answer = await ReadAsync(output, token), TimeLimit = Limit, Time = time };
         try
         {
-            await LoginInput.GiveAsync(process, known, either.Token);
-            if (input is not null) await process.StandardInput.WriteAsync(input.AsMemory(), either.Token);
-            process.StandardInput.Close(); // It shall ask nobody for a password.
-            var problem = process.StandardError.ReadToEndAsync(either.Token);
-            var answer = await ReadAsync(process.StandardOutput.BaseStream, either.Token);
-            await process.WaitForExitAsync(either.Token);
-            return process.ExitCode == 0 ? (answer, await problem) : throw ProblemOf(await problem, process.ExitCode);
+            var result = await ExecuteAsync(arguments, logins, input, options, cancellationToken);
+            return result.ExitCode == 0 ? (answer, result.Errors) : throw ProblemOf(result.Errors, result.ExitCode);
         }
-        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        catch (TimeoutException)
         {
             throw new HoldfastException(ErrorKind.Unavailable, "look.timeout", $"The command took longer than {Limit.TotalMinutes:0} minutes.", "Run the command directly on the node.");
-        }
-        finally
-        {
-            if (!process.HasExited) process.Kill(entireProcessTree: true);
         }
     }
 
@@ -54,39 +44,28 @@ internal static class OwnCommand
     /// <exception cref="IOException">It failed after it had begun: what was passed on is not the whole.</exception>
     public static async Task PassAsync(IReadOnlyList<string> arguments, VaultLogins logins, Func<Stream> begin, CancellationToken cancellationToken)
     {
-        var known = await logins.FindAsync(VaultPlace.AmongArguments(arguments), cancellationToken);
-        using var process = Start(arguments, known);
-        try
-        {
-            await LoginInput.GiveAsync(process, known, cancellationToken);
-            process.StandardInput.Close();
-            var problem = process.StandardError.ReadToEndAsync(cancellationToken);
-            var (from, first) = (process.StandardOutput.BaseStream, new byte[64 << 10]);
-            var read = await from.ReadAsync(first, cancellationToken);
-            if (read == 0)
-            {
-                await process.WaitForExitAsync(cancellationToken);
-                if (process.ExitCode != 0) throw ProblemOf(await problem, process.ExitCode);
-            }
+        var hasBegun = false;
+        var result = await ExecuteAsync(arguments, logins, input: null, new() { ReadOutput = CopyAsync }, cancellationToken);
+        if (result.ExitCode != 0) throw hasBegun ? new IOException($"The command exited with code {result.ExitCode}: {result.Errors}") : ProblemOf(result.Errors, result.ExitCode);
+        if (!hasBegun) await begin().WriteAsync(ReadOnlyMemory<byte>.Empty, cancellationToken);
 
-            var to = begin();
-            await to.WriteAsync(first.AsMemory(0, read), cancellationToken);
-            await from.CopyToAsync(to, cancellationToken);
-            await process.WaitForExitAsync(cancellationToken);
-            if (process.ExitCode != 0) throw new IOException($"The command exited with code {process.ExitCode}: {await problem}");
-        }
-        finally
+        async Task CopyAsync(Stream from, CancellationToken token)
         {
-            if (!process.HasExited) process.Kill(entireProcessTree: true);
+            var first = new byte[64 << 10];
+            var read = await from.ReadAsync(first, token);
+            if (read == 0) return;
+            hasBegun = true;
+            var to = begin();
+            await to.WriteAsync(first.AsMemory(0, read), token);
+            await from.CopyToAsync(to, token);
         }
     }
 
-    private static Process Start(IEnumerable<string> arguments, IReadOnlyDictionary<string, VaultLogin> logins)
+    private static async Task<ProcessResult> ExecuteAsync(IReadOnlyList<string> arguments, VaultLogins logins, string? input, RunOptions options, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo(Environment.ProcessPath!) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true, WorkingDirectory = "/" };
-        foreach (var argument in arguments) start.ArgumentList.Add(argument);
-        LoginInput.Announce(start, logins);
-        return Process.Start(start) ?? throw new InvalidOperationException("Could not start the holdfast command.");
+        var known = await logins.FindAsync(VaultPlace.AmongArguments(arguments), cancellationToken);
+        var spec = new ProcessSpec(Environment.ProcessPath!, arguments) { WorkingDirectory = "/", Environment = LoginInput.EnvironmentFor(known) };
+        return await ProcessRunner.RunAsync(spec, options with { Input = Encoding.UTF8.GetBytes(LoginInput.LineFor(known) + input) }, cancellationToken);
     }
 
     private static async Task<byte[]> ReadAsync(Stream stream, CancellationToken cancellationToken)

@@ -9,6 +9,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Linux.Accounts;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Agent.Rehearsals;
 
@@ -70,12 +71,12 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
                 while (await AskAsync(resource, probe, limit.Token) is { } complaint)
                 {
                     problem = $" ({complaint})";
-                    if (started is { Process.HasExited: true }) return Ended(resource, started);
+                    if (started is { Process.HasExited: true }) return await EndedAsync(resource, started, limit.Token);
                     await Task.Delay(Pause, TimeProvider.System, limit.Token);
                 }
             }
 
-            return started is { Process.HasExited: true } ? Ended(resource, started)
+            return started is { Process.HasExited: true } ? await EndedAsync(resource, started, limit.Token)
                 : Told(resource, "online", said) with { TookMs = Stopwatch.GetElapsedTime(begun).TotalMilliseconds };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -165,8 +166,7 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
     private async Task<(int ExitCode, string Last)> RunAsync(ResourceSpec resource, string[] command, CancellationToken cancellationToken)
     {
         using var output = Launch(resource, command);
-        await output.Process.WaitForExitAsync(cancellationToken);
-        return (output.Process.ExitCode, output.Last);
+        return await output.WaitAsync(cancellationToken);
     }
 
     private OutputOf Launch(ResourceSpec resource, string[] command)
@@ -175,48 +175,55 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
         var account = Account.Find(runAs.User)!;
         // Older than any epoch there was: whatever is fenced by epochs refuses it.
         string[] environment = [.. runAs.Environment, $"HOLDFAST_ROLE={script.Role.Name}", $"HOLDFAST_RESOURCE={resource.Name}", $"HOLDFAST_EPOCH={Cluster.Roles.Epoch.None}", "HOLDFAST_REHEARSING=1"];
-        return new OutputOf(["setpriv", "--reuid", $"{account.UserId}", "--regid", $"{account.Groups[0]}", "--groups", string.Join(',', account.Groups), "--no-new-privs", "--inh-caps=-all", "--bounding-set=-all", "--", .. command], runAs.Directory, environment);
+        return new OutputOf(command, runAs.Directory, environment, ProcessUser.Of(account) with { DropCapabilities = true });
     }
 
     private static async Task RequireAsync(string[] command, CancellationToken cancellationToken)
     {
-        using var output = new OutputOf(command, null, []);
-        await output.Process.WaitForExitAsync(cancellationToken);
-        if (output.Process.ExitCode != 0) throw new InvalidOperationException($"{command[0]} exited with {output.Process.ExitCode}: {output.Last}");
+        using var output = new OutputOf(command, null, [], user: null);
+        var (exitCode, last) = await output.WaitAsync(cancellationToken);
+        if (exitCode != 0) throw new InvalidOperationException($"{command[0]} exited with {exitCode}: {last}");
     }
 
-    private static RehearsedResource Ended(ResourceSpec resource, OutputOf program) => Told(resource, "failed", $"Its process exited with {program.Process.ExitCode}: {program.Last}");
+    private static async Task<RehearsedResource> EndedAsync(ResourceSpec resource, OutputOf program, CancellationToken cancellationToken)
+    {
+        var (exitCode, last) = await program.WaitAsync(cancellationToken);
+        return Told(resource, "failed", $"Its process exited with {exitCode}: {last}");
+    }
 
     private static RehearsedResource Told(ResourceSpec resource, string outcome, string reason) => new(resource.Name.Value, resource.Type, outcome, null, reason.Length <= 200 ? reason : reason[..200] + "…");
 
     /// <summary>A program and the last line that it printed.</summary>
     private sealed class OutputOf : IDisposable
     {
+        private static readonly TimeSpan DrainLimit = TimeSpan.FromMilliseconds(500);
+        private readonly Task _reading;
         private volatile string _last = "no output";
 
-        public OutputOf(string[] command, string? directory, string[] environment)
+        public OutputOf(string[] command, string? directory, string[] environment, ProcessUser? user)
         {
-            var start = new ProcessStartInfo(command[0], command[1..]) { WorkingDirectory = directory ?? "/", RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
-            start.Environment.Clear();
-            start.Environment["PATH"] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-            foreach (var variable in environment.Select(text => text.Split('=', 2))) start.Environment[variable[0]] = variable[1];
-            Process = Process.Start(start)!;
-            Process.OutputDataReceived += Take;
-            Process.ErrorDataReceived += Take;
-            Process.BeginOutputReadLine();
-            Process.BeginErrorReadLine();
+            Dictionary<string, string?> variables = new() { ["PATH"] = ProcessSpec.SystemPath };
+            foreach (var variable in environment.Select(text => text.Split('=', 2))) variables[variable[0]] = variable[1];
+            Process = ChildProcess.Start(new(command[0], command[1..]) { WorkingDirectory = directory ?? "/", InheritEnvironment = false, Environment = variables, User = user });
             Process.StandardInput.Close();
+            _reading = Process.ReadLinesAsync(Take);
         }
 
-        public Process Process { get; }
+        public ChildProcess Process { get; }
 
-        public string Last => ResourceFailure.LastLine(_last);
+        public async Task<(int ExitCode, string Last)> WaitAsync(CancellationToken cancellationToken)
+        {
+            await Process.WaitForExitAsync(cancellationToken);
+            // A daemon that it started may hold the pipes open.
+            if (Process.ExitCode != 0) await Task.WhenAny(_reading, Task.Delay(DrainLimit, TimeProvider.System, cancellationToken));
+            return (Process.ExitCode, ResourceFailure.LastLine(_last));
+        }
 
         public void Dispose() => Process.Dispose();
 
-        private void Take(object sender, DataReceivedEventArgs line)
+        private void Take(string line)
         {
-            if (!string.IsNullOrWhiteSpace(line.Data)) _last = line.Data;
+            if (!string.IsNullOrWhiteSpace(line)) _last = line;
         }
     }
 }

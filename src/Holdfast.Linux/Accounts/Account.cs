@@ -1,58 +1,69 @@
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Linux.Accounts;
 
-/// <summary>An account of this machine, from the name service (so that directory accounts count too). Only looks.</summary>
-/// <param name="Name">The name.</param>
-/// <param name="UserId">The user id.</param>
+/// <summary>A user account. All lookups go through NSS, so LDAP and other directory accounts are found too.</summary>
 /// <param name="Groups">The primary group first, then every other.</param>
-public sealed partial record Account(string Name, uint UserId, uint[] Groups)
+public sealed unsafe record Account(string Name, uint UserId, uint[] Groups)
 {
+    private const int FirstBufferBytes = 4096;
+    private const int MaxBufferBytes = 64 << 20;
+
+    private delegate int Query(LibC.NssEntry* entry, byte* buffer, nuint length, LibC.NssEntry** found);
+
     public bool IsRoot => UserId == 0;
 
-    /// <summary>Makes a file or folder its own.</summary>
+    /// <summary>Returns the account, or null when there is none of this name.</summary>
+    public static Account? Find(string name) =>
+        Lookup((entry, buffer, length, found) => LibC.getpwnam_r(name, entry, buffer, length, found)) is { } user
+            ? new(name, user.Entry.UserId, GroupsOf(user.Name, user.Entry.GroupId))
+            : null;
+
+    /// <summary>Returns the name of a user, or null when there is none.</summary>
+    public static string? NameOfUser(uint id) =>
+        Lookup((entry, buffer, length, found) => LibC.getpwuid_r(id, entry, buffer, length, found))?.Name;
+
+    /// <summary>Returns the name of a group, or null when there is none.</summary>
+    public static string? NameOfGroup(uint id) =>
+        Lookup((entry, buffer, length, found) => LibC.getgrgid_r(id, entry, buffer, length, found))?.Name;
+
+    /// <summary>Makes this account the owner of a file or directory.</summary>
     public void Give(string path)
     {
-        if (chown(path, UserId, uint.MaxValue) != 0) throw new System.ComponentModel.Win32Exception(Marshal.GetLastPInvokeError(), $"Cannot change the owner of {path} to {Name}: {Marshal.GetLastPInvokeErrorMessage()}");
+        if (LibC.chown(path, UserId, uint.MaxValue) != 0)
+            throw Errno.Failure($"Cannot change the owner of {path} to {Name}");
     }
 
-    /// <summary>Returns the account, or null when there is none of this name.</summary>
-    public static unsafe Account? Find(string name)
+    // A group's entry lists all its members, so no fixed buffer is large enough.
+    private static (string Name, LibC.NssEntry Entry)? Lookup(Query query)
     {
-        var buffer = new byte[16 * 1024];
-        fixed (byte* texts = buffer)
+        for (var length = FirstBufferBytes; length <= MaxBufferBytes; length *= 4)
         {
-            var error = getpwnam_r(name, out var entry, texts, (nuint)buffer.Length, out var found);
-            if (error != 0 || found == 0) return null;
-
-            var groups = new uint[256];
-            var count = groups.Length;
-            fixed (uint* list = groups)
+            fixed (byte* buffer = new byte[length])
             {
-                if (getgrouplist(name, entry.GroupId, list, ref count) < 0) count = 0;
+                LibC.NssEntry entry;
+                LibC.NssEntry* found;
+                var error = query(&entry, buffer, (nuint)length, &found);
+                if (error != Errno.OutOfRange)
+                    return error == 0 && found != null ? (Marshal.PtrToStringUTF8(entry.Name)!, entry) : null;
             }
-
-            return new Account(name, entry.UserId, count > 0 ? groups[..count] : [entry.GroupId]);
         }
+
+        return null;
     }
 
-    [StructLayout(LayoutKind.Sequential)]
-    private struct PasswordEntry
+    private static uint[] GroupsOf(string name, uint primary)
     {
-        public nint Name;
-        public nint Password;
-        public uint UserId;
-        public uint GroupId;
-        public nint Description;
-        public nint Home;
-        public nint Shell;
+        var groups = new uint[64];
+        var count = groups.Length;
+        while (LibC.getgrouplist(name, primary, groups, ref count) < 0)
+        {
+            if (count <= groups.Length)
+                return [primary];
+            groups = new uint[count];
+        }
+
+        return groups[..count];
     }
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static unsafe partial int getpwnam_r(string name, out PasswordEntry entry, byte* buffer, nuint length, out nint found);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static unsafe partial int getgrouplist(string name, uint primary, uint* groups, ref int count);
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)] private static partial int chown(string path, uint user, uint group);
 }

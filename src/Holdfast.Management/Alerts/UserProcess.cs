@@ -1,6 +1,6 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using Holdfast.Linux.Accounts;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Management.Alerts;
 
@@ -11,40 +11,18 @@ public sealed class UserProcess(TimeProvider time)
     /// <exception cref="AlertDeliveryException">It could not be started.</exception>
     public async Task<int> RunAsync(CommandRequest request, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false, WorkingDirectory = "/" };
-        foreach (var part in Prefix(request.User).Concat(request.Command)) start.ArgumentList.Add(part);
-        start.FileName = start.ArgumentList[0];
-        start.ArgumentList.RemoveAt(0);
-        start.Environment.Clear();
-        start.Environment["PATH"] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-        using var patience = new CancellationTokenSource(request.Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, patience.Token);
-        using var process = Start(start, request);
+        var spec = new ProcessSpec(request.Command[0], request.Command.Skip(1))
+        {
+            User = UserOf(request.User), WorkingDirectory = "/", InheritEnvironment = false, Environment = new Dictionary<string, string?> { ["PATH"] = ProcessSpec.SystemPath },
+        };
+        var options = new RunOptions { Input = request.Input, ReadOutput = (output, token) => output.CopyToAsync(Stream.Null, token), TimeLimit = request.Timeout, Time = time };
         try
         {
-            // What it prints is read and dropped, or it would wait for a pipe that is full; and it need not read what it is told.
-            await Task.WhenAll(FeedAsync(process, request.Input, either.Token), DrainAsync(process.StandardOutput, either.Token), DrainAsync(process.StandardError, either.Token), process.WaitForExitAsync(either.Token));
-            return process.ExitCode;
+            return (await ProcessRunner.RunAsync(spec, options, cancellationToken)).ExitCode;
         }
-        catch (OperationCanceledException)
+        catch (TimeoutException)
         {
-            process.Kill(entireProcessTree: true);
-            await process.WaitForExitAsync(CancellationToken.None);
-            cancellationToken.ThrowIfCancellationRequested();
             return 137;
-        }
-    }
-
-    private static IEnumerable<string> Prefix(string user) =>
-        user == Environment.UserName ? []
-        : Account.Find(user) is { } account ? ["/usr/bin/setpriv", $"--reuid={account.UserId}", $"--regid={account.Groups[0]}", "--init-groups", "--no-new-privs", "--"]
-        : throw new AlertDeliveryException($"user {user} does not exist on this node", permanent: false);
-
-    private static Process Start(ProcessStartInfo start, CommandRequest request)
-    {
-        try
-        {
-            return Process.Start(start)!;
         }
         catch (Win32Exception exception)
         {
@@ -52,24 +30,8 @@ public sealed class UserProcess(TimeProvider time)
         }
     }
 
-    private static async Task FeedAsync(Process process, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await process.StandardInput.BaseStream.WriteAsync(input, cancellationToken);
-            process.StandardInput.Close();
-        }
-        catch (IOException)
-        {
-            // It did not read it.
-        }
-    }
-
-    private static async Task DrainAsync(StreamReader reader, CancellationToken cancellationToken)
-    {
-        var buffer = new char[4096];
-        while (await reader.ReadAsync(buffer, cancellationToken) > 0)
-        {
-        }
-    }
+    private static ProcessUser? UserOf(string user) =>
+        user == Environment.UserName ? null
+        : Account.Find(user) is { } account ? ProcessUser.Of(account)
+        : throw new AlertDeliveryException($"user {user} does not exist on this node", permanent: false);
 }

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Holdfast.Protection.Native;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Trees;

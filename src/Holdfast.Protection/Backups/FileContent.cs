@@ -1,4 +1,4 @@
-using Holdfast.Protection.Native;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
 
 namespace Holdfast.Protection.Backups;

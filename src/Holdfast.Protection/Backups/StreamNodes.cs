@@ -1,4 +1,4 @@
-using Holdfast.Protection.Native;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;

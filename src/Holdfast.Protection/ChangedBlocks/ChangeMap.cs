@@ -1,3 +1,4 @@
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Native;
 using Holdfast.Protection.Ranges;
@@ -23,13 +24,13 @@ public sealed record ChangeMap(RangeSet? Changed, string? Reason)
             // Both stay open until both maps are read: an open file keeps its blocks, so none of them can be freed and used again meanwhile.
             using var first = File.OpenHandle(one, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             using var second = File.OpenHandle(two, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            var (then, now) = (LibC.Stat(first, one), LibC.Stat(second, two));
+            var (then, now) = (VolumeCalls.Stat(first, one), VolumeCalls.Stat(second, two));
             if (!Is(then, before)) return Unknown($"the reference copy {before.Name} was modified or replaced");
             if (!Is(now, after)) return Unknown($"the reference copy {after.Name} was modified or replaced");
             if ((then.DeviceMajor, then.DeviceMinor) != (now.DeviceMajor, now.DeviceMinor)) return Unknown("the reference copies are on different file systems");
 
             var changed = ExtentComparison.Changed(ExtentMap.Read(first, one, (long)then.Size), ExtentMap.Read(second, two, (long)now.Size), (long)now.Size);
-            return Is(LibC.Stat(first, one), before) && Is(LibC.Stat(second, two), after) ? new(changed, null) : Unknown("a reference copy was modified during the comparison");
+            return Is(VolumeCalls.Stat(first, one), before) && Is(VolumeCalls.Stat(second, two), after) ? new(changed, null) : Unknown("a reference copy was modified during the comparison");
         }
         catch (Exception refused) when (refused is HoldfastException or IOException or UnauthorizedAccessException)
         {

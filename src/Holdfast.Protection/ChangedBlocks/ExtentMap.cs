@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Native;
 using Microsoft.Win32.SafeHandles;
 
@@ -23,7 +24,7 @@ internal static unsafe class ExtentMap
             {
                 var header = (Header*)buffer;
                 *header = new() { Start = (ulong)at, Length = (ulong)(length - at), Flags = Sync, Room = PerCall };
-                if (LibC.ioctl(file, LibC.FIEMAP, buffer) < 0) throw LibC.Failed($"Cannot read the extent map of '{path}'", "map.unavailable", "Everything is read instead.");
+                if (LibC.ioctl(file, LibC.FIEMAP, buffer) < 0) throw VolumeCalls.Failed($"Cannot read the extent map of '{path}'", "map.unavailable", "Everything is read instead.");
                 if (header->Count == 0) break;
 
                 var entries = (Entry*)(buffer + sizeof(Header));

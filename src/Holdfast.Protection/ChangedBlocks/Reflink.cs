@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Native;
 using Microsoft.Win32.SafeHandles;
@@ -44,13 +45,13 @@ internal static class Reflink
         File.SetUnixFileMode(to, UnixFileMode.UserRead);
         if (LibC.ioctl(to, LibC.FICLONE, from.DangerousGetHandle()) < 0)
         {
-            throw Marshal.GetLastPInvokeError() is LibC.EOPNOTSUPP or LibC.ENOTTY or LibC.EINVAL or LibC.EXDEV
+            throw Marshal.GetLastPInvokeError() is Errno.NotSupported or Errno.NoSuchIoctl or Errno.InvalidArgument or Errno.CrossDevice
                 ? new HoldfastException(ErrorKind.Conflict, "reflink.unavailable", $"The file system of '{path}' does not support reflinks.", "Use btrfs, or XFS with reflink=1.")
-                : LibC.Failed($"Cannot create a reflink of '{path}'", "reflink.failed");
+                : VolumeCalls.Failed($"Cannot create a reflink of '{path}'", "reflink.failed");
         }
 
         RandomAccess.FlushToDisk(to);
-        var stat = LibC.Stat(to, path);
+        var stat = VolumeCalls.Stat(to, path);
         return new(name, stat.Inode, stat.Changed.TotalNanoseconds);
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
-using Holdfast.Protection.Native;
+using Holdfast.Linux.Accounts;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
 
 namespace Holdfast.Protection.Databases;
@@ -33,7 +34,7 @@ public readonly record struct FileOwner(uint User, uint Group)
     public static FileOwner OfRestored(string account, FileOwner otherwise)
     {
         if (Self.User != 0) return Self;
-        var owner = AccountLookup.Find(account) ?? otherwise;
+        var owner = Account.Find(account) is { } found ? new(found.UserId, found.Groups[0]) : otherwise;
         return IsIn(File.ReadAllText("/proc/self/uid_map"), owner.User) && IsIn(File.ReadAllText("/proc/self/gid_map"), owner.Group) ? owner : Self;
     }
 

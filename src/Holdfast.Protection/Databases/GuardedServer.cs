@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Text;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Protection.Databases;
 
@@ -10,15 +10,15 @@ internal sealed class GuardedServer : IAsyncDisposable
 
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(60);
 
-    private readonly Process _process;
+    private readonly ChildProcess _process;
     private readonly TimeProvider _time;
     private readonly StringBuilder _said = new();
     private readonly Task _listening;
 
-    private GuardedServer(Process process, TimeProvider time)
+    private GuardedServer(ChildProcess process, TimeProvider time)
     {
         (_process, _time) = (process, time);
-        _listening = Task.WhenAll(ListenAsync(process.StandardError), ListenAsync(process.StandardOutput));
+        _listening = process.ReadLinesAsync(Keep);
     }
 
     /// <summary>Gets whether it has ended.</summary>
@@ -34,13 +34,13 @@ internal sealed class GuardedServer : IAsyncDisposable
     {
         // The shell becomes the server; its child waits for our end of the pipe to close and then tells the server, unless that has ended and its number may be another's.
         var guard = $"exec 3<&0; {{ read -r _ <&3; read -r _ _ _ parent _ </proc/self/stat; [ \"$parent\" = $$ ] && kill -{signal} $$; }} >/dev/null 2>&1 & exec \"$@\" 3<&- </dev/null";
-        return new(DatabaseProgram.Launch(DatabaseProgram.Start(owner, "sh", ["-c", guard, "sh", program, .. arguments])), time);
+        return new(DatabaseProgram.Start(owner, "sh", ["-c", guard, "sh", program, .. arguments]), time);
     }
 
     /// <summary>What it said, once it has ended.</summary>
     public async Task<IReadOnlyList<string>> LastWordsAsync()
     {
-        await _process.WaitForExitAsync();
+        await _process.WaitForExitAsync(CancellationToken.None);
         await _listening;
         lock (_said) return _said.ToString().Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
     }
@@ -49,32 +49,17 @@ internal sealed class GuardedServer : IAsyncDisposable
     {
         // Also when it has ended: the guard waits for it.
         _process.StandardInput.Close();
-        using (var limit = new CancellationTokenSource(StopLimit, _time))
-        {
-            try
-            {
-                await _process.WaitForExitAsync(limit.Token);
-            }
-            catch (OperationCanceledException)
-            {
-                _process.Kill(entireProcessTree: true);
-            }
-        }
-
-        await _process.WaitForExitAsync();
+        await _process.WaitOrKillAsync(StopLimit, _time);
         await _listening;
         _process.Dispose();
     }
 
-    private async Task ListenAsync(StreamReader from)
+    private void Keep(string line)
     {
-        while (await from.ReadLineAsync() is { } line)
+        lock (_said)
         {
-            lock (_said)
-            {
-                _said.Append(line).Append('\n');
-                if (_said.Length > KeptText) _said.Remove(0, KeptText / 2);
-            }
+            _said.Append(line).Append('\n');
+            if (_said.Length > KeptText) _said.Remove(0, KeptText / 2);
         }
     }
 }

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Protection.Hooks;
 
@@ -29,26 +29,23 @@ public sealed record HookCommands
     {
         using var limit = new CancellationTokenSource(Limit ?? Timeout.InfiniteTimeSpan);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        var start = new ProcessStartInfo("/bin/sh", ["-c", command]) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
-        start.Environment["HOLDFAST_RESULT"] = result;
-        using var process = Process.Start(start)!;
+        using var process = ChildProcess.Start(new("/bin/sh", ["-c", command]) { Environment = new Dictionary<string, string?> { ["HOLDFAST_RESULT"] = result } });
         process.StandardInput.Close();
-        var (error, output) = (process.StandardError.ReadToEndAsync(CancellationToken.None), process.StandardOutput.ReadToEndAsync(CancellationToken.None));
+        var (error, output) = (new OutputTail(), new OutputTail());
+        var reading = Task.WhenAll(error.ReadAsync(process.StandardError, CancellationToken.None), output.ReadAsync(process.StandardOutput, CancellationToken.None));
         try
         {
             await process.WaitForExitAsync(either.Token);
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            process.Kill(entireProcessTree: true);
-            if (cancellationToken.IsCancellationRequested) throw;
             throw new HoldfastException(ErrorKind.Conflict, "hook.timeout", $"Command '{command}' timed out after {Limit!.Value.TotalSeconds:0} s and was killed.", "Check the command, or raise command-timeout.");
         }
 
         if (process.ExitCode == 0) return;
         // What it left running may hold its output open for ever.
-        await Task.WhenAny(Task.WhenAll(error, output), Task.Delay(LastWords, TimeProvider.System, CancellationToken.None));
-        var said = string.Concat(((Task<string>[])[error, output]).Where(text => text.IsCompletedSuccessfully).Select(text => text.Result)).Trim();
+        await Task.WhenAny(reading, Task.Delay(LastWords, TimeProvider.System, CancellationToken.None));
+        var said = $"{error}{output}".Trim();
         throw new HoldfastException(ErrorKind.Conflict, "hook.failed", $"Command '{command}' exited with code {process.ExitCode}{(said.Length > 0 ? ": " + said : "")}", "Run it manually to find the cause.");
     }
 }

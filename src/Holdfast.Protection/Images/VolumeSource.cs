@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Native;
 using Holdfast.Protection.Ranges;
 using Microsoft.Win32.SafeHandles;
@@ -38,7 +39,7 @@ public sealed class VolumeSource : IImageSource
         try
         {
             file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            var stat = LibC.Stat(file, path);
+            var stat = VolumeCalls.Stat(file, path);
             if (!stat.IsBlockDevice && !stat.IsRegularFile) throw new HoldfastException(ErrorKind.Invalid, "volume.not-one", $"'{path}' is neither a block device nor a file.", "Name a device such as /dev/vg/data, or an image file.");
             // Whoever writes through a mapping is seen from now on: IdentityOf goes by the file's times.
             if (stat.IsRegularFile) _ = LibC.sync_file_range(file, 0, 0, LibC.WriteAllDirty);
@@ -68,7 +69,7 @@ public sealed class VolumeSource : IImageSource
     public static bool IsHeld(string device)
     {
         var descriptor = LibC.open(device, LibC.ReadOnly | LibC.Exclusive | LibC.CloseOnExec, 0);
-        if (descriptor < 0) return Marshal.GetLastPInvokeError() == LibC.EBUSY;
+        if (descriptor < 0) return Marshal.GetLastPInvokeError() == Errno.Busy;
         _ = LibC.close(descriptor);
         return false;
     }
@@ -78,7 +79,7 @@ public sealed class VolumeSource : IImageSource
     /// <param name="now">The time: a file written in the last two seconds can be written again without its times changing, since the kernel's clock for them is coarse.</param>
     public static FileIdentity? IdentityOf(string path, DateTimeOffset now)
     {
-        var stat = LibC.Stat(path);
+        var stat = VolumeCalls.Stat(path);
         var limit = (now.ToUnixTimeMilliseconds() - 2000) * 1_000_000;
         return stat.IsRegularFile && stat.Changed.TotalNanoseconds < limit && stat.Modified.TotalNanoseconds < limit
             ? new(stat.Inode, (long)stat.Size, stat.Modified.TotalNanoseconds, stat.Changed.TotalNanoseconds) : null;
@@ -111,7 +112,7 @@ public sealed class VolumeSource : IImageSource
     internal static unsafe long DeviceLength(SafeFileHandle file, string path)
     {
         ulong length;
-        return LibC.ioctl(file, LibC.BLKGETSIZE64, &length) == 0 ? (long)length : throw LibC.Failed($"Cannot determine the size of '{path}'");
+        return LibC.ioctl(file, LibC.BLKGETSIZE64, &length) == 0 ? (long)length : throw VolumeCalls.Failed($"Cannot determine the size of '{path}'");
     }
 
     // What was deleted is no part of the volume: not even where it shares a blob with something that is.
@@ -136,13 +137,13 @@ public sealed class VolumeSource : IImageSource
             if (start < 0)
             {
                 var errno = Marshal.GetLastPInvokeError();
-                if (errno == LibC.ENXIO) break; // Nothing but a hole until the end.
-                if (errno == LibC.EINVAL) return RangeSet.All(length); // A file system that does not know.
-                throw LibC.Failed($"Cannot find the sparse regions of '{path}'", "volume.unreadable");
+                if (errno == Errno.NoSuchAddress) break; // Nothing but a hole until the end.
+                if (errno == Errno.InvalidArgument) return RangeSet.All(length); // A file system that does not know.
+                throw VolumeCalls.Failed($"Cannot find the sparse regions of '{path}'", "volume.unreadable");
             }
 
             var end = LibC.lseek(file, start, LibC.SeekHole);
-            if (end < 0) throw LibC.Failed($"Cannot find the sparse regions of '{path}'", "volume.unreadable");
+            if (end < 0) throw VolumeCalls.Failed($"Cannot find the sparse regions of '{path}'", "volume.unreadable");
             ranges.Add(ByteRange.Between(start, Math.Min(end, length)));
             at = end;
         }

@@ -1,3 +1,4 @@
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Native;
 using Microsoft.Win32.SafeHandles;
 
@@ -24,7 +25,7 @@ public sealed class VolumeTarget : IImageTarget
     /// <exception cref="HoldfastException"><c>volume.too-small</c>, <c>volume.in-use</c>, <c>volume.unwritable</c>.</exception>
     public static VolumeTarget Open(string path, long length)
     {
-        if (File.Exists(path) && LibC.Stat(path).IsBlockDevice) return OpenDevice(path, length);
+        if (File.Exists(path) && VolumeCalls.Stat(path).IsBlockDevice) return OpenDevice(path, length);
         try
         {
             var existed = File.Exists(path) && new FileInfo(path).Length > 0;
@@ -101,9 +102,9 @@ public sealed class VolumeTarget : IImageTarget
         var descriptor = LibC.open(path, LibC.ReadWrite | LibC.Exclusive | LibC.CloseOnExec, 0);
         if (descriptor < 0)
         {
-            throw System.Runtime.InteropServices.Marshal.GetLastPInvokeError() == LibC.EBUSY
+            throw System.Runtime.InteropServices.Marshal.GetLastPInvokeError() == Errno.Busy
                 ? new HoldfastException(ErrorKind.Conflict, "volume.in-use", $"'{path}' is mounted or otherwise in use.", "Unmount it first. The restore replaces its contents.")
-                : LibC.Failed($"'{path}' cannot be written", "volume.unwritable");
+                : VolumeCalls.Failed($"'{path}' cannot be written", "volume.unwritable");
         }
 
         var file = new SafeFileHandle(descriptor, ownsHandle: true);

@@ -1,5 +1,6 @@
 using System.ComponentModel;
-using System.Diagnostics;
+using Holdfast.Linux.Native;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Protection.Native;
 
@@ -16,48 +17,22 @@ internal static class Tool
 
     /// <summary>Its exit code and what it printed.</summary>
     /// <exception cref="HoldfastException"><c>tool.missing</c>.</exception>
-    public static async Task<(int Code, string Output, string Error)> TryAsync(string program, IEnumerable<string> arguments, CancellationToken cancellationToken)
+    public static async Task<ProcessResult> TryAsync(string program, IEnumerable<string> arguments, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
-        start.Environment["LC_ALL"] = "C";
         // Administration tools are not in every user's PATH.
-        start.Environment["PATH"] = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin";
-        using var process = Start(start);
-        return await ToEndAsync(process, cancellationToken);
-    }
-
-    /// <summary>Lets a program that was started with all streams redirected come to its end; a cancellation kills it.</summary>
-    public static async Task<(int Code, string Output, string Error)> ToEndAsync(Process process, CancellationToken cancellationToken)
-    {
-        process.StandardInput.Close();
-        try
-        {
-            var (output, error) = (process.StandardOutput.ReadToEndAsync(cancellationToken), process.StandardError.ReadToEndAsync(cancellationToken));
-            await process.WaitForExitAsync(cancellationToken);
-            return (process.ExitCode, await output, await error);
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill(entireProcessTree: true);
-            throw;
-        }
-    }
-
-    private static Process Start(ProcessStartInfo start)
-    {
+        Dictionary<string, string?> environment = new() { ["LC_ALL"] = "C", ["PATH"] = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin" };
+        var name = Path.GetFileName(program);
         foreach (var folder in (string[])["", "/usr/sbin/", "/sbin/"])
         {
             try
             {
-                start.FileName = folder + Path.GetFileName(start.FileName);
-                return Process.Start(start)!;
+                return await ProcessRunner.RunAsync(new(folder + name, arguments) { Environment = environment }, cancellationToken);
             }
-            catch (Win32Exception missing) when (missing.NativeErrorCode == 2)
+            catch (Win32Exception missing) when (missing.NativeErrorCode == Errno.NoSuchFile)
             {
             }
         }
 
-        var name = Path.GetFileName(start.FileName);
         throw new HoldfastException(ErrorKind.Unavailable, "tool.missing", $"'{name}' is not installed.", $"Install the package that provides {name}.");
     }
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Holdfast.Protection.Native;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Trees;
 

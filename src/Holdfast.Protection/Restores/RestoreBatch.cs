@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Backups;
-using Holdfast.Protection.Native;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;

@@ -1,5 +1,5 @@
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Backups;
-using Holdfast.Protection.Native;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;

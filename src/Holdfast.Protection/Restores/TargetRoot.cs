@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Holdfast.Protection.Native;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Trees;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Holdfast.Protection.Native;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Patterns;
 using Holdfast.Vault.Trees;
 

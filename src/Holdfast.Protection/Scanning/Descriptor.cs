@@ -1,4 +1,4 @@
-using Holdfast.Protection.Native;
+using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Protection.Scanning;

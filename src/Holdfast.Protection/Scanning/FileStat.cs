@@ -1,4 +1,4 @@
-using Holdfast.Protection.Native;
+using Holdfast.Linux.Native;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Scanning;

@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using System.Diagnostics;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Protection.Sources;
 
@@ -11,7 +11,7 @@ namespace Holdfast.Protection.Sources;
 /// <param name="cancellationToken">Kills the command.</param>
 public sealed class CommandOutputStream(IReadOnlyList<string> command, CancellationToken cancellationToken) : Stream
 {
-    private Process? _process;
+    private ChildProcess? _process;
     private CancellationTokenRegistration _cancellation;
 
     public override bool CanRead => true;
@@ -55,7 +55,6 @@ public sealed class CommandOutputStream(IReadOnlyList<string> command, Cancellat
         if (disposing && _process is { } process)
         {
             _cancellation.Dispose();
-            process.Kill(entireProcessTree: true);
             process.Dispose();
             _process = null;
         }
@@ -63,14 +62,14 @@ public sealed class CommandOutputStream(IReadOnlyList<string> command, Cancellat
         base.Dispose(disposing);
     }
 
-    private Process Start()
+    private ChildProcess Start()
     {
         try
         {
             // env searches PATH as a shell does. .NET would try the current directory first.
-            var start = new ProcessStartInfo("/usr/bin/env", ["--", .. command]) { RedirectStandardOutput = true };
-            var process = Process.Start(start)!;
-            _cancellation = cancellationToken.Register(() => process.Kill(entireProcessTree: true));
+            var spec = new ProcessSpec("/usr/bin/env", ["--", .. command]);
+            var process = ChildProcess.Start(spec, inheritInput: true, inheritError: true);
+            _cancellation = cancellationToken.Register(process.Kill);
             return process;
         }
         catch (Win32Exception error)

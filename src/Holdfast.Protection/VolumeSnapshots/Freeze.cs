@@ -1,4 +1,5 @@
-using System.Diagnostics;
+using Holdfast.Linux.Native;
+using Holdfast.Linux.Processes;
 using Holdfast.Protection.Native;
 
 namespace Holdfast.Protection.VolumeSnapshots;
@@ -13,10 +14,10 @@ public sealed class Freeze : IAsyncDisposable
     // Signals that a service manager sends to a whole group must not end the guard before its work is done. The program must come from the page cache: its disk may be frozen.
     private const string Guard = """trap "" HUP INT TERM; cat /usr/sbin/fsfreeze /sbin/fsfreeze >/dev/null 2>&1; echo ready; timeout "$2" cat >/dev/null; fsfreeze --unfreeze "$1" 2>/dev/null; rm -f "$3" """;
 
-    private readonly Process _guard;
+    private readonly ChildProcess _guard;
     private readonly FileStream _note;
 
-    private Freeze(Process guard, FileStream note) => (_guard, _note) = (guard, note);
+    private Freeze(ChildProcess guard, FileStream note) => (_guard, _note) = (guard, note);
 
     /// <summary>Freezes the file system mounted at a place.</summary>
     /// <param name="mount">Where it is mounted.</param>
@@ -28,12 +29,11 @@ public sealed class Freeze : IAsyncDisposable
     {
         RefuseOwnGround(mount, notes);
         var note = notes.Write(mount);
-        var start = new ProcessStartInfo("setsid", ["sh", "-c", Guard, "holdfast-thaw", mount, Math.Max(1, (int)deadline.TotalSeconds).ToString(System.Globalization.CultureInfo.InvariantCulture), note.Name])
+        var spec = new ProcessSpec("setsid", ["sh", "-c", Guard, "holdfast-thaw", mount, Math.Max(1, (int)deadline.TotalSeconds).ToString(System.Globalization.CultureInfo.InvariantCulture), note.Name])
         {
-            RedirectStandardInput = true, RedirectStandardOutput = true, WorkingDirectory = "/",
+            WorkingDirectory = "/", Environment = new Dictionary<string, string?> { ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin" },
         };
-        start.Environment["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin";
-        var guard = Process.Start(start)!;
+        var guard = ChildProcess.Start(spec, inheritError: true);
         var freeze = new Freeze(guard, note);
         try
         {
@@ -67,7 +67,7 @@ public sealed class Freeze : IAsyncDisposable
         {
             Apply(mount, LibC.FITHAW, $"'{mount}' cannot be thawed");
         }
-        catch (HoldfastException notFrozen) when (notFrozen.Message.Contains($"errno {LibC.EINVAL}", StringComparison.Ordinal))
+        catch (HoldfastException notFrozen) when (notFrozen.Message.Contains($"errno {Errno.InvalidArgument}", StringComparison.Ordinal))
         {
         }
     }
@@ -75,17 +75,17 @@ public sealed class Freeze : IAsyncDisposable
     private static unsafe void Apply(string mount, uint request, string what)
     {
         var descriptor = LibC.open(mount, 0x10000 /* O_DIRECTORY */ | LibC.CloseOnExec, 0);
-        if (descriptor < 0) throw LibC.Failed(what, "freeze.failed");
+        if (descriptor < 0) throw VolumeCalls.Failed(what, "freeze.failed");
         using var place = new Microsoft.Win32.SafeHandles.SafeFileHandle(descriptor, ownsHandle: true);
-        if (LibC.ioctl(place, request, (void*)null) < 0) throw LibC.Failed(what, "freeze.failed", "Another program may have frozen it: fsfreeze --unfreeze");
+        if (LibC.ioctl(place, request, (void*)null) < 0) throw VolumeCalls.Failed(what, "freeze.failed", "Another program may have frozen it: fsfreeze --unfreeze");
     }
 
     private static void RefuseOwnGround(string mount, FreezeNotes notes)
     {
-        var frozen = LibC.Stat(mount);
+        var frozen = VolumeCalls.Stat(mount);
         foreach (var needed in (string[])["/", AppContext.BaseDirectory, Path.GetTempPath(), notes.Folder])
         {
-            var stat = LibC.Stat(needed);
+            var stat = VolumeCalls.Stat(needed);
             if ((stat.DeviceMajor, stat.DeviceMinor) != (frozen.DeviceMajor, frozen.DeviceMinor)) continue;
             throw new HoldfastException(ErrorKind.Conflict, "freeze.unsafe", $"'{mount}' cannot be frozen: it contains '{needed}', which is needed to thaw it.", "Move the data to a separate volume, or to btrfs, XFS or LVM, which need no freeze.");
         }

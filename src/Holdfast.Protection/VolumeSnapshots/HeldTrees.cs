@@ -106,7 +106,7 @@ public sealed class HeldTrees : IAsyncDisposable
     private static async Task<string?> WhyNotAsync(string path, IReadOnlyCollection<string> leftOut, CancellationToken cancellationToken)
     {
         if (BtrfsSnapshots.SubvolumeOf(path) is not { } subvolume || !IsSameDevice(path, subvolume)) return "its file system does not support snapshots";
-        if (MountTable.MountsBelow(path).FirstOrDefault(mount => !leftOut.Any(without => PathParts.IsIn(mount, without))) is { } mounted) return $"{mounted} is another volume";
+        if (DeviceMounts.MountsBelow(path).FirstOrDefault(mount => !leftOut.Any(without => PathParts.IsIn(mount, without))) is { } mounted) return $"{mounted} is another volume";
         try
         {
             return await BtrfsSnapshots.HasSubvolumesAsync(subvolume, cancellationToken) ? $"there are other subvolumes in {subvolume}" : null;
@@ -119,5 +119,5 @@ public sealed class HeldTrees : IAsyncDisposable
 
     // A subvolume has a device number of its own: what leads to the path may be a link, or a mount, out of it.
     private static bool IsSameDevice(string one, string other) =>
-        (LibC.Stat(one), LibC.Stat(other)) is var (here, there) && (here.DeviceMajor, here.DeviceMinor) == (there.DeviceMajor, there.DeviceMinor);
+        (VolumeCalls.Stat(one), VolumeCalls.Stat(other)) is var (here, there) && (here.DeviceMajor, here.DeviceMinor) == (there.DeviceMajor, there.DeviceMinor);
 }

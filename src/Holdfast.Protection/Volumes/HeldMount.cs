@@ -1,4 +1,4 @@
-using Holdfast.Protection.Native;
+using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Protection.Volumes;
@@ -21,7 +21,7 @@ public sealed class HeldMount : IDisposable
     public static HeldMount? TryTake(string folder, string device)
     {
         if (Open(folder) is not { } root) return null;
-        if (MountOf(root) is { } mount && MountTable.DeviceOf(mount) == device) return new(folder, root, mount);
+        if (MountOf(root) is { } mount && DeviceMounts.DeviceOf(mount) == device) return new(folder, root, mount);
         root.Dispose();
         return null;
     }

@@ -1,3 +1,5 @@
+using Holdfast.Linux.Mounts;
+
 namespace Holdfast.Protection.Volumes;
 
 /// <summary>
@@ -8,7 +10,7 @@ public static class OtherVolumes
 {
     /// <summary>Where they are mounted. One that a folder of the backup is, or is in, is none of them.</summary>
     /// <param name="folders">The folders: absolute.</param>
-    public static IReadOnlyList<string> Below(IReadOnlyCollection<string> folders) => Below(MountTable.Read(), folders);
+    public static IReadOnlyList<string> Below(IReadOnlyCollection<string> folders) => Below(MountTable.Read().Select(mount => (mount.Target, mount.DeviceNumber)), folders);
 
     /// <summary>The pattern that matches a folder and nothing else.</summary>
     public static string PatternOf(string folder) => string.Concat(folder.Select(letter => letter is '\\' or '*' or '?' or '[' ? $"\\{letter}" : $"{letter}"));
@@ -23,12 +25,12 @@ public static class OtherVolumes
         return
         [
             .. from mount in devices.Keys
-               let above = folders.Where(folder => MountTable.IsBelow(mount, folder)).MaxBy(folder => folder.Length)
-               where above is not null && devices[mount] != DeviceAt(above) && !folders.Any(folder => folder == mount || MountTable.IsBelow(folder, mount))
+               let above = folders.Where(folder => DeviceMounts.IsBelow(mount, folder)).MaxBy(folder => folder.Length)
+               where above is not null && devices[mount] != DeviceAt(above) && !folders.Any(folder => folder == mount || DeviceMounts.IsBelow(folder, mount))
                orderby mount
                select mount,
         ];
 
-        string? DeviceAt(string folder) => devices.Where(mount => mount.Key == folder || MountTable.IsBelow(folder, mount.Key)).MaxBy(mount => mount.Key.Length).Value;
+        string? DeviceAt(string folder) => devices.Where(mount => mount.Key == folder || DeviceMounts.IsBelow(folder, mount.Key)).MaxBy(mount => mount.Key.Length).Value;
     }
 }

@@ -27,7 +27,7 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
             // It exists and can be read: better said before anything is taken.
         }
 
-        return LibC.Stat(path).IsBlockDevice
+        return VolumeCalls.Stat(path).IsBlockDevice
             ? await BackUpDeviceAsync(path, parent, options, cancellationToken)
             : await BackUpFileAsync(path, parent, options, cancellationToken);
     }
@@ -69,7 +69,7 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
         var copy = Path.Combine(Path.GetDirectoryName(path)!, name.ToString());
         if (options.Resume is not null && File.Exists(copy))
         {
-            var stat = LibC.Stat(copy);
+            var stat = VolumeCalls.Stat(copy);
             return (new(name.ToString(), stat.Inode, stat.Changed.TotalNanoseconds), SnapshotKind.Reflink, true);
         }
 
@@ -86,10 +86,10 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
 
     private async Task<VolumeBackupResult> BackUpDeviceAsync(string device, StoredImage? parent, VolumeBackupOptions options, CancellationToken cancellationToken)
     {
-        var mount = MountTable.WritableMountOf(device);
+        var mount = DeviceMounts.WritableMountOf(device);
         var noMap = new ChangeMap(null, "devices have no changed block tracking");
         // What has a device open need not have mounted it here: a virtual machine has not.
-        var isUsed = mount is not null || (!MountTable.IsMounted(device) && await IsUsedAsync(device, cancellationToken));
+        var isUsed = mount is not null || (!DeviceMounts.IsMounted(device) && await IsUsedAsync(device, cancellationToken));
         if (!isUsed) return await RunAsync(device, device, SnapshotKind.None, parent, noMap, null, null, options, cancellationToken);
         if (LvmSnapshots.IsLogicalVolume(device))
         {

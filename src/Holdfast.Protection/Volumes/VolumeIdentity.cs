@@ -10,7 +10,7 @@ public static class VolumeIdentity
     public static async Task<string> OfAsync(string path, string host, CancellationToken cancellationToken)
     {
         path = Path.GetFullPath(path);
-        if (LibC.Stat(path).IsBlockDevice)
+        if (VolumeCalls.Stat(path).IsBlockDevice)
         {
             // -p asks the device itself: blkid's notes may be of what was on it before. It answers 2 when it finds nothing.
             var (_, output, _) = await Tool.TryAsync("blkid", ["-p", "-o", "value", "-s", "UUID", path], cancellationToken);

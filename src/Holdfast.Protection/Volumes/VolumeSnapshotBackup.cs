@@ -94,7 +94,7 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
 
     private static void Warn(VolumeSnapshotRequest request, string path, VolumeBackupResult result)
     {
-        if (result is { HeldBy: SnapshotKind.None, Image: not null } && File.Exists(path) && !Native.LibC.Stat(path).IsBlockDevice)
+        if (result is { HeldBy: SnapshotKind.None, Image: not null } && File.Exists(path) && !Native.VolumeCalls.Stat(path).IsBlockDevice)
         {
             request.OnWarning?.Invoke($"'{path}' was read live, because its file system does not support reflinks. If it was written to meanwhile, the image is inconsistent.");
         }

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Text;
 using Holdfast.Cluster;
+using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Store.Embedded;
@@ -9,7 +10,7 @@ namespace Holdfast.Store.Embedded;
 /// <summary>
 /// Holds a state folder for one process (leases rule 19). The kernel lets go of it when the process ends, however it ends.
 /// </summary>
-internal sealed partial class StateFolderLock : IDisposable
+internal sealed class StateFolderLock : IDisposable
 {
     private const int ExclusiveNonBlocking = 2 | 4; // LOCK_EX | LOCK_NB
     private const int ReadWriteCreateCloseOnExec = 0x80042;
@@ -26,16 +27,16 @@ internal sealed partial class StateFolderLock : IDisposable
         var path = Path.Combine(folder, "store.lock");
 
         // Opened by hand: .NET would take a lock of its own on the file, which a setting can also turn off.
-        var fd = open(path, ReadWriteCreateCloseOnExec, 0x180); // rw-------
+        var fd = LibC.open(path, ReadWriteCreateCloseOnExec, 0x180); // rw-------
         if (fd < 0)
         {
-            throw new Win32Exception(Marshal.GetLastPInvokeError(), $"Cannot open {path}: {Marshal.GetLastPInvokeErrorMessage()}");
+            throw Errno.Failure($"Cannot open {path}");
         }
 
         var file = new SafeFileHandle(fd, ownsHandle: true);
         try
         {
-            if (flock(fd, ExclusiveNonBlocking) != 0)
+            if (LibC.flock(fd, ExclusiveNonBlocking) != 0)
             {
                 var error = Marshal.GetLastPInvokeError();
                 throw error == WouldBlock
@@ -62,10 +63,4 @@ internal sealed partial class StateFolderLock : IDisposable
         var pid = Encoding.ASCII.GetString(text[..RandomAccess.Read(file, text, 0)]).Trim();
         return pid.Length > 0 ? $"process {pid}" : "another process";
     }
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int open(string path, int flags, int mode);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int flock(int fd, int operation);
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Holdfast.Linux.Files;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Vault.Backends;
@@ -32,9 +33,9 @@ public sealed class DirectoryBackend : IVaultBackend
             CreateFolder(folder);
         }
 
-        DurableFolder.Sync(_layout.PackFolder);
-        DurableFolder.Sync(_layout.Root);
-        if (Path.GetDirectoryName(_layout.Root) is { } parent) DurableFolder.Sync(parent);
+        DurableFolder.Sync(_layout.PackFolder, ifSupported: true);
+        DurableFolder.Sync(_layout.Root, ifSupported: true);
+        if (Path.GetDirectoryName(_layout.Root) is { } parent) DurableFolder.Sync(parent, ifSupported: true);
     }, cancellationToken);
 
     /// <inheritdoc/>
@@ -164,7 +165,7 @@ public sealed class DirectoryBackend : IVaultBackend
         {
             // A vault that was copied by hand may lack empty folders.
             CreateFolder(folder);
-            DurableFolder.Sync(Path.GetDirectoryName(folder)!);
+            DurableFolder.Sync(Path.GetDirectoryName(folder)!, ifSupported: true);
             return new(path, options);
         }
     }
@@ -235,7 +236,7 @@ public sealed class DirectoryBackend : IVaultBackend
         List<string> folders = [.. _layout.FoldersOf(VaultFileKind.Snapshot), .. _layout.FoldersOf(VaultFileKind.Index)];
         if (folders.All(Directory.Exists) || !File.Exists(_layout.PathOf(VaultFile.Config)) || HasPacks()) return;
         folders.ForEach(CreateFolder);
-        DurableFolder.Sync(_layout.Root);
+        DurableFolder.Sync(_layout.Root, ifSupported: true);
     }
 
     // A file may be removed between the reading of its folder and the look at it.

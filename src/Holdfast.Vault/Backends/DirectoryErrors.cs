@@ -1,3 +1,5 @@
+using Holdfast.Linux.Native;
+
 namespace Holdfast.Vault.Backends;
 
 /// <summary>What a directory's file system says, as back ends say it.</summary>

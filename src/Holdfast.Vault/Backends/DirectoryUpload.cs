@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Holdfast.Linux.Files;
 
 namespace Holdfast.Vault.Backends;
 
@@ -37,7 +38,7 @@ internal sealed class DirectoryUpload : IAsyncDisposable
         if (DurableFolder.TryRename(_partial, _target)) _isRenamed = true;
         else if (_file.Kind == VaultFileKind.Config || new FileInfo(_target) is not { Exists: true } other || other.Length != _length) throw BackendErrors.Exists(_backend, _file);
         // Also when the file was there: whoever wrote it may not have got as far as this.
-        DurableFolder.Sync(Path.GetDirectoryName(_target)!);
+        DurableFolder.Sync(Path.GetDirectoryName(_target)!, ifSupported: true);
         return _isRenamed;
     }, cancellationToken);
 

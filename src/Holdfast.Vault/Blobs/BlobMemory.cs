@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Native;
 using Holdfast.Vault.Packs;
 
 namespace Holdfast.Vault.Blobs;
@@ -11,7 +12,7 @@ namespace Holdfast.Vault.Blobs;
 /// The shared pool keeps arrays for each thread and each power of two: with blobs of half a megabyte to eight that came to more than all the rest of a backup. Here
 /// blobs share two sizes, the usual and the longest, the last one given back is lent first, and the kernel gives only the pages that were written to.
 /// </remarks>
-public static partial class BlobMemory
+public static class BlobMemory
 {
     private const int SmallBytes = 64 * 1024;
 
@@ -59,10 +60,8 @@ public static partial class BlobMemory
         var start = (nuint)Unsafe.AsPointer(ref MemoryMarshal.GetArrayDataReference(lent));
         var first = (start + (nuint)kept + PageBytes - 1) & ~(nuint)(PageBytes - 1);
         var end = (start + (nuint)lent.Length) & ~(nuint)(PageBytes - 1);
-        madvise((void*)first, end - first, DoNotNeed);
+        LibC.madvise((void*)first, end - first, DoNotNeed);
     }
-
-    [LibraryImport("libc")] private static unsafe partial int madvise(void* address, nuint length, int advice);
 
     private static byte[] Take(ConcurrentStack<byte[]> idle, int length) => idle.TryPop(out var buffer) ? buffer : GC.AllocateUninitializedArray<byte>(length, pinned: true);
 }

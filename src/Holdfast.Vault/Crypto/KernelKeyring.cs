@@ -1,10 +1,11 @@
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Vault.Crypto;
 
 /// <summary>The kernel's keyring of the account (keyrings(7)): memory that is never swapped out, that other accounts cannot read, and that outlives the command.</summary>
 /// <remarks>Containers mostly forbid it, and an account may have only so much in it. What was not kept is made anew, so no failure is told.</remarks>
-public sealed unsafe partial class KernelKeyring : IKeyring
+public sealed unsafe class KernelKeyring : IKeyring
 {
     private const int OfAccount = -4; // KEY_SPEC_USER_KEYRING
     private const int Unlink = 9; // KEYCTL_…
@@ -28,7 +29,7 @@ public sealed unsafe partial class KernelKeyring : IKeyring
         if (Find(name) is not { } key) return null;
         var buffer = stackalloc byte[MostBytes];
         var content = new Span<byte>(buffer, MostBytes);
-        var length = syscall(Calls!.Value.Control, ReadContent, key, (nint)buffer, MostBytes, 0);
+        var length = LibC.keyctl(Calls!.Value.Control, ReadContent, key, (nint)buffer, MostBytes, 0);
         var secret = length is > 0 and <= MostBytes ? content[..(int)length].ToArray() : null;
         content.Clear();
         return secret;
@@ -40,8 +41,8 @@ public sealed unsafe partial class KernelKeyring : IKeyring
         if (Calls is not { } calls) return;
         nint key;
         // As the kernel makes it, nobody but this account may see or read it.
-        fixed (byte* content = secret) key = add_key(calls.Add, Type, name, content, (nuint)secret.Length, OfAccount);
-        if (key > 0 && syscall(calls.Control, SetTimeout, key, (nint)lifetime.TotalSeconds, 0, 0) != 0) Remove(key);
+        fixed (byte* content = secret) key = LibC.add_key(calls.Add, Type, name, content, (nuint)secret.Length, OfAccount);
+        if (key > 0 && LibC.keyctl(calls.Control, SetTimeout, key, (nint)lifetime.TotalSeconds, 0, 0) != 0) Remove(key);
     }
 
     /// <inheritdoc/>
@@ -50,13 +51,7 @@ public sealed unsafe partial class KernelKeyring : IKeyring
         if (Find(name) is { } key) Remove(key);
     }
 
-    private static nint? Find(string name) => Calls is { } calls && search(calls.Control, Search, OfAccount, Type, name, 0) is > 0 and var key ? key : null;
+    private static nint? Find(string name) => Calls is { } calls && LibC.keyctl_search(calls.Control, Search, OfAccount, Type, name, 0) is > 0 and var key ? key : null;
 
-    private static void Remove(nint key) => _ = syscall(Calls!.Value.Control, Unlink, key, OfAccount, 0, 0);
-
-    [LibraryImport("libc")] private static partial nint syscall(nint number, nint operation, nint a, nint b, nint c, nint d);
-
-    [LibraryImport("libc", EntryPoint = "syscall", StringMarshalling = StringMarshalling.Utf8)] private static partial nint search(nint number, nint operation, nint ring, string type, string name, nint into);
-
-    [LibraryImport("libc", EntryPoint = "syscall", StringMarshalling = StringMarshalling.Utf8)] private static partial nint add_key(nint number, string type, string name, byte* secret, nuint length, nint ring);
+    private static void Remove(nint key) => _ = LibC.keyctl(Calls!.Value.Control, Unlink, key, OfAccount, 0, 0);
 }

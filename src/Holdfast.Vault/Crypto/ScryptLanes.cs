@@ -1,11 +1,12 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Vault.Crypto;
 
 /// <summary>scrypt (RFC 7914) with two or four of its lanes at once. They do not depend on each other; OpenSSL takes them one by one, which is half of what opening a vault takes.</summary>
 /// <remarks>On one thread, and never in more memory than two lanes' tables: more would be the largest piece of memory in a whole backup.</remarks>
-internal static unsafe partial class ScryptLanes
+internal static unsafe class ScryptLanes
 {
     // What one pair of lanes works in at most: twice what restic's keys ask for a lane.
     private const long MaxTableBytes = 64L << 20;
@@ -31,7 +32,7 @@ internal static unsafe partial class ScryptLanes
         var table = (byte*)NativeMemory.AlignedAlloc(bytes, HugePage);
         try
         {
-            madvise(table, bytes, AdviseHugePages); // Thousands of page faults fewer; if it is refused, it works all the same.
+            LibC.madvise(table, bytes, AdviseHugePages); // Thousands of page faults fewer; if it is refused, it works all the same.
             fixed (byte* at = lanes)
             {
                 var step = four ? FourLanes.Lanes : 2;
@@ -51,6 +52,4 @@ internal static unsafe partial class ScryptLanes
         Rfc2898DeriveBytes.Pbkdf2(password, lanes.AsSpan(0, parameters.P * lane), key, 1, HashAlgorithmName.SHA256);
         CryptographicOperations.ZeroMemory(lanes);
     }
-
-    [LibraryImport("libc")] private static partial int madvise(void* address, nuint length, int advice);
 }

@@ -1,12 +1,12 @@
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
+using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Vault.Crypto;
 
 /// <summary>A password of a vault. Its bytes are zeroed when it is disposed.</summary>
-public sealed partial class VaultPassword : IDisposable
+public sealed class VaultPassword : IDisposable
 {
     private readonly byte[] _bytes;
     private bool _disposed;
@@ -91,19 +91,8 @@ public sealed partial class VaultPassword : IDisposable
     public override string ToString() => "(password)";
 
     // Not a pipe: what came through one is not lying there. Not another's file either, which a group may give to this process and not to the next.
-    private static unsafe bool IsOwnFile(SafeFileHandle file)
-    {
-        const int EmptyPath = 0x1000; // AT_EMPTY_PATH
-        const uint TypeAndOwner = 0x1 | 0x8; // STATX_TYPE | STATX_UID
-        const int RegularFile = 0x8000; // S_IFREG
-        var state = stackalloc byte[256];
-        if (statx(file, "", EmptyPath, TypeAndOwner, state) != 0) return false;
-        return (*(ushort*)(state + 28) & 0xF000) == RegularFile && *(uint*)(state + 20) == getuid();
-    }
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)] private static unsafe partial int statx(SafeFileHandle folder, string path, int flags, uint mask, byte* state);
-
-    [LibraryImport("libc")] private static partial uint getuid();
+    private static bool IsOwnFile(SafeFileHandle file) =>
+        LibC.statx(file, "", LibC.AtEmptyPath, LibC.BasicStats, out var state) == 0 && state.IsRegularFile && state.User == LibC.getuid();
 
     private static HoldfastException Refused(string path, string why, Exception? inner) =>
         new(ErrorKind.Invalid, "vault.password-file", $"The password cannot be read from '{path}': {why.TrimEnd('.')}.", "Create the file and make it readable by this user. A job needs it on every node that can run it.", inner);

@@ -1,10 +1,11 @@
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Native;
 using Holdfast.Vault.Repository;
 
 namespace Holdfast.Vault.Locks;
 
 /// <summary>Who writes a lock: this process, as other processes can tell.</summary>
-internal static partial class LockOwner
+internal static class LockOwner
 {
     // The inode of the first PID namespace is fixed in the kernel (PROC_PID_INIT_INO).
     private const string FirstNamespace = "pid:[4026531836]";
@@ -18,7 +19,7 @@ internal static partial class LockOwner
     public static string NameHost(string machine, string? pidNamespace) => pidNamespace is null or FirstNamespace ? machine : $"{machine} {pidNamespace}";
 
     /// <summary>Whether a process runs. Asked with a signal that does nothing: /proc may hide the processes of others.</summary>
-    public static bool IsRunning(int pid) => pid > 0 && (kill(pid, 0) == 0 || Marshal.GetLastPInvokeError() != NoSuchProcess);
+    public static bool IsRunning(int pid) => pid > 0 && (LibC.kill(pid, 0) == 0 || Marshal.GetLastPInvokeError() != NoSuchProcess);
 
     public static LockRecord Record(bool exclusive, DateTimeOffset now) => new()
     {
@@ -27,13 +28,7 @@ internal static partial class LockOwner
         Hostname = Host,
         Username = Environment.UserName,
         Pid = Environment.ProcessId,
-        Uid = getuid(),
-        Gid = getgid(),
+        Uid = LibC.getuid(),
+        Gid = LibC.getgid(),
     };
-
-    [LibraryImport("libc", SetLastError = true)] private static partial int kill(int pid, int signal);
-
-    [LibraryImport("libc")] private static partial uint getuid();
-
-    [LibraryImport("libc")] private static partial uint getgid();
 }

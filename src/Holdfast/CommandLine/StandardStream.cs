@@ -1,12 +1,13 @@
 using System.Runtime.InteropServices;
 using Holdfast.Cluster;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Cli.CommandLine;
 
 /// <summary>Standard output or error, which says when nobody takes what is written. .NET's own goes on in silence: <c>dump … | head</c> would read a whole vault for nobody.</summary>
 /// <param name="descriptor">1 or 2.</param>
 /// <param name="mustArrive">Whether a write that fails ends the command; what is said beside the result need not.</param>
-internal sealed partial class StandardStream(int descriptor, bool mustArrive) : Stream
+internal sealed class StandardStream(int descriptor, bool mustArrive) : Stream
 {
     private const int Interrupted = 4; // EINTR
     private const int InputOutput = 5; // EIO: a terminal that is gone.
@@ -29,7 +30,7 @@ internal sealed partial class StandardStream(int descriptor, bool mustArrive) : 
         while (!buffer.IsEmpty)
         {
             nint written;
-            fixed (byte* at = buffer) written = write(descriptor, at, (nuint)buffer.Length);
+            fixed (byte* at = buffer) written = LibC.write(descriptor, at, (nuint)buffer.Length);
             if (written >= 0)
             {
                 buffer = buffer[(int)written..];
@@ -41,8 +42,8 @@ internal sealed partial class StandardStream(int descriptor, bool mustArrive) : 
                 case Interrupted:
                     continue;
                 case Again:
-                    var waiting = new PollEntry { Descriptor = descriptor, Events = Writable };
-                    _ = poll(&waiting, 1, timeout: -1);
+                    var waiting = new LibC.PollEntry { Descriptor = descriptor, Events = Writable };
+                    _ = LibC.poll(&waiting, 1, milliseconds: -1);
                     continue;
                 case var _ when !mustArrive:
                     return;
@@ -72,15 +73,4 @@ internal sealed partial class StandardStream(int descriptor, bool mustArrive) : 
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 
     public override void SetLength(long value) => throw new NotSupportedException();
-
-    [LibraryImport("libc", SetLastError = true)] private static unsafe partial nint write(int descriptor, byte* buffer, nuint length);
-
-    [LibraryImport("libc", SetLastError = true)] private static unsafe partial int poll(PollEntry* entries, nuint count, int timeout);
-
-    private struct PollEntry
-    {
-        public int Descriptor;
-        public short Events;
-        public short Returned;
-    }
 }

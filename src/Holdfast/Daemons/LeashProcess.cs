@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Holdfast.Cluster;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Cli.Daemons;
 
@@ -8,25 +8,24 @@ internal sealed class LeashProcess : IAsyncDisposable
 {
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(40);
 
-    private readonly Process _process;
+    private readonly ChildProcess _process;
     private readonly StreamWriter _log;
     private readonly TimeProvider _time;
     private volatile string? _lastLine;
 
-    private LeashProcess(Process process, StreamWriter log, string logPath, TimeProvider time)
+    private LeashProcess(ChildProcess process, StreamWriter log, string logPath, TimeProvider time)
     {
         _process = process;
         _log = log;
         _time = time;
         LogPath = logPath;
-        process.OutputDataReceived += (_, line) => Keep(line.Data);
-        process.ErrorDataReceived += (_, line) => Keep(line.Data);
+        Exited = Task.WhenAll(process.WaitForExitAsync(CancellationToken.None), process.ReadLinesAsync(Keep));
     }
 
     public string LogPath { get; }
 
-    /// <summary>Gets the end of the process.</summary>
-    public Task Exited => field ??= _process.WaitForExitAsync();
+    /// <summary>Gets the end of the process and of its output.</summary>
+    public Task Exited { get; }
 
     public static LeashProcess StartUnprivileged(string directory, string listen, TimeProvider time)
     {
@@ -34,50 +33,26 @@ internal sealed class LeashProcess : IAsyncDisposable
         var leash = Path.Combine(AppContext.BaseDirectory, "holdfast-leash");
         if (!File.Exists(leash)) throw new HoldfastException(ErrorKind.Unavailable, "dev.no-leash", $"{leash} was not found.", "Build the whole product with ./build and run dist/holdfast.");
 
-        var start = new ProcessStartInfo(leash)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (var argument in (string[])["--unprivileged", "--state", directory, "--run", directory, "--", self, "agent", "--development", "--state", directory, "--run-dir", directory, "--listen", listen])
-        {
-            start.ArgumentList.Add(argument);
-        }
+        var spec = new ProcessSpec(leash, ["--unprivileged", "--state", directory, "--run", directory, "--", self, "agent", "--development", "--state", directory, "--run-dir", directory, "--listen", listen]);
         var logPath = Path.Combine(directory, "dev.log");
         var log = new StreamWriter(logPath, append: false) { AutoFlush = true };
-        var child = new LeashProcess(new Process { StartInfo = start }, log, logPath, time);
         try
         {
-            child._process.Start();
+            return new LeashProcess(ChildProcess.Start(spec), log, logPath, time);
         }
         catch
         {
             log.Dispose();
             throw;
         }
-        child._process.BeginOutputReadLine();
-        child._process.BeginErrorReadLine();
-        return child;
     }
 
     /// <summary>Asks it to stop everything and waits until it has; what does not stop in time is killed, and its roles with it.</summary>
     public async Task StopAsync()
     {
-        if (!Exited.IsCompleted)
-        {
-            Signals.Terminate(_process.Id);
-            using var limit = new CancellationTokenSource(StopLimit, _time);
-            try
-            {
-                await Exited.WaitAsync(limit.Token);
-            }
-            catch (OperationCanceledException)
-            {
-                _process.Kill(entireProcessTree: true);
-                await Exited;
-            }
-        }
+        _process.Terminate();
+        await _process.WaitOrKillAsync(StopLimit, _time);
+        await Exited;
     }
 
     /// <summary>What to say when it ended by itself.</summary>
@@ -91,7 +66,7 @@ internal sealed class LeashProcess : IAsyncDisposable
         await _log.DisposeAsync();
     }
 
-    private void Keep(string? line)
+    private void Keep(string line)
     {
         if (string.IsNullOrWhiteSpace(line)) return;
         _lastLine = line;

@@ -4,6 +4,7 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Mounts;
 
 namespace Holdfast.Agent.Tests.Resources;
 
@@ -93,7 +94,7 @@ public sealed class DiskResourceTests
 
         Assert.Equal("resource.disk-mounted-elsewhere", refusal.Code);
         Assert.Contains("remove it from /etc/fstab", Assert.Single(problems).Message, StringComparison.Ordinal);
-        Assert.Equal(disk.Target, MountTable.WhereIsMounted(DiskHeader.Read(disk.Device).Uuid));
+        Assert.Equal(disk.Target, BlockDevices.WhereIsMounted(DiskHeader.Read(disk.Device).Uuid));
     }
 
     [RootFact]

@@ -1,3 +1,4 @@
+using Holdfast.Linux.Mounts;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Tests.Machines;
 using Holdfast.Protection.Volumes;
@@ -139,7 +140,7 @@ public sealed class DeviceBackupTests : IDisposable
         {
             var options = Options(checkpoint: _ =>
             {
-                if (MountTable.WritableMountOf(device) is null) LoopVolume.Run("mount", device, Elsewhere);
+                if (DeviceMounts.WritableMountOf(device) is null) LoopVolume.Run("mount", device, Elsewhere);
                 return ValueTask.CompletedTask;
             });
 
@@ -178,7 +179,7 @@ public sealed class DeviceBackupTests : IDisposable
             24 1 8:3 / /ro ro,relatime - xfs /dev/sda3 ro,inode64
             """;
 
-        Assert.Equal(mount, MountTable.WritableMountOf(Table, numbers));
+        Assert.Equal(mount, DeviceMounts.WritableMountOf(MountTable.Parse(Table), numbers));
     }
 
     private static VolumeBackupOptions Options(Func<ImageCheckpoint, ValueTask>? checkpoint = null, ImageCheckpoint? resume = null) => new()
@@ -219,7 +220,7 @@ public sealed class DeviceBackupTests : IDisposable
         }
         finally
         {
-            if (MountTable.WritableMountOf(device) is { } mount) LoopVolume.Run("umount", mount);
+            if (DeviceMounts.WritableMountOf(device) is { } mount) LoopVolume.Run("umount", mount);
             LoopVolume.Run("losetup", "--detach", device);
         }
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Agent.Resources.Addresses;
 
@@ -41,5 +42,5 @@ internal static class InterfaceTable
 
     private static IPAddress WithoutScope(IPAddress address) => address.IsIPv6LinkLocal ? new IPAddress(address.GetAddressBytes()) : address;
 
-    private static int IndexOf(string name) => (int)PacketSocket.if_nametoindex(name);
+    private static int IndexOf(string name) => (int)LibC.if_nametoindex(name);
 }

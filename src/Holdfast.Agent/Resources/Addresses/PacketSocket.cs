@@ -1,11 +1,11 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Agent.Resources.Addresses;
 
 /// <summary>A packet socket on one interface: sends and receives frames of one protocol, without their link headers (packet(7)).</summary>
-internal sealed unsafe partial class PacketSocket : SafeHandleMinusOneIsInvalid
+internal sealed unsafe class PacketSocket : SafeHandleMinusOneIsInvalid
 {
     public const ushort Arp = 0x0806;
     public const ushort Version6 = 0x86dd;
@@ -28,13 +28,13 @@ internal sealed unsafe partial class PacketSocket : SafeHandleMinusOneIsInvalid
     public static PacketSocket Open(ushort protocol, int interfaceIndex)
     {
         // Protocol 0 first: otherwise frames of every interface would be queued before bind limits it to one.
-        var opened = new PacketSocket(socket(PacketFamily, DatagramType, 0), protocol, interfaceIndex);
-        if (opened.IsInvalid) throw Failure("Cannot open a packet socket");
+        var opened = new PacketSocket(LibC.socket(PacketFamily, DatagramType, 0), protocol, interfaceIndex);
+        if (opened.IsInvalid) throw Errno.Failure("Cannot open a packet socket");
 
         var address = opened.AddressOf([]);
-        if (bind((int)opened.handle, &address, sizeof(LinkAddress)) == 0) return opened;
+        if (LibC.bind((int)opened.handle, &address, sizeof(LinkAddress)) == 0) return opened;
 
-        var failure = Failure($"Cannot bind a packet socket to interface {interfaceIndex}");
+        var failure = Errno.Failure($"Cannot bind a packet socket to interface {interfaceIndex}");
         opened.Dispose();
         throw failure;
     }
@@ -44,7 +44,7 @@ internal sealed unsafe partial class PacketSocket : SafeHandleMinusOneIsInvalid
         var address = AddressOf(hardwareAddress);
         fixed (byte* bytes = packet)
         {
-            if (sendto((int)handle, bytes, (nuint)packet.Length, 0, &address, sizeof(LinkAddress)) < 0) throw Failure($"Cannot send on interface {_interfaceIndex}");
+            if (LibC.sendto((int)handle, bytes, (nuint)packet.Length, 0, &address, sizeof(LinkAddress)) < 0) throw Errno.Failure($"Cannot send on interface {_interfaceIndex}");
         }
     }
 
@@ -55,8 +55,8 @@ internal sealed unsafe partial class PacketSocket : SafeHandleMinusOneIsInvalid
         while (true)
         {
             var left = System.Diagnostics.Stopwatch.GetElapsedTime(System.Diagnostics.Stopwatch.GetTimestamp(), deadline);
-            var wait = new PollEntry { Descriptor = (int)handle, Events = ReadyToRead };
-            if (left <= TimeSpan.Zero || poll(&wait, 1, (int)Math.Ceiling(left.TotalMilliseconds)) == 0)
+            var wait = new LibC.PollEntry { Descriptor = (int)handle, Events = ReadyToRead };
+            if (left <= TimeSpan.Zero || LibC.poll(&wait, 1, (int)Math.Ceiling(left.TotalMilliseconds)) == 0)
             {
                 (length, sender) = (0, []);
                 return false;
@@ -66,7 +66,7 @@ internal sealed unsafe partial class PacketSocket : SafeHandleMinusOneIsInvalid
             var size = sizeof(LinkAddress);
             fixed (byte* bytes = packet)
             {
-                length = (int)recvfrom((int)handle, bytes, (nuint)packet.Length, 0, &from, &size);
+                length = (int)LibC.recvfrom((int)handle, bytes, (nuint)packet.Length, 0, &from, &size);
             }
 
             if (length <= 0 || from.PacketType == Outgoing) continue;
@@ -76,7 +76,7 @@ internal sealed unsafe partial class PacketSocket : SafeHandleMinusOneIsInvalid
         }
     }
 
-    protected override bool ReleaseHandle() => close((int)handle) == 0;
+    protected override bool ReleaseHandle() => LibC.close((int)handle) == 0;
 
     private LinkAddress AddressOf(ReadOnlySpan<byte> hardwareAddress)
     {
@@ -91,8 +91,6 @@ internal sealed unsafe partial class PacketSocket : SafeHandleMinusOneIsInvalid
         return address;
     }
 
-    private static Win32Exception Failure(string what) => new(Marshal.GetLastPInvokeError(), $"{what}: {Marshal.GetLastPInvokeErrorMessage()}");
-
     [StructLayout(LayoutKind.Sequential)]
     private struct LinkAddress // struct sockaddr_ll
     {
@@ -104,33 +102,4 @@ internal sealed unsafe partial class PacketSocket : SafeHandleMinusOneIsInvalid
         public byte HardwareLength;
         public fixed byte Hardware[8];
     }
-
-    [StructLayout(LayoutKind.Sequential)]
-    private struct PollEntry
-    {
-        public int Descriptor;
-        public short Events;
-        public short Returned;
-    }
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    internal static partial uint if_nametoindex(string name);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int socket(int family, int type, int protocol);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int bind(int descriptor, LinkAddress* address, int length);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint sendto(int descriptor, byte* bytes, nuint length, int flags, LinkAddress* address, int addressLength);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint recvfrom(int descriptor, byte* bytes, nuint length, int flags, LinkAddress* address, int* addressLength);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int poll(PollEntry* entries, nuint count, int milliseconds);
-
-    [LibraryImport("libc")]
-    private static partial int close(int descriptor);
 }

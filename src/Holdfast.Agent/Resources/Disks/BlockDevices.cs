@@ -1,4 +1,5 @@
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Linux.Mounts;
 
 namespace Holdfast.Agent.Resources.Disks;
 
@@ -27,7 +28,7 @@ internal static class BlockDevices
         if (File.Exists(link) && Resolve(link) is var target && HasUuid(target, uuid)) return target;
 
         // With -U, blkid ignores '-c /dev/null' and trusts its cache, which may describe the device that had a name before.
-        return await AskAsync("env", ["BLKID_FILE=/dev/null", CommandCheck.FindProgram("blkid") ?? "blkid", "-U", uuid], cancellationToken);
+        return await AskAsync("blkid", ["-U", uuid], cancellationToken, new() { ["BLKID_FILE"] = "/dev/null" });
     }
 
     /// <summary>The type of a file system that <see cref="DiskHeader"/> does not know, by blkid; null when there is none.</summary>
@@ -37,6 +38,24 @@ internal static class BlockDevices
     /// <summary>The UUID of a file system that <see cref="DiskHeader"/> does not know, by blkid; null when there is none.</summary>
     public static Task<string?> UuidAsync(string device, CancellationToken cancellationToken) =>
         AskAsync("blkid", ["-p", "-o", "value", "-s", "UUID", device], cancellationToken);
+
+    /// <summary>Where the file system with this UUID is mounted on this node, or null. See <see cref="IPeers.WhoMountsAsync"/>.</summary>
+    public static string? WhereIsMounted(string fileSystemUuid)
+    {
+        foreach (var mounted in MountTable.Read().Where(candidate => candidate.Device.StartsWith("/dev/", StringComparison.Ordinal)))
+        {
+            try
+            {
+                if (DiskHeader.Read(PathOf(mounted.DeviceNumber) ?? mounted.Device).Uuid.Equals(fileSystemUuid, StringComparison.OrdinalIgnoreCase)) return mounted.Target;
+            }
+            catch (System.ComponentModel.Win32Exception)
+            {
+                // Gone, or not readable: not a disk that a role could have.
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>The loop device that an image is attached to, or null.</summary>
     public static string? LoopOf(string image)
@@ -103,6 +122,6 @@ internal static class BlockDevices
         Path.Exists(path) && File.ResolveLinkTarget(path, returnFinalTarget: true) is { } target ? target.FullName : Path.GetFullPath(path);
 
     /// <summary>How long it may take is said by who waits for the resource.</summary>
-    private static async Task<string?> AskAsync(string program, string[] arguments, CancellationToken cancellationToken) =>
-        await Tool.RunAsync(program, arguments, Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken) is { ExitCode: 0 } answer && answer.Output.Trim() is { Length: > 0 } said ? said : null;
+    private static async Task<string?> AskAsync(string program, string[] arguments, CancellationToken cancellationToken, Dictionary<string, string?>? environment = null) =>
+        await Tool.RunAsync(program, arguments, Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken, environment: environment) is { ExitCode: 0 } answer && answer.Output.Trim() is { Length: > 0 } said ? said : null;
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Agent.Resources.Disks;
@@ -13,11 +14,10 @@ namespace Holdfast.Agent.Resources.Disks;
 /// <param name="IsCheckDue">Whether the mount count says that a check is due (off by default in mke2fs).</param>
 /// <param name="HasMountProtection">Whether multi-mount protection is on, which costs 20 to 45 s after an unclean end.</param>
 /// <param name="Claim">The claim area; null when the file system leaves no room for one.</param>
-internal sealed partial record DiskHeader(string? FileSystem, string Uuid, bool HasErrors, bool IsDirty, bool IsCheckDue, bool HasMountProtection, ClaimArea? Claim)
+internal sealed record DiskHeader(string? FileSystem, string Uuid, bool HasErrors, bool IsDirty, bool IsCheckDue, bool HasMountProtection, ClaimArea? Claim)
 {
     private const int Length = 4096;
     private const int DirectReadOnly = 0x4000 | 0x80000; // O_RDONLY | O_DIRECT | O_CLOEXEC
-    private const int InvalidArgument = 22;
 
     /// <summary>
     /// Whether a check must run before mounting. Not after a mere crash: mounting replays the journal in milliseconds, while a
@@ -36,14 +36,14 @@ internal sealed partial record DiskHeader(string? FileSystem, string Uuid, bool 
             buffer.Clear();
 
             using var file = Open(device, DirectReadOnly);
-            var read = pread((int)file.DangerousGetHandle(), memory, Length, 0);
-            if (read < 0 && Marshal.GetLastPInvokeError() == InvalidArgument)
+            var read = LibC.pread((int)file.DangerousGetHandle(), memory, Length, 0);
+            if (read < 0 && Marshal.GetLastPInvokeError() == Errno.InvalidArgument)
             {
                 using var buffered = Open(device, 0x80000); // An image on a file system without direct reads.
-                read = pread((int)buffered.DangerousGetHandle(), memory, Length, 0);
+                read = LibC.pread((int)buffered.DangerousGetHandle(), memory, Length, 0);
             }
 
-            return read >= 0 ? Parse(buffer) : throw Failure($"Cannot read {device}");
+            return read >= 0 ? Parse(buffer) : throw Errno.Failure($"Cannot read {device}");
         }
         finally
         {
@@ -82,16 +82,8 @@ internal sealed partial record DiskHeader(string? FileSystem, string Uuid, bool 
 
     private static SafeFileHandle Open(string path, int flags)
     {
-        var descriptor = open(path, flags);
-        if (descriptor < 0 && Marshal.GetLastPInvokeError() == InvalidArgument) descriptor = open(path, flags & ~0x4000);
-        return descriptor >= 0 ? new SafeFileHandle(descriptor, ownsHandle: true) : throw Failure($"Cannot open {path}");
+        var descriptor = LibC.open(path, flags);
+        if (descriptor < 0 && Marshal.GetLastPInvokeError() == Errno.InvalidArgument) descriptor = LibC.open(path, flags & ~0x4000);
+        return descriptor >= 0 ? new SafeFileHandle(descriptor, ownsHandle: true) : throw Errno.Failure($"Cannot open {path}");
     }
-
-    private static Win32Exception Failure(string what) => new(Marshal.GetLastPInvokeError(), $"{what}: {Marshal.GetLastPInvokeErrorMessage()}");
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int open(string path, int flags);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static unsafe partial nint pread(int descriptor, byte* buffer, nuint length, long offset);
 }

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Holdfast.Cluster;
 using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Mounts;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Agent.Resources.Disks;

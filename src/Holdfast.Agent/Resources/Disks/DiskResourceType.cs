@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Mounts;
 
 namespace Holdfast.Agent.Resources.Disks;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Xml;
 using System.Xml.Linq;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Agent.Resources.OpenCluster;
 
@@ -27,21 +27,11 @@ internal sealed record OcfMetadata(IReadOnlyDictionary<string, OcfParameter> Par
         var written = File.GetLastWriteTimeUtc(agent.Path);
         if (Known.TryGetValue(agent.Path, out var known) && known.Written == written) return (known.Metadata, null);
 
-        var start = new ProcessStartInfo(agent.Path, ["meta-data"]) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
-        start.Environment.Clear();
-        foreach (var (name, value) in OcfEnvironment.Common) start.Environment[name] = value;
-        using var limit = new CancellationTokenSource(Limit, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        Process? process = null;
+        var spec = new ProcessSpec(agent.Path, ["meta-data"]) { InheritEnvironment = false, Environment = OcfEnvironment.Common.ToDictionary(variable => variable.Key, string? (variable) => variable.Value) };
         try
         {
-            process = Process.Start(start)!;
-            process.StandardInput.Close();
-            var errors = process.StandardError.ReadToEndAsync(either.Token);
-            var text = await process.StandardOutput.ReadToEndAsync(either.Token);
-            var complaint = await errors;
-            await process.WaitForExitAsync(either.Token);
-            if (process.ExitCode != 0) return (null, $"{agent.Path} returned no metadata (meta-data exited with {process.ExitCode}: {ResourceFailure.LastLine(complaint)})");
+            var (exitCode, text, complaint) = await ProcessRunner.RunAsync(spec, new() { TimeLimit = Limit, Time = time }, cancellationToken);
+            if (exitCode != 0) return (null, $"{agent.Path} returned no metadata (meta-data exited with {exitCode}: {ResourceFailure.LastLine(complaint)})");
             var metadata = Parse(text);
             Known[agent.Path] = (written, metadata);
             return (metadata, null);
@@ -54,14 +44,9 @@ internal sealed record OcfMetadata(IReadOnlyDictionary<string, OcfParameter> Par
         {
             return (null, $"{agent.Path} cannot be run: {refused.Message.TrimEnd('.')}");
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch (TimeoutException)
         {
             return (null, $"{agent.Path} did not return its metadata within {Limit.TotalSeconds:0} s");
-        }
-        finally
-        {
-            if (process is { HasExited: false }) process.Kill(entireProcessTree: true);
-            process?.Dispose();
         }
     }
 

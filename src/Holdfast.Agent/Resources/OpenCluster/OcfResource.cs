@@ -2,6 +2,7 @@ using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Mounts;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Agent.Resources.OpenCluster;
@@ -28,7 +29,7 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
     {
         var (metadata, problem) = await OcfMetadata.OfAsync(_agent, context.Time, cancellationToken);
         if (metadata is null) throw ResourceFailure.Of("ocf-missing", $"{context.Unit} on node {context.Node}: {problem}.");
-        if (OcfEffects.Of(context.Resource, _agent) == OcfEffects.Mount && OcfEffects.ValueOf(context.Resource, _agent) is { } folder && Disks.MountTable.At(folder) is { } mount)
+        if (OcfEffects.Of(context.Resource, _agent) == OcfEffects.Mount && OcfEffects.ValueOf(context.Resource, _agent) is { } folder && MountTable.At(folder) is { } mount)
             throw ResourceFailure.Of("ocf-mounted", $"{mount.Device} is already mounted on {folder} of node {context.Node} and is not managed by a role.", $"Unmount it: umount {folder}");
 
         if (metadata.Actions.ContainsKey("validate-all")) await RequireAsync("validate-all", metadata.TimeoutOf("validate-all", UsualTimeout), newTag: null, cancellationToken);

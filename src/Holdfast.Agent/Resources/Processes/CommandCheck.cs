@@ -3,13 +3,14 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Linux.Accounts;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Agent.Resources.Processes;
 
 /// <summary>Checks on a node that the commands of a resource could run there: the account, the folder, the programs.</summary>
 internal static class CommandCheck
 {
-    private static readonly string[] SearchPath = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
+    private static readonly string[] SearchPath = ProcessSpec.SystemPath.Split(':');
 
     /// <summary>Returns the program's full path as the leash will find it, or null.</summary>
     public static string? FindProgram(string program) =>

@@ -1,13 +1,11 @@
-using System.Runtime.InteropServices;
 using Holdfast.Linux.Accounts;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Agent.Resources.Processes;
 
 /// <summary>What an account may do with a file, by the mode bits of it and of every folder above. Only looks.</summary>
-internal static partial class FileAccess
+internal static class FileAccess
 {
-    private const int AtCurrentDirectory = -100;
-    private const uint BasicStats = 0x7ff;
     private const ushort TypeMask = 0xf000;
     private const ushort DirectoryType = 0x4000;
     private const ushort RegularType = 0x8000;
@@ -28,7 +26,7 @@ internal static partial class FileAccess
         if (Status(path) is not { } status) return "does not exist";
         if ((status.Mode & TypeMask) != RegularType) return "is not a file";
         if (account.IsRoot) return null;
-        var bit = status.UserId == account.UserId ? 0b100_000_000 : account.Groups.Contains(status.GroupId) ? 0b000_100_000 : 0b000_000_100;
+        var bit = status.User == account.UserId ? 0b100_000_000 : account.Groups.Contains(status.Group) ? 0b000_100_000 : 0b000_000_100;
         return (status.Mode & bit) != 0 ? null : $"is not readable by {account.Name}";
     }
 
@@ -51,26 +49,14 @@ internal static partial class FileAccess
         return null;
     }
 
-    private static bool MayExecute(FileStatus status, Account account)
+    private static bool MayExecute(LibC.Statx status, Account account)
     {
         // Root needs one execute bit on a file and none on a folder.
         if (account.IsRoot) return (status.Mode & TypeMask) == DirectoryType || (status.Mode & 0b001_001_001) != 0;
-        if (status.UserId == account.UserId) return (status.Mode & 0b001_000_000) != 0;
-        return account.Groups.Contains(status.GroupId) ? (status.Mode & 0b000_001_000) != 0 : (status.Mode & 0b000_000_001) != 0;
+        if (status.User == account.UserId) return (status.Mode & 0b001_000_000) != 0;
+        return account.Groups.Contains(status.Group) ? (status.Mode & 0b000_001_000) != 0 : (status.Mode & 0b000_000_001) != 0;
     }
 
-    private static FileStatus? Status(string path) =>
-        statx(AtCurrentDirectory, path, 0, BasicStats, out var status) == 0 ? status : null;
-
-    // struct statx has the same layout on every architecture, which struct stat has not.
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    private struct FileStatus
-    {
-        [FieldOffset(20)] public uint UserId;
-        [FieldOffset(24)] public uint GroupId;
-        [FieldOffset(28)] public ushort Mode;
-    }
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int statx(int folder, string path, int flags, uint mask, out FileStatus status);
+    private static LibC.Statx? Status(string path) =>
+        LibC.statx(LibC.AtCurrentDirectory, path, 0, LibC.BasicStats, out var status) == 0 ? status : null;
 }

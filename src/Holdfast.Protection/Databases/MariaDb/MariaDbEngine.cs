@@ -58,27 +58,19 @@ public sealed class MariaDbEngine(MariaDbOptions options) : IDatabaseEngine
 
     private static async Task UnpackAsync(IBlobSource source, Node stream, string folder, FileOwner owner, CancellationToken cancellationToken)
     {
-        using var process = DatabaseProgram.Launch(DatabaseProgram.Start(owner, "mbstream", ["--extract", "--directory=" + folder]));
+        using var process = DatabaseProgram.Start(owner, "mbstream", ["--extract", "--directory=" + folder]);
+        var said = process.StandardError.ReadToEndAsync(cancellationToken);
         try
         {
-            var said = process.StandardError.ReadToEndAsync(cancellationToken);
-            try
-            {
-                foreach (var blob in stream.Content ?? []) await process.StandardInput.BaseStream.WriteAsync(await source.LoadAsync(BlobKind.Data, blob, cancellationToken), cancellationToken);
-                process.StandardInput.Close();
-            }
-            catch (IOException)
-            {
-                // It has ended; why, it says itself.
-            }
-
-            await process.WaitForExitAsync(cancellationToken);
-            if (process.ExitCode != 0) throw new HoldfastException(ErrorKind.Unavailable, "database.unpack-failed", $"'mbstream' exited with {process.ExitCode}: {DatabaseProgram.LastLines(await said)}");
+            foreach (var blob in stream.Content ?? []) await process.StandardInput.BaseStream.WriteAsync(await source.LoadAsync(BlobKind.Data, blob, cancellationToken), cancellationToken);
+            process.StandardInput.Close();
         }
-        catch
+        catch (IOException)
         {
-            if (!process.HasExited) process.Kill(entireProcessTree: true);
-            throw;
+            // It has ended; why, it says itself.
         }
+
+        await process.WaitForExitAsync(cancellationToken);
+        if (process.ExitCode != 0) throw new HoldfastException(ErrorKind.Unavailable, "database.unpack-failed", $"'mbstream' exited with {process.ExitCode}: {DatabaseProgram.LastLines(await said)}");
     }
 }

@@ -20,24 +20,16 @@ internal sealed class MariaDbOnlineBackup(MariaDbOptions options) : IOnlineBacku
         var owner = FileOwner.Of(folder);
         var settings = await MariaDbConfiguration.QueryAsync(options, cancellationToken);
         // As this process: it reads the files itself, and the socket knows root.
-        using var process = DatabaseProgram.Launch(DatabaseProgram.Start(FileOwner.Self, "mariadb-backup",
-            ["--no-defaults", "--backup", "--stream=mbstream", "--datadir=" + RealPath.Of(folder), "--socket=" + options.Socket, "--user=" + options.User]));
-        try
-        {
-            process.StandardInput.Close();
-            var said = process.StandardError.ReadToEndAsync(cancellationToken);
-            _backup = new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), options.Time);
-            var result = await _backup.RunAsync(process.StandardOutput.BaseStream, MariaDbEngine.StreamName, new BackupRequest { Sources = [], Zone = TimeZoneInfo.Utc }, cancellationToken);
-            await process.WaitForExitAsync(cancellationToken);
-            // A stream that was cut off looks like one that has ended.
-            if (process.ExitCode != 0) throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"'mariadb-backup' exited with {process.ExitCode}: {DatabaseProgram.LastLines(await said)}", "No snapshot was saved. Fix the cause and retry.");
-            return new(result, ["/" + MariaDbEngine.StreamName], [new("owner", new AccountNames().User(owner.User)), .. settings]);
-        }
-        catch
-        {
-            if (!process.HasExited) process.Kill(entireProcessTree: true);
-            throw;
-        }
+        using var process = DatabaseProgram.Start(FileOwner.Self, "mariadb-backup",
+            ["--no-defaults", "--backup", "--stream=mbstream", "--datadir=" + RealPath.Of(folder), "--socket=" + options.Socket, "--user=" + options.User]);
+        process.StandardInput.Close();
+        var said = process.StandardError.ReadToEndAsync(cancellationToken);
+        _backup = new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), options.Time);
+        var result = await _backup.RunAsync(process.StandardOutput.BaseStream, MariaDbEngine.StreamName, new BackupRequest { Sources = [], Zone = TimeZoneInfo.Utc }, cancellationToken);
+        await process.WaitForExitAsync(cancellationToken);
+        // A stream that was cut off looks like one that has ended.
+        if (process.ExitCode != 0) throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"'mariadb-backup' exited with {process.ExitCode}: {DatabaseProgram.LastLines(await said)}", "No snapshot was saved. Fix the cause and retry.");
+        return new(result, ["/" + MariaDbEngine.StreamName], [new("owner", new AccountNames().User(owner.User)), .. settings]);
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

@@ -61,7 +61,7 @@ internal sealed class MariaDbTemporary : ITemporaryInstance
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
     private async Task<bool> AnswersAsync(CancellationToken cancellationToken) =>
-        File.Exists(Socket) && (await DatabaseProgram.TryAsync(_owner, "mariadb", [.. Login, "--execute", "select 1"], cancellationToken)).Exit == 0;
+        File.Exists(Socket) && (await DatabaseProgram.TryAsync(_owner, "mariadb", [.. Login, "--execute", "select 1"], cancellationToken)).ExitCode == 0;
 
     private HoldfastException Failed(IReadOnlyList<string>? lastWords)
     {

@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Protection.Databases.Postgres;
 
@@ -12,10 +12,10 @@ internal sealed class PsqlSession : IAsyncDisposable
     private const string Mark = "=end of answer=";
 
     private readonly string _name;
-    private readonly Process _process;
+    private readonly ChildProcess _process;
     private readonly Task<string> _error;
 
-    private PsqlSession(string name, Process process)
+    private PsqlSession(string name, ChildProcess process)
     {
         (_name, _process) = (name, process);
         _error = process.StandardError.ReadToEndAsync();
@@ -25,8 +25,8 @@ internal sealed class PsqlSession : IAsyncDisposable
     /// <exception cref="HoldfastException"><c>database.unreachable</c> with what psql said.</exception>
     public static async Task<PsqlSession> OpenAsync(string name, string programs, FileOwner owner, PostgresAddress address, string role, string database, CancellationToken cancellationToken)
     {
-        var process = DatabaseProgram.Launch(DatabaseProgram.Start(owner, Path.Combine(programs, "psql"), [
-            "-X", "-q", "-A", "-t", "-w", "-v", "ON_ERROR_STOP=1", "-h", address.Host, "-p", address.Port.ToString(CultureInfo.InvariantCulture), "-U", role, "-d", ConnectionString(database)]));
+        var process = DatabaseProgram.Start(owner, Path.Combine(programs, "psql"), [
+            "-X", "-q", "-A", "-t", "-w", "-v", "ON_ERROR_STOP=1", "-h", address.Host, "-p", address.Port.ToString(CultureInfo.InvariantCulture), "-U", role, "-d", ConnectionString(database)]);
         var session = new PsqlSession(name, process);
         try
         {
@@ -88,14 +88,14 @@ internal sealed class PsqlSession : IAsyncDisposable
         try
         {
             _process.StandardInput.Close();
-            // It is ours, and waits at most for a statement that nobody wants any more.
-            if (!_process.WaitForExit(TimeSpan.FromSeconds(5))) _process.Kill(entireProcessTree: true);
         }
-        catch (Exception over) when (over is IOException or InvalidOperationException)
+        catch (IOException)
         {
+            // It has already exited.
         }
 
-        await _process.WaitForExitAsync();
+        // It is ours, and waits at most for a statement that nobody wants any more.
+        await _process.WaitOrKillAsync(TimeSpan.FromSeconds(5), TimeProvider.System);
         _process.Dispose();
     }
 

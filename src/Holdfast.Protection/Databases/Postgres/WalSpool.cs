@@ -1,3 +1,4 @@
+using Holdfast.Linux.Files;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Protection.Databases.Postgres;
@@ -31,7 +32,7 @@ public sealed class WalSpool(string folder)
             {
                 Copy(file, partial);
                 // Hard-linked into place: unlike a rename it never replaces what another attempt has put there.
-                if (!DurableNames.TryLink(partial, target) && !SameContent(file, target)) throw Differs(name);
+                if (!DurableFolder.TryLink(partial, target) && !SameContent(file, target)) throw Differs(name);
                 File.Delete(partial);
             }
             else if (!SameContent(file, target))
@@ -39,7 +40,7 @@ public sealed class WalSpool(string folder)
                 throw Differs(name);
             }
 
-            DurableNames.Sync(Folder);
+            DurableFolder.Sync(Folder);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
@@ -76,7 +77,7 @@ public sealed class WalSpool(string folder)
     public void Remove(IEnumerable<string> names)
     {
         foreach (var name in names) File.Delete(PathOf(name));
-        DurableNames.Sync(Folder);
+        DurableFolder.Sync(Folder);
     }
 
     private static void Copy(string from, string to)

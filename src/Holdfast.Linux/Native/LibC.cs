@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 
-namespace Holdfast.Protection.Native;
+namespace Holdfast.Linux.Native;
 
-/// <summary>The system calls of backup and restore. Paths are bytes that end in a zero.</summary>
-internal static unsafe partial class LibC
+/// <summary>Every libc function that the product calls outside the leash. This part serves backup and restore: paths are bytes that end in a zero.</summary>
+public static unsafe partial class LibC
 {
     public const int AtCurrentDirectory = -100;
     public const int AtNoFollow = 0x100;
@@ -28,6 +28,12 @@ internal static unsafe partial class LibC
     public const int SeekData = 3;
     public const int SeekHole = 4;
     public const uint WriteAllDirty = 1 | 2; // SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE: also what was written to again while it was on its way.
+    public const uint FICLONE = 0x40049409;
+    public const uint FIEMAP = 0xC020660B;
+    public const uint FIFREEZE = 0xC0045877;
+    public const uint FITHAW = 0xC0045878;
+    public const uint BLKFLSBUF = 0x1261;
+    public const uint BLKGETSIZE64 = 0x80081272;
 
     [LibraryImport("libc", SetLastError = true)] public static partial int statx(int directory, byte* path, int flags, uint mask, Statx* result);
     [LibraryImport("libc", SetLastError = true)] public static partial int openat(int directory, byte* path, int flags, uint mode);
@@ -58,23 +64,11 @@ internal static unsafe partial class LibC
     [LibraryImport("libc", SetLastError = true)] public static partial int fchmod(int fd, uint mode);
     [LibraryImport("libc", SetLastError = true)] public static partial int utimensat(int directory, byte* path, long* times, int flags);
     [LibraryImport("libc", SetLastError = true)] public static partial int futimens(int fd, long* times);
-    [LibraryImport("libc", SetLastError = true)] public static partial int fchown(int fd, uint user, uint group);
     [LibraryImport("libc", SetLastError = true)] public static partial int fsetxattr(int fd, byte* name, byte* value, nuint count, int flags);
     [LibraryImport("libc", SetLastError = true)] public static partial int fremovexattr(int fd, byte* name);
     [LibraryImport("libc", SetLastError = true)] public static partial int setxattr(byte* path, byte* name, byte* value, nuint count, int flags);
     [LibraryImport("libc", SetLastError = true)] public static partial int removexattr(byte* path, byte* name);
     [LibraryImport("libc", SetLastError = true)] public static partial long syscall(long number, long directory, byte* path, OpenHow* how, nuint size);
-    [LibraryImport("libc")] public static partial uint geteuid();
-    [LibraryImport("libc")] public static partial uint getegid();
-    [LibraryImport("libc")] public static partial int getpwuid_r(uint user, Account* entry, byte* buffer, nuint count, Account** result);
-    [LibraryImport("libc")] public static partial int getgrgid_r(uint group, Account* entry, byte* buffer, nuint count, Account** result);
-
-    /// <summary>The head of <c>struct passwd</c> and <c>struct group</c>, with room for the rest.</summary>
-    [StructLayout(LayoutKind.Sequential, Size = 128)]
-    public struct Account
-    {
-        public byte* Name;
-    }
 
     /// <summary>What <c>openat2</c> takes; its number is the same on every machine.</summary>
     [StructLayout(LayoutKind.Sequential)]

@@ -1,0 +1,49 @@
+using Holdfast.Linux.Files;
+
+namespace Holdfast.Agent.Tests.Linux;
+
+public sealed class DurableFileTests : IDisposable
+{
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-durable-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public void A_write_replaces_the_file_and_leaves_no_other()
+    {
+        var path = Create("file", "the older content");
+
+        DurableFile.Write(path, "new"u8, OwnerOnly);
+
+        Assert.Equal(("new", OwnerOnly), (File.ReadAllText(path), File.GetUnixFileMode(path)));
+        Assert.Equal([path], Directory.GetFiles(_folder));
+    }
+
+    [Fact]
+    public void Rename_and_link_never_replace_a_file()
+    {
+        var (from, to) = (Create("from", "new"), Create("to", "old"));
+
+        Assert.False(DurableFolder.TryRename(from, to));
+        Assert.False(DurableFolder.TryLink(from, to));
+
+        Assert.Equal(("new", "old"), (File.ReadAllText(from), File.ReadAllText(to)));
+    }
+
+    [Fact]
+    public void A_file_system_that_cannot_sync_is_an_error_unless_the_caller_accepts_it()
+    {
+        Assert.Throws<IOException>(() => DurableFolder.Sync("/proc"));
+        DurableFolder.Sync("/proc", ifSupported: true);
+        Assert.Throws<IOException>(() => DurableFolder.Sync(Path.Combine(_folder, "missing"), ifSupported: true));
+    }
+
+    private string Create(string name, string content)
+    {
+        var path = Path.Combine(_folder, name);
+        File.WriteAllText(path, content);
+        return path;
+    }
+}
