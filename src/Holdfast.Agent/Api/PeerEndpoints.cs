@@ -54,7 +54,7 @@ internal sealed class PeerEndpoints(AgentHost host)
             return given;
         }));
         app.MapGet("/v1/peer/standing", http => AnswerAsync(http, PeerJson.Default.PeerStanding, () => Task.FromResult(LeftBehind.StandingOf(Runtime, (string?)http.Request.Query["node"] ?? ""))));
-        app.MapGet("/v1/peer/mounts/{uuid}", http => AnswerAsync(http, PeerJson.Default.MountAnswer, () => Task.FromResult(new MountAnswer(MountTable.WhereIsMounted(Part(http, "uuid"))))));
+        app.MapGet("/v1/peer/mounts/{uuid}", http => AnswerAsync(http, PeerJson.Default.MountAnswer, () => Task.FromResult(new MountAnswer(BlockDevices.WhereIsMounted(Part(http, "uuid"))))));
         app.MapGet("/v1/peer/link", http => AnswerAsync(http, PeerJson.Default.LinkAnswer, () =>
             Task.FromResult(new LinkAnswer(InterfaceTable.HasLink($"{http.Request.Query["address"]}", $"{http.Request.Query["interface"]}")))));
         app.MapGet("/v1/peer/events", http => AnswerAsync(http, ApiJson.Default.IReadOnlyListClusterEvent, () =>

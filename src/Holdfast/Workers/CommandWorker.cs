@@ -1,13 +1,12 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Logins;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Cli.Workers;
 
@@ -26,7 +25,6 @@ internal sealed partial class CommandWorker(TimeProvider time) : IWorker
 
     private const string Mark = "##holdfast ";
     private const int TemporaryFailure = 75;
-    private const int Terminate = 15;
     private const int LongestSentence = 400;
 
     public async Task<WorkerMessage.Result> RunAsync(WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
@@ -40,7 +38,7 @@ internal sealed partial class CommandWorker(TimeProvider time) : IWorker
         var lines = Task.WhenAll(HearAsync(program.StandardOutput, talk, line => (before, result) = (result, line)), HearAsync(program.StandardError, talk, line => problem = line));
         await talk.PhaseAsync("program", async () =>
         {
-            using (stop.Register(() => kill(program.Id, Terminate))) await program.WaitForExitAsync(CancellationToken.None);
+            using (stop.Register(program.Terminate)) await program.WaitForExitAsync(CancellationToken.None);
             return program.ExitCode;
         });
         await Task.WhenAny(lines, Task.Delay(TimeSpan.FromSeconds(2), time, CancellationToken.None));
@@ -78,20 +76,19 @@ internal sealed partial class CommandWorker(TimeProvider time) : IWorker
 
     private static string Sentence(string line) => (line.Length <= LongestSentence ? line : line[..LongestSentence] + "…").TrimEnd('.');
 
-    private static async Task<Process> StartAsync(string file, string[] arguments, WorkerAssignment assignment, CancellationToken stop)
+    private static async Task<ChildProcess> StartAsync(string file, string[] arguments, WorkerAssignment assignment, CancellationToken stop)
     {
-        var start = new ProcessStartInfo(file, arguments) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
-        start.Environment["HOLDFAST_RUN"] = assignment.Run;
-        start.Environment[AttemptVariable] = assignment.Attempt.ToString(CultureInfo.InvariantCulture);
-        start.Environment[CheckpointVariable] = assignment.Checkpoint is { ValueKind: JsonValueKind.String } text ? text.GetString() : "";
-        if (assignment.Trace is { } trace) start.Environment["TRACEPARENT"] = trace;
-        if (assignment.BytesPerSecond is { } rate) start.Environment["HOLDFAST_BYTES_PER_SECOND"] = rate.ToString(CultureInfo.InvariantCulture);
-        if (assignment.Cache is { } cache) start.Environment.TryAdd("XDG_CACHE_HOME", cache);
-        LoginInput.Announce(start, assignment.Logins);
+        var environment = LoginInput.EnvironmentFor(assignment.Logins);
+        environment["HOLDFAST_RUN"] = assignment.Run;
+        environment[AttemptVariable] = assignment.Attempt.ToString(CultureInfo.InvariantCulture);
+        environment[CheckpointVariable] = assignment.Checkpoint is { ValueKind: JsonValueKind.String } text ? text.GetString() : "";
+        if (assignment.Trace is { } trace) environment["TRACEPARENT"] = trace;
+        if (assignment.BytesPerSecond is { } rate) environment["HOLDFAST_BYTES_PER_SECOND"] = rate.ToString(CultureInfo.InvariantCulture);
+        if (assignment.Cache is { } cache) environment["XDG_CACHE_HOME"] = Environment.GetEnvironmentVariable("XDG_CACHE_HOME") ?? cache;
         try
         {
-            var program = Process.Start(start)!;
-            await LoginInput.GiveAsync(program, assignment.Logins, stop);
+            var program = ChildProcess.Start(new(file, arguments) { Environment = environment });
+            if (assignment.Logins.Count > 0) await program.StandardInput.WriteAsync(LoginInput.LineFor(assignment.Logins).AsMemory(), stop);
             program.StandardInput.Close(); // What else it reads is nothing, and not the talk between worker and agent.
             return program;
         }
@@ -121,8 +118,6 @@ internal sealed partial class CommandWorker(TimeProvider time) : IWorker
             }
         }
     }
-
-    [LibraryImport("libc", SetLastError = true)] private static partial int kill(int process, int signal);
 
     [System.Text.Json.Serialization.JsonSerializable(typeof(string))]
     private sealed partial class TextJson : System.Text.Json.Serialization.JsonSerializerContext;

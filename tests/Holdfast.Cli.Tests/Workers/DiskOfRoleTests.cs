@@ -3,6 +3,7 @@ using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Linux.Mounts;
 using Holdfast.Protection.Tests.Machines;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
