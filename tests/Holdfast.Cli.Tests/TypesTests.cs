@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Holdfast.Agent.Resources;
+using Holdfast.Agent.Declarations;
 using Holdfast.Configuration;
 
 namespace Holdfast.Cli.Tests;

@@ -12,6 +12,7 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Trust;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
+using Holdfast.Linux.Accounts;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 
@@ -81,10 +82,10 @@ internal sealed class Gate(Func<LocalNode?> self, EventJournal journal, TimeProv
     private Caller OnSocket(HttpContext http, Socket socket)
     {
         var peer = PeerCredentials.Of(socket);
-        var name = PeerCredentials.NameOfUser(peer.UserId) ?? $"{peer.UserId}";
+        var name = Account.NameOfUser(peer.UserId) ?? $"{peer.UserId}";
         var from = $"socket of {(self() is { } local ? $"node {local.Name}" : "this machine")}, process {peer.ProcessId}";
         if (peer.UserId == 0 || peer.UserId == PeerCredentials.Own) return OnBehalf(http) ?? new Caller($"user {name}", from, AccessLevel.Admin, []);
-        ImmutableArray<string> subjects = [$"user:{name}", .. peer.Groups.Distinct().Select(PeerCredentials.NameOfGroup).OfType<string>().Select(group => $"group:{group}")];
+        ImmutableArray<string> subjects = [$"user:{name}", .. peer.Groups.Distinct().Select(Account.NameOfGroup).OfType<string>().Select(group => $"group:{group}")];
         return new Caller($"user {name}", from, View?.Access.LevelOf(subjects) ?? AccessLevel.None, subjects);
     }
 

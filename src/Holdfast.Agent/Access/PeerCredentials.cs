@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
-using Holdfast.Linux.Accounts;
 using Holdfast.Linux.Native;
 
 namespace Holdfast.Agent.Access;
@@ -38,10 +37,4 @@ internal sealed record PeerCredentials(int ProcessId, uint UserId, uint[] Groups
             ArrayPool<byte>.Shared.Return(list);
         }
     }
-
-    /// <summary>The user's name; null when the name service knows none.</summary>
-    public static string? NameOfUser(uint id) => Account.NameOfUser(id);
-
-    /// <summary>The group's name; null when the name service knows none.</summary>
-    public static string? NameOfGroup(uint id) => Account.NameOfGroup(id);
 }

@@ -1,7 +1,7 @@
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
+using Holdfast.Linux.Files;
 using Holdfast.Store;
 using Holdfast.Store.Backup;
 

@@ -10,7 +10,7 @@ namespace Holdfast.Agent.Declarations;
 public sealed class DeclarationSchema(JobJudge judge) : IDeclarationSchema
 {
     public IReadOnlyList<ResourceTypeInfo> ResourceTypes =>
-        [.. Resources.ResourceTypes.All.Select(type => ResourceTypeInfo.Of(type.Name, type.Properties))];
+        [.. Declarations.ResourceTypes.All.Select(type => ResourceTypeInfo.Of(type.Name, type.Properties))];
 
     public DeclarationResult Read(string yaml, string fileName, IReadOnlyCollection<NodeName>? nodes) =>
         DeclarationReader.Read(yaml, fileName, nodes);

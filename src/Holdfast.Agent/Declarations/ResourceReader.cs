@@ -14,7 +14,7 @@ internal static class ResourceReader
     {
         var type = fields.TakeText("type");
         if (type is null && !reading.IsReported(fields.PathOf("type")))
-            reading.Report(fields.PathOf("type"), $"is missing; use one of {string.Join(", ", Resources.ResourceTypes.All.Select(known => known.Name))}.", null);
+            reading.Report(fields.PathOf("type"), $"is missing; use one of {string.Join(", ", ResourceTypes.All.Select(known => known.Name))}.", null);
 
         var usual = new ResourceSpec { Name = name, Type = type ?? "" };
         var resource = usual with

@@ -1,4 +1,3 @@
-using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.OpenCluster;
 using Holdfast.Agent.Resources.Shares;

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Resources;
+using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Planning;
 using Holdfast.Contracts.Nodes;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Security;
-using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Local;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Tracing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

@@ -1,6 +1,6 @@
 using System.Net;
 using Holdfast.Agent.Access;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;

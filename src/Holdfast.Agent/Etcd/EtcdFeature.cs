@@ -1,5 +1,5 @@
 using Holdfast.Agent.Features;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store.Etcd;

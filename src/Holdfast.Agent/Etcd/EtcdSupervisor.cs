@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Leases;

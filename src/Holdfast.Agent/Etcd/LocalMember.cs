@@ -1,4 +1,3 @@
-using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
 using Holdfast.Store;

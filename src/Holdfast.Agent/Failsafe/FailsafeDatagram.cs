@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Holdfast.Agent.Leases;
 using Holdfast.Cluster.Leases;
 
 namespace Holdfast.Agent.Failsafe;

@@ -1,5 +1,4 @@
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Holdfast.Agent.Operations;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;

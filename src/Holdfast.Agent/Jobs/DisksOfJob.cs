@@ -6,6 +6,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Linux.Mounts;
 
 namespace Holdfast.Agent.Jobs;
 

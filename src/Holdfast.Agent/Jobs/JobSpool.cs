@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Naming;
+using Holdfast.Linux.Files;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 

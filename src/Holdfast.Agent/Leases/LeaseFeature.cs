@@ -1,5 +1,4 @@
 using Holdfast.Agent.Etcd;
-using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Features;
 using Holdfast.Cluster.Leases;
 using Holdfast.Leash.Protocol;

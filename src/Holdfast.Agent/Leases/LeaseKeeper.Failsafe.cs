@@ -1,4 +1,3 @@
-using Holdfast.Agent.Failsafe;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Planning;
 using Holdfast.Leash.Protocol;

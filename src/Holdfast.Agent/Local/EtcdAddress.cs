@@ -1,4 +1,4 @@
-using Holdfast.Agent.Doors;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Local;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Tracing;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Leases;

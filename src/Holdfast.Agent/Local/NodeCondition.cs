@@ -1,5 +1,3 @@
-using Holdfast.Agent.Recovery;
-
 namespace Holdfast.Agent.Local;
 
 /// <summary>The reasons why this node cannot take full part in its cluster. Each is null when it does not apply.</summary>

@@ -3,7 +3,6 @@ using System.Security.Cryptography.X509Certificates;
 using Holdfast.Agent.Doors;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;

@@ -50,7 +50,7 @@ internal sealed class MembershipFeature : IAgentFeature
 
     public void MapEndpoints(NodeRoutes routes)
     {
-        new NodeEndpoints(_operations, Admission, Certificates, NodeSettings, _peers, _node.Journal).Map(routes);
+        new NodeEndpoints(_operations, Admission, Certificates, NodeSettings, _peers.ClientFor, _node.Journal).Map(routes);
         new JoinEndpoints(_node.Feed, Admission, _node.Journal).Map(routes);
     }
 

@@ -10,7 +10,7 @@ using static Holdfast.Contracts.Http.NodeApi;
 namespace Holdfast.Agent.Membership;
 
 /// <summary>The operations that change a node.</summary>
-internal sealed class NodeEndpoints(ClusterOperations operations, Admission admission, CertificateKeeper certificates, NodeSettingsOperations settings, PeerFeature peers, EventJournal journal)
+internal sealed class NodeEndpoints(ClusterOperations operations, Admission admission, CertificateKeeper certificates, NodeSettingsOperations settings, Func<NodeRecord, PeerClient?> clientFor, EventJournal journal)
 {
     public void Map(NodeRoutes routes)
     {
@@ -43,7 +43,7 @@ internal sealed class NodeEndpoints(ClusterOperations operations, Admission admi
     private Task<string> RenewAsync(HttpContext http)
     {
         var node = operations.FindNode(http.Node()).Value;
-        return peers.ClientFor(node)?.RenewAsync(node, http.RequestAborted) ?? certificates.RenewAsync(http.RequestAborted);
+        return clientFor(node)?.RenewAsync(node, http.RequestAborted) ?? certificates.RenewAsync(http.RequestAborted);
     }
 
     // The settings have a reader of their own, which accepts sizes as text and reports every mistake.

@@ -1,6 +1,5 @@
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Trust;

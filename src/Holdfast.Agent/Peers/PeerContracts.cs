@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Holdfast.Agent.Etcd;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;

@@ -1,7 +1,7 @@
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Features;
-using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;
@@ -61,7 +61,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
 
     public void MapEndpoints(NodeRoutes routes)
     {
-        routes.Always.MapPeer("GET /v1/peer/mounts/{uuid}", () => PeerJson.Default.MountAnswer, http => Task.FromResult(new MountAnswer(MountTable.WhereIsMounted(Part(http, "uuid")))));
+        routes.Always.MapPeer("GET /v1/peer/mounts/{uuid}", () => PeerJson.Default.MountAnswer, http => Task.FromResult(new MountAnswer(BlockDevices.WhereIsMounted(Part(http, "uuid")))));
         routes.Always.MapPeer("GET /v1/peer/link", () => PeerJson.Default.LinkAnswer, http => Task.FromResult(new LinkAnswer(InterfaceTable.HasLink(http.Query("address") ?? "", http.Query("interface") ?? ""))));
     }
 

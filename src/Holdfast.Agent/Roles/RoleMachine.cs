@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;

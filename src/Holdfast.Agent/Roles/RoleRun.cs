@@ -20,7 +20,7 @@ namespace Holdfast.Agent.Roles;
 
 /// <summary>What every run on this node shares.</summary>
 internal sealed record RoleRunContext(
-    NodeName Node, ILeash Leash, IPeers Peers, ProbeRunner Probes, string LogDirectory, INodeClock Clock, TimeProvider Time, EventJournal Journal, ILogger Logger, Jobs.IJobDesk? Jobs = null, string RunDirectory = "/run/holdfast", Rehearsals.DiskFreezes? Freezes = null)
+    NodeName Node, ILeash Leash, IPeers Peers, ProbeRunner Probes, string LogDirectory, INodeClock Clock, TimeProvider Time, EventJournal Journal, ILogger Logger, IJobDesk? Jobs = null, string RunDirectory = "/run/holdfast", Rehearsals.DiskFreezes? Freezes = null)
 {
     /// <summary>Gets whether the node's roles may have been suspended at any time since an instant.</summary>
     public Func<ClockReading, bool> WasSuspendedSince { get; init; } = _ => false;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using Holdfast.Agent.Doors;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Trust;

@@ -1,9 +1,9 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Holdfast.Agent.Hosting;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Trust;
+using Holdfast.Linux.Files;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Trust;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Linux.Files;
 
 namespace Holdfast.Cli.Clusters;
 
@@ -39,6 +40,7 @@ internal static class BackupCommand
             }
 
             File.Move(partial, path, overwrite: true);
+            DurableFolder.Sync(Path.GetDirectoryName(Path.GetFullPath(path))!, ifSupported: true);
         }
         catch (Exception refused) when (refused is UnauthorizedAccessException or IOException)
         {

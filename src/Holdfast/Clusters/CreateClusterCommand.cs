@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Holdfast.Agent.Doors;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Leases;

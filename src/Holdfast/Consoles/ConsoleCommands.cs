@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Net;
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Doors;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Access;

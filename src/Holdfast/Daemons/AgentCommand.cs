@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Holdfast.Agent.Doors;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Machine;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Daemons;
 

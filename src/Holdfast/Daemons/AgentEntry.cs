@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Cli.Tracing;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cli.Workers;

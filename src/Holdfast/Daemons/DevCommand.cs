@@ -1,8 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
-using Holdfast.Agent.Doors;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Consoles;

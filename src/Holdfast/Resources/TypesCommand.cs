@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;

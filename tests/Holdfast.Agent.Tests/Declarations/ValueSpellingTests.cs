@@ -1,5 +1,4 @@
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;

@@ -1,6 +1,6 @@
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Tests.Resources;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Leases;

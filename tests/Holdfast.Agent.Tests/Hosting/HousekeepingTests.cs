@@ -1,6 +1,5 @@
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Features;
-using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Local;
 using Holdfast.Simulation.Engine;
 using Microsoft.Extensions.Logging.Abstractions;

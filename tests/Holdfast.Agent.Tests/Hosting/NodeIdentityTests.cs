@@ -1,4 +1,4 @@
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster;
 
 namespace Holdfast.Agent.Tests.Hosting;

@@ -1,6 +1,6 @@
-using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Probes;
 using Holdfast.Agent.Roles;

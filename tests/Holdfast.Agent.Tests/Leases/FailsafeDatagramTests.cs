@@ -1,4 +1,5 @@
 using Holdfast.Agent.Failsafe;
+using Holdfast.Agent.Leases;
 using Holdfast.Cluster.Leases;
 
 namespace Holdfast.Agent.Tests.Leases;

@@ -1,13 +1,13 @@
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Rehearsals;
 using Holdfast.Agent.Tests.Resources;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Store;
-using Holdfast.Store.Memory;
 using Holdfast.Store.Registry;
+using Holdfast.Store.Tests.Memory;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Agent.Tests.Rehearsals;

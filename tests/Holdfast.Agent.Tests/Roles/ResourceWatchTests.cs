@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Probes;
 using Holdfast.Agent.Resources;

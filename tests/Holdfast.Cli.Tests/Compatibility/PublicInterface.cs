@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Holdfast.Agent.Resources;
+using Holdfast.Agent.Declarations;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Tests.Reference;
 

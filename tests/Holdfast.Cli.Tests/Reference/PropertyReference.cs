@@ -1,4 +1,4 @@
-using Holdfast.Agent.Resources;
+using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;

@@ -1,5 +1,5 @@
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Hosting;
+using Holdfast.Agent.Local;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Collecting;
 using Microsoft.Extensions.Logging.Abstractions;

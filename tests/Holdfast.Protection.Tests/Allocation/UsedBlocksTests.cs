@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Holdfast.Protection.Allocation;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Ranges;
+using Holdfast.Protection.Tests.Images;
 using Holdfast.Protection.Tests.Machines;
 
 namespace Holdfast.Protection.Tests.Allocation;

@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Holdfast.Protection.Backups;
-using Holdfast.Protection.Images;
 using Holdfast.Protection.Scanning;
+using Holdfast.Protection.Tests.Images;
 using Holdfast.Vault.Chunking;
 
 namespace Holdfast.Protection.Tests.Backups;

@@ -1,6 +1,6 @@
 using System.IO.MemoryMappedFiles;
 using Holdfast.Protection.Backups;
-using Holdfast.Protection.Images;
+using Holdfast.Protection.Tests.Images;
 using Holdfast.Protection.Tests.Machines;
 using Holdfast.Vault.Chunking;
 

@@ -1,5 +1,5 @@
 using Holdfast.Protection.Backups;
-using Holdfast.Protection.Images;
+using Holdfast.Protection.Tests.Images;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
 using Holdfast.Vault.Trees;

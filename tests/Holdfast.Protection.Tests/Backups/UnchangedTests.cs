@@ -1,7 +1,7 @@
 using Holdfast.Protection.Backups;
-using Holdfast.Protection.Images;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Scanning;
+using Holdfast.Protection.Tests.Images;
 using Holdfast.Protection.Tests.Trees;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;

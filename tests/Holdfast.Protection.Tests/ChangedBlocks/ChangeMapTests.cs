@@ -1,6 +1,7 @@
 using Holdfast.Protection.ChangedBlocks;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Ranges;
+using Holdfast.Protection.Tests.Images;
 using Holdfast.Protection.Tests.Machines;
 using Holdfast.Protection.VolumeSnapshots;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.MariaDb;
-using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Repository;
+using Holdfast.Vault.Tests.Backends;
 
 namespace Holdfast.Protection.Tests.Databases;
 

@@ -1,5 +1,5 @@
 using Holdfast.Protection.Databases;
-using Holdfast.Protection.Images;
+using Holdfast.Protection.Tests.Images;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 

@@ -1,4 +1,5 @@
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Tests.Backends;
 
 namespace Holdfast.Protection.Tests.Databases;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Holdfast.Protection.Databases;
-using Holdfast.Protection.Images;
+using Holdfast.Protection.Tests.Images;
 using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Protection.Tests.Databases;

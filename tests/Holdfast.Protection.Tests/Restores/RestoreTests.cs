@@ -2,7 +2,6 @@ using Holdfast.Protection.Backups;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Tests.Trees;
-using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 

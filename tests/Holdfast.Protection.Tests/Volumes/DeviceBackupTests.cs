@@ -1,5 +1,6 @@
 using Holdfast.Linux.Mounts;
 using Holdfast.Protection.Images;
+using Holdfast.Protection.Tests.Images;
 using Holdfast.Protection.Tests.Machines;
 using Holdfast.Protection.Volumes;
 using Holdfast.Protection.VolumeSnapshots;

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Failsafe;
+using Holdfast.Agent.Leases;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Simulation.Engine;

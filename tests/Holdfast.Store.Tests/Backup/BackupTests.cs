@@ -5,8 +5,8 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
 using Holdfast.Store.Backup;
-using Holdfast.Store.Memory;
 using Holdfast.Store.Registry;
+using Holdfast.Store.Tests.Memory;
 
 namespace Holdfast.Store.Tests.Backup;
 

@@ -3,8 +3,8 @@ using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Settings;
-using Holdfast.Store.Memory;
 using Holdfast.Store.Registry;
+using Holdfast.Store.Tests.Memory;
 
 namespace Holdfast.Store.Tests.Backup;
 

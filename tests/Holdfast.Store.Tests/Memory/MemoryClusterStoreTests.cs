@@ -1,4 +1,3 @@
-using Holdfast.Store.Memory;
 using Holdfast.Store.Tests.Contract;
 
 namespace Holdfast.Store.Tests.Memory;

@@ -1,8 +1,8 @@
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
-using Holdfast.Store.Memory;
 using Holdfast.Store.Registry;
+using Holdfast.Store.Tests.Memory;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Store.Tests.Registry;

@@ -2,8 +2,8 @@ using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
-using Holdfast.Store.Memory;
 using Holdfast.Store.Registry;
+using Holdfast.Store.Tests.Memory;
 
 namespace Holdfast.Store.Tests.Registry;
 

@@ -1,6 +1,6 @@
 using System.Formats.Tar;
-using Holdfast.Vault.Backends;
 using Holdfast.Vault.Browsing;
+using Holdfast.Vault.Tests.Backends;
 using Holdfast.Vault.Tests.Snapshots;
 using Holdfast.Vault.Tests.Vaults;
 

@@ -1,9 +1,9 @@
-using Holdfast.Vault.Backends;
 using Holdfast.Vault.Checking;
 using Holdfast.Vault.Copying;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Tests.Backends;
 using Holdfast.Vault.Tests.Snapshots;
 using Holdfast.Vault.Tests.Vaults;
 

@@ -1,4 +1,3 @@
-using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Tests.Backends;

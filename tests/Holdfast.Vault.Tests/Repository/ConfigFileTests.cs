@@ -1,7 +1,7 @@
 using System.Text;
-using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Repository;
+using Holdfast.Vault.Tests.Backends;
 
 namespace Holdfast.Vault.Tests.Repository;
 

@@ -1,4 +1,5 @@
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Tests.Backends;
 using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Repository;

@@ -1,5 +1,6 @@
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Tests.Backends;
 using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Repository;

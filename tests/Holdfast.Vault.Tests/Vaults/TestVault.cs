@@ -4,6 +4,7 @@ using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Tests.Backends;
 using Holdfast.Vault.Tests.Snapshots;
 
 namespace Holdfast.Vault.Tests.Vaults;

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Holdfast.Vault.Backends;
 
-namespace Holdfast.Vault.Backends;
+namespace Holdfast.Vault.Tests.Backends;
 
 /// <summary>A vault in memory, for tests and rehearsals.</summary>
 public sealed class MemoryBackend(string location = "memory:") : IVaultBackend

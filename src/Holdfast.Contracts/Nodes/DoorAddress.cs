@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Holdfast.Agent.Doors;
+namespace Holdfast.Contracts.Nodes;
 
 /// <summary>Where doors are.</summary>
 public static class DoorAddress

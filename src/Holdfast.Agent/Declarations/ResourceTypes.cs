@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Holdfast.Agent.Jobs;
+using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Addresses;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Files;
@@ -14,7 +15,7 @@ using Holdfast.Agent.Resources.Vaults;
 using Holdfast.Cluster;
 using Holdfast.Configuration;
 
-namespace Holdfast.Agent.Resources;
+namespace Holdfast.Agent.Declarations;
 
 /// <summary>Every kind of resource that this version knows.</summary>
 public static class ResourceTypes

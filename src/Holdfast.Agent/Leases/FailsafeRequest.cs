@@ -1,4 +1,4 @@
-namespace Holdfast.Agent.Failsafe;
+namespace Holdfast.Agent.Leases;
 
 /// <summary>What one node asks of another. The numbers are sent over the network; never reuse one.</summary>
 internal enum FailsafeRequestKind

@@ -1,7 +1,7 @@
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 
-namespace Holdfast.Agent.Failsafe;
+namespace Holdfast.Agent.Leases;
 
 /// <summary>Carries failsafe requests. It may lose, delay and repeat them, but never mixes up their answers.</summary>
 internal interface IFailsafeNetwork

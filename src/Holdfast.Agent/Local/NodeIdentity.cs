@@ -1,8 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Cluster;
+using Holdfast.Linux.Files;
 
-namespace Holdfast.Agent.Hosting;
+namespace Holdfast.Agent.Local;
 
 /// <summary>Where the cluster's records are.</summary>
 internal enum StoreKind

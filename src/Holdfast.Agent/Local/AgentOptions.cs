@@ -1,6 +1,6 @@
 using Holdfast.Configuration.Jobs;
 
-namespace Holdfast.Agent.Hosting;
+namespace Holdfast.Agent.Local;
 
 /// <summary>What an agent is told by its command line.</summary>
 public sealed record AgentOptions

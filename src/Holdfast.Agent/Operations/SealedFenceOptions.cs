@@ -6,7 +6,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 
-namespace Holdfast.Agent.Fencing;
+namespace Holdfast.Agent.Operations;
 
 /// <summary>A <c>power</c> setting with secret options is stored encrypted; the node record has placeholders.</summary>
 internal static class SealedFenceOptions

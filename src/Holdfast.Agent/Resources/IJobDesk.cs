@@ -1,8 +1,7 @@
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Naming;
 using Holdfast.Leash.Protocol;
 
-namespace Holdfast.Agent.Jobs;
+namespace Holdfast.Agent.Resources;
 
 /// <summary>Where the jobs of a node are run.</summary>
 public interface IJobDesk

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Holdfast.Cluster;
 
-namespace Holdfast.Agent.Hosting;
+namespace Holdfast.Agent.Local;
 
 /// <summary>Checks that the machine still has the address that its certificate and its peers know it by.</summary>
 internal static class NodeAddressCheck

@@ -1,6 +1,6 @@
 using Holdfast.Store.State;
 
-namespace Holdfast.Store.Memory;
+namespace Holdfast.Store.Tests.Memory;
 
 /// <summary>A store in this process that forgets everything when it ends: for tests and simulations.</summary>
 public sealed class MemoryClusterStore(string storeId = "memory", ChangeRetention? retention = null) : IClusterStore

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Holdfast.Vault.Blobs;
 
-namespace Holdfast.Protection.Images;
+namespace Holdfast.Protection.Tests.Images;
 
 /// <summary>Blobs in memory, for tests and rehearsals. What was not flushed is lost by <see cref="Crash"/>, as a vault would lose it.</summary>
 public sealed class MemoryBlobs : IBlobSink, IBlobSource

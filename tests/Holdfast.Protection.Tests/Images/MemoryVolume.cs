@@ -1,6 +1,7 @@
+using Holdfast.Protection.Images;
 using Holdfast.Protection.Ranges;
 
-namespace Holdfast.Protection.Images;
+namespace Holdfast.Protection.Tests.Images;
 
 /// <summary>A volume in memory, for tests and rehearsals.</summary>
 public sealed class MemoryVolume(byte[] content, RangeSet? data = null) : IImageSource

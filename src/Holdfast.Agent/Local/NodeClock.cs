@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using Holdfast.Cluster.Leases;
 using Holdfast.Linux.Native;
 
-namespace Holdfast.Agent.Hosting;
+namespace Holdfast.Agent.Local;
 
 /// <summary>The kernel's boot-scoped clocks.</summary>
 internal sealed class NodeClock : INodeClock
