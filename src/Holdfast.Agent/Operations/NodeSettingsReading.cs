@@ -22,7 +22,7 @@ internal static class NodeSettingsReading
         {
             "description" => settings with { Description = Text(item) },
             "jobs" => settings with { Jobs = Number(item) },
-            "bandwidth" => settings with { Bandwidth = Long(item) },
+            "bandwidth" => settings with { Bandwidth = Rate(item) },
             "diskFreePercent" => settings with { DiskFreePercent = Number(item) },
             "memoryFreePercent" => settings with { MemoryFreePercent = Number(item) },
             "storeMilliseconds" => settings with { StoreMilliseconds = Number(item) },
@@ -43,6 +43,15 @@ internal static class NodeSettingsReading
         {
             if (item.Value.ValueKind is JsonValueKind.String) return item.Value.GetString()!.Trim() is { Length: > 0 } text ? text : null;
             if (item.Value.ValueKind is not JsonValueKind.Null) wrong.Add((item.Name, item.Name == "powerPassword" ? "must be a string." : $"is {item.Value}; it must be a string."));
+            return null;
+        }
+
+        long? Rate(JsonProperty item)
+        {
+            if (item.Value.ValueKind is not JsonValueKind.String) return Long(item);
+            if (Text(item) is not { } text) return null;
+            if (ByteSize.TryParseRate(text, out var bytes)) return bytes;
+            wrong.Add((item.Name, $"is '{text}'; it must be a size such as 500K, 10M or 1G."));
             return null;
         }
 

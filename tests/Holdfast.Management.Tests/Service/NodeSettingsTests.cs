@@ -31,6 +31,18 @@ public sealed class NodeSettingsTests(DevService dev)
     }
 
     [Fact]
+    public async Task A_bandwidth_limit_can_be_sent_as_a_size()
+    {
+        var path = $"nodes/{(await dev.Admin.GetAsync("nodes"))[0].GetProperty("name").GetString()}/settings";
+
+        await dev.Admin.PutAsync(path, new { bandwidth = "10 MiB/s" });
+
+        foreach (var bandwidth in (string[])["fast", "1000", "2T"]) Assert.Equal((HttpStatusCode.BadRequest, "node.settings-invalid"), await dev.Admin.RefusedAsync(HttpMethod.Put, path, new { bandwidth }));
+        Assert.Equal(10 << 20, (await dev.Admin.GetAsync(path)).GetProperty("settings").GetProperty("bandwidth").GetInt32());
+        await dev.Admin.PutAsync(path, new { });
+    }
+
+    [Fact]
     public async Task Of_two_who_change_a_node_at_the_same_time_the_second_is_told()
     {
         var path = $"nodes/{(await dev.Admin.GetAsync("nodes"))[0].GetProperty("name").GetString()}/settings";
