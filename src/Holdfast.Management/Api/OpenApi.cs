@@ -1,30 +1,39 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
-using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Api;
 
-/// <summary>The API as an OpenAPI 3.1 document, made of the same operations that are served. Shapes are what the serializer itself says of its types (JSON Schema 2020-12, as 3.1 has it).</summary>
+/// <summary>The API as an OpenAPI 3.1 document, made of the same operations that are served. The console's types are generated from it.</summary>
 internal static partial class OpenApi
 {
     private const string Json = "application/json";
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, NewLine = "\n", Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
+    // The data of each server-sent event, by event name. An approval event has no fields.
+    private static readonly Dictionary<string, JsonTypeInfo?> Events = new()
+    {
+        ["service"] = RestJson.Default.ServiceInfo,
+        ["cluster"] = ApiJson.Default.ClusterStatus,
+        ["event"] = RestJson.Default.EventRow,
+        ["operation"] = RestJson.Default.OperationRow,
+        ["alert"] = RestJson.Default.AlertRow,
+        ["approval"] = null,
+    };
+
     /// <summary>The document's text.</summary>
     public static string Write(IEnumerable<Operation> operations)
     {
-        SortedDictionary<string, JsonTypeInfo> shapes = new(StringComparer.Ordinal) { [nameof(ApiProblem)] = ApiJson.Default.ApiProblem };
+        var schemas = new OpenApiSchemas(operations.Select(operation => operation.Answer).Concat(Events.Values).OfType<JsonTypeInfo>());
         var paths = new JsonObject();
         foreach (var path in operations.OrderBy(operation => operation.Path, StringComparer.Ordinal).GroupBy(operation => operation.Path))
         {
             var item = new JsonObject();
-            foreach (var operation in path.OrderBy(operation => operation.Method, StringComparer.Ordinal)) item[operation.Method.ToLowerInvariant()] = Describe(operation, shapes);
+            foreach (var operation in path.OrderBy(operation => operation.Method, StringComparer.Ordinal)) item[operation.Method.ToLowerInvariant()] = Describe(operation, schemas);
             paths[ApiRoutes.Base + path.Key] = item;
         }
 
@@ -42,19 +51,19 @@ internal static partial class OpenApi
                     ["token"] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer" },
                     ["session"] = new JsonObject { ["type"] = "apiKey", ["in"] = "cookie", ["name"] = ApiRoutes.SessionCookie, ["description"] = $"Set by POST {ApiRoutes.Base}/session. State-changing requests must send its csrf value in the {ApiRoutes.CsrfHeader} header." },
                 },
-                ["schemas"] = new JsonObject(shapes.Select(shape => KeyValuePair.Create<string, JsonNode?>(shape.Key, SchemaOf(shape.Key, shape.Value)))),
+                ["schemas"] = schemas.Components(),
             },
         };
         return document.ToJsonString(Indented) + "\n";
     }
 
-    private static JsonObject Describe(Operation operation, SortedDictionary<string, JsonTypeInfo> shapes)
+    private static JsonObject Describe(Operation operation, OpenApiSchemas schemas)
     {
         var parameters = new JsonArray();
         foreach (Match part in Parameters().Matches(operation.Path)) parameters.Add(new JsonObject { ["name"] = part.Groups[1].Value, ["in"] = "path", ["required"] = true, ["schema"] = Text() });
         foreach (var (name, meaning) in operation.Query) parameters.Add(new JsonObject { ["name"] = name, ["in"] = "query", ["description"] = meaning, ["schema"] = Text() });
         if (operation.Changes) parameters.Add(new JsonObject { ["name"] = "Idempotency-Key", ["in"] = "header", ["description"] = "Repeating a key within 24 hours returns the original response.", ["schema"] = Text() });
-        var answer = operation.Answer is { } type ? Content(Json, Reference(type, shapes)) : operation.StreamAnswer is { } media ? Content(media, Text()) : null;
+        var answer = operation.Answer is { } type ? Content(Json, schemas.OfResponse(type)) : operation.StreamAnswer is { } media ? Content(media, Text()) : null;
         var ok = new JsonObject { ["description"] = "Done." };
         if (answer is not null) ok["content"] = answer;
         var described = new JsonObject
@@ -68,18 +77,19 @@ internal static partial class OpenApi
             ["responses"] = new JsonObject
             {
                 ["200"] = ok,
-                ["default"] = new JsonObject { ["description"] = "An error, with its cause and the next step.", ["content"] = Content("application/problem+json", Reference(ApiJson.Default.ApiProblem, shapes)) },
+                ["default"] = new JsonObject { ["description"] = "An error, with its cause and the next step.", ["content"] = Content("application/problem+json", schemas.OfResponse(ApiJson.Default.ApiProblem)) },
             },
         };
         if (operation.Level == AccessLevel.None) described["security"] = new JsonArray(); // It is how somebody becomes somebody.
         if (ApiAliases.OfPath(operation.Path) is { } alias) described["x-alias"] = ApiRoutes.Base + alias;
+        if (operation.StreamAnswer == "text/event-stream") described["x-events"] = DescribeEvents(schemas);
         if (operation.Acts.Count > 0)
         {
             described["x-second-person"] = new JsonArray([.. operation.Acts.Select(act => (JsonNode)act.Name)]);
-            described["responses"]!["202"] = new JsonObject { ["description"] = "Not executed yet: the request is waiting for approval.", ["content"] = Content(Json, Reference(RestJson.Default.ApprovalAsked, shapes)) };
+            described["responses"]!["202"] = new JsonObject { ["description"] = "Not executed yet: the request is waiting for approval.", ["content"] = Content(Json, schemas.OfResponse(RestJson.Default.ApprovalAsked)) };
         }
 
-        if (operation.Body is { } body) described["requestBody"] = new JsonObject { ["required"] = true, ["content"] = Content(Json, Reference(body, shapes)) };
+        if (operation.Body is { } body) described["requestBody"] = new JsonObject { ["required"] = true, ["content"] = Content(Json, schemas.OfRequest(body)) };
         else if (operation.TextBody is { } text) described["requestBody"] = new JsonObject { ["required"] = true, ["content"] = Content(text, Text()) };
         return described;
     }
@@ -92,31 +102,12 @@ internal static partial class OpenApi
 
     private static JsonObject Content(string media, JsonNode schema) => new() { [media] = new JsonObject { ["schema"] = schema } };
 
-    private static JsonObject Reference(JsonTypeInfo type, SortedDictionary<string, JsonTypeInfo> shapes)
+    // OpenAPI 3.1 cannot describe the items of a stream, so this is an object with one property per event.
+    private static JsonObject DescribeEvents(OpenApiSchemas schemas)
     {
-        if (type.ElementType is { } element && type.Kind == JsonTypeInfoKind.Enumerable)
-        {
-            var of = type.Options.GetTypeInfo(element);
-            return new JsonObject { ["type"] = "array", ["items"] = Reference(of, shapes) };
-        }
-
-        shapes[NameOf(type.Type)] = type;
-        return new JsonObject { ["$ref"] = $"#/components/schemas/{NameOf(type.Type)}" };
-    }
-
-    private static string NameOf(Type type) => type.IsGenericType ? type.Name[..type.Name.IndexOf('`', StringComparison.Ordinal)] + string.Concat(type.GetGenericArguments().Select(NameOf)) : type.Name;
-
-    private static JsonNode SchemaOf(string name, JsonTypeInfo type) => type.GetJsonSchemaAsNode(new JsonSchemaExporterOptions
-    {
-        TreatNullObliviousAsNonNullable = true,
-        TransformSchemaNode = (context, node) => context.TypeInfo.Type == typeof(PolicySchedule) ? ScheduleWords.Schema() : Rebase(node, name), // It has a converter of its own, which cannot say.
-    });
-
-    // The exporter refers to a repeated type from the root of its own schema; OpenAPI resolves references from the root of the document.
-    private static JsonNode Rebase(JsonNode node, string name)
-    {
-        if (node is JsonObject schema && (string?)schema["$ref"] is ['#', .. var pointer]) schema["$ref"] = $"#/components/schemas/{name}{pointer}";
-        return node;
+        var data = new JsonObject();
+        foreach (var (name, type) in Events) data[name] = type is null ? new JsonObject { ["type"] = "object" } : schemas.OfResponse(type);
+        return schemas.Add("StreamEvents", new JsonObject { ["description"] = "The data of each server-sent event, by event name.", ["type"] = "object", ["properties"] = data });
     }
 
     [GeneratedRegex(@"\{\**([a-z]+)\}", RegexOptions.IgnoreCase)]

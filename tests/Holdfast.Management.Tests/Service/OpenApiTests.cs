@@ -32,6 +32,26 @@ public sealed class OpenApiTests(DevService dev)
         Assert.Distinct(ids, StringComparer.OrdinalIgnoreCase);
     }
 
+    // A custom converter needs an entry in OpenApiConverterSchemas, or its values have no type in the console.
+    [Fact]
+    public async Task Only_the_inventory_that_a_machine_reports_is_untyped()
+    {
+        var schemas = (await DocumentAsync())["components"]!["schemas"];
+
+        var untyped = EmptyObjects(schemas).Select(schema => schema.GetPath()["$.components.schemas.".Length..]);
+
+        Assert.Equal(["MachineDetail.properties.volumes", "MachineDetail.properties.sharedVolumes"], untyped);
+    }
+
+    private static IEnumerable<JsonNode> EmptyObjects(JsonNode? node) =>
+        node switch
+        {
+            JsonObject { Count: 0 } => [node],
+            JsonObject members => members.SelectMany(member => EmptyObjects(member.Value)),
+            JsonArray items => items.SelectMany(EmptyObjects),
+            _ => [],
+        };
+
     private async Task<JsonNode> DocumentAsync() =>
         JsonNode.Parse(await dev.Admin.Http.GetStringAsync("openapi/v1.json"))!;
 
