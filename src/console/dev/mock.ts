@@ -98,7 +98,7 @@ const routes: [string, Answer][] = [
   ['GET /snapshots', () => page(seed.snapshots)],
   ['GET /snapshots/{vault}/{id}/files', ({ query }) => page([{ name: 'alice', kind: 'directory', modified: seed.ago(90000) }, { name: `notes${(query.get('path') ?? '').length}.txt`, kind: 'file', size: 4211, modified: seed.ago(9000), mode: '0644', owner: 'alice' }])],
   ['POST /restores', ({ body }) => ({ operation: 'home-nightly:7', changes: body.includes('true') ? [{ path: '/home/alice/notes.txt', action: 'write', size: 4211 }] : null })],
-  ['GET /machines', () => page(seed.cluster.nodes.map(({ name, kind, state, address }) => ({ name, kind, state, address, sharedVolumes: name === 'a' ? ['data'] : [], snapshots: 12 })))],
+  ['GET /machines', () => page(seed.cluster.nodes.map(({ name, kind, state, address }) => ({ name, kind, state, address, sharedVolumes: name === 'a' ? ['data'] : [] })))],
   ['GET /machines/{name}', ({ names }) => ({ ...seed.machine, name: names[0] })],
   ['GET /settings', () => ({ history: { operationsDays: 400, eventsDays: 90, auditDays: 400, ownersDays: 400, alertsDays: 400, chartsDays: 400 }, sessions: { hours: 12, longestTokenDays: 400 }, secondPerson: { all: false, acts: ['role.delete'], expiresHours: 24 }, consoleAddress: null, requestsPerSecond: 100, revision: '1' })],
   ['GET /acts', () => [{ name: 'node.evict', sentence: 'Take a node out of the cluster', on: false, always: false }, { name: 'role.delete', sentence: 'Delete a role or a job', on: true, always: false }, { name: 'second-person.loosen', sentence: 'Need a second person for less than now', on: true, always: true }]],

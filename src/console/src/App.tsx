@@ -4,9 +4,8 @@ import { useCell } from './api/cell';
 import { acts, actsOf } from './api/acts';
 import { areas, areasOf, features, operationsOf } from './api/features';
 import { goLive } from './api/live';
-import type { Session } from './api/management';
 import { session } from './api/session';
-import { api, wait } from './api/world';
+import { call, wait } from './api/world';
 import { SignIn } from './pages/SignIn';
 import { Problem } from './api/problem';
 import { Shell } from './Shell';
@@ -16,7 +15,7 @@ import { Toasts } from './parts/toasts';
 async function begin(signal: AbortSignal) {
   while (!signal.aborted) {
     try {
-      session.open(await api.get<Session>('/session', { signal }));
+      session.open(await call('GET /session', { signal }));
       return;
     } catch (error) {
       if (error instanceof Problem && error.status >= 400 && error.status < 500) return session.none();

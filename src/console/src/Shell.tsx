@@ -4,9 +4,9 @@ import { Suspense, useEffect, useState } from 'react';
 import { useCell } from './api/cell';
 import { useCan } from './api/features';
 import { queries, useGet } from './api/hooks';
-import type { Overview, Session } from './api/management';
+import type { Session } from './api/management';
 import { session } from './api/session';
-import { api } from './api/world';
+import { call } from './api/world';
 import { AsksForMe } from './parts/AsksForMe';
 import { Banner } from './parts/Banner';
 import { Lights } from './parts/Lights';
@@ -22,7 +22,7 @@ import { Pages } from './Pages';
 
 async function signOut() {
   try {
-    await api.delete('/session');
+    await call('DELETE /session', {});
   } finally {
     session.none();
     queries.clear();
@@ -38,7 +38,7 @@ export function Shell({ person }: { person: Session }) {
   const { setColorScheme } = useMantineColorScheme();
   const scheme = useComputedColorScheme('light');
   const [changing, setChanging] = useState(false);
-  const overview = useGet<Overview>('/overview', {}, 30_000).data;
+  const overview = useGet('/overview', {}, 30_000).data;
   useEffect(close, [place.path, close]);
   const current = (to: string) => (to === '/' ? place.path === '/' : place.path === to || place.path.startsWith(`${to}/`));
 

@@ -1,3 +1,4 @@
+import type { Route } from './api/routes';
 import * as icons from './parts/icons';
 
 export interface PageEntry {
@@ -5,7 +6,7 @@ export interface PageEntry {
   text: string;
   icon: typeof icons.HomeIcon;
   /** Left out where the service has no such operation. */
-  needs?: string;
+  needs?: Route;
 }
 
 /** The navigation. */
@@ -40,7 +41,7 @@ export const sections: { title: string; pages: PageEntry[] }[] = [
   {
     title: 'History',
     pages: [
-      { to: '/charts', text: 'Charts', icon: icons.ChartsIcon, needs: 'GET /charts/{kind}' },
+      { to: '/charts', text: 'Charts', icon: icons.ChartsIcon, needs: 'GET /charts/{chart}' },
       { to: '/events', text: 'Events', icon: icons.EventsIcon, needs: 'GET /events' },
       { to: '/audit', text: 'Audit log', icon: icons.AuditIcon, needs: 'GET /audit' },
     ],

@@ -34,7 +34,7 @@ describe('a change', () => {
   it('carries one key through every attempt', async () => {
     const { client, sent } = worldOf([new TypeError('network'), json({ title: 'away' }, 503), json({ message: 'moved' })]);
 
-    const answer = await client.post<{ message: string }>('/roles/web/move', { to: 'b' });
+    const answer = await client.send<{ message: string }>('POST', '/roles/web/move', { body: { to: 'b' } });
 
     expect(answer.message).toBe('moved');
     expect(sent.map(request => request.headers['Idempotency-Key'])).toEqual(['key-1', 'key-1', 'key-1']);
@@ -45,7 +45,7 @@ describe('a change', () => {
   it('is one trace through every attempt, with the name of its key', async () => {
     const { client, sent } = worldOf([new TypeError('network'), json({})]);
 
-    await client.post('/a', {}, { key: '4bf92f3577b34da6a3ce929d0e0e4736' });
+    await client.send('POST', '/a', { body: {}, key: '4bf92f3577b34da6a3ce929d0e0e4736' });
 
     expect(sent.map(request => request.headers.traceparent)).toEqual(Array(2).fill('00-4bf92f3577b34da6a3ce929d0e0e4736-4bf92f3577b34da6-01'));
   });
@@ -53,26 +53,26 @@ describe('a change', () => {
   it('has another key than the change before it', async () => {
     const { client, sent } = worldOf([json({}), json({})]);
 
-    await client.post('/a');
-    await client.post('/a');
+    await client.send('POST', '/a');
+    await client.send('POST', '/a');
 
     expect(sent.map(request => request.headers['Idempotency-Key'])).toEqual(['key-1', 'key-2']);
   });
 
   it('is not sent again when it was refused', async () => {
-    const { client, sent } = worldOf([json({ code: 'role.busy', title: 'Conflict', detail: 'It moves already.', hint: 'Wait.', field: 'to' }, 409), json({})]);
+    const { client, sent } = worldOf([json({ code: 'role.busy', title: 'Conflict', detail: 'It moves already.', hint: 'Wait.' }, 409), json({})]);
 
-    const refused = await client.post('/roles/web/move').catch((error: unknown) => error);
+    const refused = await client.send('POST', '/roles/web/move').catch((error: unknown) => error);
 
     expect(refused).toBeInstanceOf(Problem);
-    expect(refused).toMatchObject({ status: 409, code: 'role.busy', message: 'It moves already.', hint: 'Wait.', field: 'to' });
+    expect(refused).toMatchObject({ status: 409, code: 'role.busy', message: 'It moves already.', hint: 'Wait.' });
     expect(sent).toHaveLength(1);
   });
 
   it('whose first attempt is still being carried out waits for that answer', async () => {
     const { client, sent } = worldOf([new TypeError('network'), json({ code: 'idempotency.in-progress', title: 'Conflict' }, 409), json({ message: 'moved' })]);
 
-    expect(await client.post<{ message: string }>('/roles/web/move')).toEqual({ message: 'moved' });
+    expect(await client.send('POST', '/roles/web/move')).toEqual({ message: 'moved' });
 
     expect(sent.map(request => request.headers['Idempotency-Key'])).toEqual(['key-1', 'key-1', 'key-1']);
   });
@@ -80,7 +80,7 @@ describe('a change', () => {
   it('is given up after a minute without an answer', async () => {
     const { client, state, sent } = worldOf(Array.from({ length: 100 }, () => new TypeError('network')));
 
-    await expect(client.put('/settings', {})).rejects.toBeInstanceOf(Unreachable);
+    await expect(client.send('PUT', '/settings', { body: {} })).rejects.toBeInstanceOf(Unreachable);
 
     expect(state.now).toBeLessThanOrEqual(60_000);
     expect(state.now).toBeGreaterThan(50_000);
@@ -90,7 +90,7 @@ describe('a change', () => {
   it('waits as long as the service says, within reason', async () => {
     const { client, waits } = worldOf([json({}, 503, { 'Retry-After': '2' }), json({}, 503, { 'Retry-After': '600' }), json({})]);
 
-    await client.delete('/tokens/1');
+    await client.send('DELETE', '/tokens/1');
 
     expect(waits).toEqual([2_000, 5_000]);
   });
@@ -100,7 +100,7 @@ describe('a question', () => {
   it('has neither key nor token', async () => {
     const { client, sent } = worldOf([json([])]);
 
-    await client.get('/roles');
+    await client.send('GET', '/roles');
 
     expect(Object.keys(sent[0]?.headers ?? {})).toEqual(['Accept']);
   });
@@ -108,7 +108,7 @@ describe('a question', () => {
   it('that finds the session ended says so once, and fails', async () => {
     const { client, state } = worldOf([json({ code: 'session.none', title: 'x' }, 401)]);
 
-    await expect(client.get('/roles')).rejects.toMatchObject({ status: 401 });
+    await expect(client.send('GET', '/roles')).rejects.toMatchObject({ status: 401 });
 
     expect(state.signedOut).toBe(1);
   });
@@ -116,7 +116,7 @@ describe('a question', () => {
   it('about the session itself does not end it', async () => {
     const { client, state } = worldOf([json({}, 401)]);
 
-    await expect(client.get('/session')).rejects.toMatchObject({ status: 401 });
+    await expect(client.send('GET', '/session')).rejects.toMatchObject({ status: 401 });
 
     expect(state.signedOut).toBe(0);
   });
@@ -126,7 +126,7 @@ describe('a question', () => {
     const { client, sent } = worldOf([new TypeError('aborted'), json({})]);
     stop.abort();
 
-    await expect(client.get('/roles', { signal: stop.signal })).rejects.toThrow('aborted');
+    await expect(client.send('GET', '/roles', { signal: stop.signal })).rejects.toThrow('aborted');
 
     expect(sent).toHaveLength(1);
   });
@@ -134,7 +134,7 @@ describe('a question', () => {
   it('is answered readably by a proxy that sends a page', async () => {
     const { client } = worldOf([new Response('<html>', { status: 400, statusText: 'Bad Request' })]);
 
-    await expect(client.get('/roles')).rejects.toMatchObject({ message: 'Bad Request', code: 'http.400' });
+    await expect(client.send('GET', '/roles')).rejects.toMatchObject({ message: 'Bad Request', code: 'http.400' });
   });
 });
 

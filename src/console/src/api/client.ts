@@ -15,9 +15,8 @@ export interface ClientWorld {
 }
 
 export interface RequestOptions {
+  /** A string is sent as YAML, anything else as JSON. */
   body?: unknown;
-  /** Sent as it is, with this media type. */
-  text?: { content: string; type: string };
   signal?: AbortSignal;
   /** How long unanswered attempts are repeated. Default: 60 seconds for changes, 20 for questions. */
   patienceMs?: number;
@@ -37,11 +36,6 @@ const inProgress = 'idempotency.in-progress';
 /** Talks to /api/v1. A change carries one Idempotency-Key through all its attempts, so that it happens once whichever attempt arrived. */
 export class Client {
   constructor(private readonly world: ClientWorld) {}
-
-  get = <T>(path: string, options: RequestOptions = {}) => this.send<T>('GET', path, options);
-  post = <T>(path: string, body?: unknown, options: RequestOptions = {}) => this.send<T>('POST', path, { ...options, body });
-  put = <T>(path: string, body?: unknown, options: RequestOptions = {}) => this.send<T>('PUT', path, { ...options, body });
-  delete = <T>(path: string, options: RequestOptions = {}) => this.send<T>('DELETE', path, options);
 
   async send<T>(method: Method, path: string, options: RequestOptions = {}): Promise<T> {
     const key = method === 'GET' ? null : (options.key ?? this.world.newKey());
@@ -74,8 +68,7 @@ export class Client {
 
   private headers(key: string | null, options: RequestOptions): Record<string, string> {
     const headers: Record<string, string> = { Accept: 'application/json' };
-    if (options.text) headers['Content-Type'] = options.text.type;
-    else if (options.body !== undefined) headers['Content-Type'] = 'application/json';
+    if (options.body !== undefined) headers['Content-Type'] = typeof options.body === 'string' ? 'application/yaml' : 'application/json';
     if (options.reason) headers['Holdfast-Reason'] = encodeURIComponent(options.reason);
     if (key !== null) {
       headers['Idempotency-Key'] = key;
@@ -89,7 +82,7 @@ export class Client {
 }
 
 function bodyOf(options: RequestOptions): string | undefined {
-  if (options.text) return options.text.content;
+  if (typeof options.body === 'string') return options.body;
   return options.body === undefined ? undefined : JSON.stringify(options.body);
 }
 

@@ -1,5 +1,6 @@
 import { Cell, useCell } from './cell';
 import type { Level } from './cluster';
+import type { Route } from './routes';
 import { session } from './session';
 
 /** What the service's own description says it can do: `POST /roles/{}/move`. Null until it was read. */
@@ -68,7 +69,7 @@ export function allowed(known: ReadonlyMap<string, Level> | null, level: Level, 
 }
 
 /** Whether the person may ask for it here: `can('POST /roles/{role}/move')`. What cannot be done is not shown. */
-export function useCan(): (operation: string) => boolean {
+export function useCan(): (operation: Route) => boolean {
   const known = useCell(features);
   const { person } = useCell(session);
   return operation => allowed(known, person?.level ?? 'none', operation);

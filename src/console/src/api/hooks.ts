@@ -1,11 +1,18 @@
 import { keepPreviousData, QueryClient, useInfiniteQuery, useMutation, useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query';
-import { withQuery, type Method } from './client';
-import type { Page } from './management';
-import { joined, pageOf } from './paging';
-import { newKey } from './world';
-import { api } from './world';
+import { withQuery } from './client';
+import { joined, pageOf, type Page } from './paging';
+import { expand, type ChangeRoute, type GetPath, type Input, type Params, type QueryValue, type Result } from './routes';
+import { api, call } from './world';
 
-export type Query = Record<string, string | number | boolean | null | undefined>;
+export type Query<P extends GetPath> = Params<`GET ${P}`>;
+type Answer<P extends GetPath> = Result<`GET ${P}`>;
+type ItemOf<List> = List extends (infer Item)[] | Page<infer Item> ? Item : never;
+type Item<P extends GetPath> = ItemOf<Answer<P>>;
+
+/** The parameters, which are optional unless the path has one, and what follows them. */
+type Arguments<P extends GetPath, Rest> = P extends `${string}{${string}` ? [params: Query<P>, rest?: Rest] : [params?: Query<P>, rest?: Rest];
+
+const resolve = (template: string | null, params: unknown) => (template === null ? { path: null, query: {} } : expand(template, params as Record<string, QueryValue>));
 
 /** What could not be read is tried again this often, for as long as it is looked at. */
 const mendMs = 5_000;
@@ -16,10 +23,11 @@ export const queries = new QueryClient({
 });
 
 /** Reads a resource. Its key is its path, so that an event can name what it made old. */
-export function useGet<T>(path: string | null, query: Query = {}, everyMs?: number): UseQueryResult<T> {
-  return useQuery<T>({
+export function useGet<P extends GetPath>(template: P | null, ...[params, everyMs]: Arguments<P, number>): UseQueryResult<Answer<P>> {
+  const { path, query } = resolve(template, params);
+  return useQuery<Answer<P>>({
     queryKey: [path, query],
-    queryFn: ({ signal }) => api.get<T>(withQuery(path ?? '', query), { signal }),
+    queryFn: ({ signal }) => api.send('GET', withQuery(path ?? '', query), { signal }),
     enabled: path !== null,
     refetchInterval: query => (query.state.error ? mendMs : (everyMs ?? false)),
     placeholderData: keepPreviousData,
@@ -27,9 +35,9 @@ export function useGet<T>(path: string | null, query: Query = {}, everyMs?: numb
 }
 
 /** Reads a list that may be a whole array or paged; of a paged one, its first page. */
-export function useList<T>(path: string | null, query: Query = {}): { items: T[]; error: unknown; pending: boolean; refetch: () => void } {
-  const answer = useGet<Page<T> | T[]>(path, query);
-  return { items: pageOf(answer.data).items, error: answer.error, pending: answer.isPending && path !== null, refetch: () => void answer.refetch() };
+export function useList<P extends GetPath>(path: P | null, ...params: Arguments<P, number>): { items: Item<P>[]; error: unknown; pending: boolean; refetch: () => void } {
+  const answer = useGet(path, ...params);
+  return { items: pageOf(answer.data as Page<Item<P>> | Item<P>[] | undefined).items, error: answer.error, pending: answer.isPending && path !== null, refetch: () => void answer.refetch() };
 }
 
 export interface Paged<T> {
@@ -41,12 +49,13 @@ export interface Paged<T> {
 }
 
 /** Reads a list page after page. */
-export function usePaged<T>(path: string | null, key: (item: T) => string, query: Query = {}, limit = 100): Paged<T> {
+export function usePaged<P extends GetPath>(template: P | null, key: (item: Item<P>) => string, ...[params, limit = 100]: Arguments<P, number>): Paged<Item<P>> {
+  const { path, query } = resolve(template, params);
   const answer = useInfiniteQuery({
     queryKey: [path, 'paged', query, limit],
-    queryFn: async ({ pageParam, signal }) => pageOf(await api.get<Page<T> | T[]>(withQuery(path ?? '', { ...query, limit, after: pageParam }), { signal })),
+    queryFn: async ({ pageParam, signal }) => pageOf(await api.send<Page<Item<P>> | Item<P>[]>('GET', withQuery(path ?? '', { ...query, limit, after: pageParam }), { signal })),
     initialPageParam: null as string | null,
-    getNextPageParam: (page: Page<T>) => page.next,
+    getNextPageParam: (page: Page<Item<P>>) => page.next,
     enabled: path !== null,
     refetchInterval: query => (query.state.error ? mendMs : false),
     placeholderData: keepPreviousData,
@@ -60,19 +69,13 @@ export function usePaged<T>(path: string | null, key: (item: T) => string, query
   };
 }
 
-export interface Change {
-  method: Exclude<Method, 'GET'>;
-  path: string;
-  body?: unknown;
-  text?: { content: string; type: string };
-  reason?: string;
-}
+export type Change<R extends ChangeRoute> = Input<R> & { reason?: string };
 
 /** Makes changes. What the change may have touched is read again, whatever came of it. */
-export function useChange<T = { message?: string }>(touches: string[] = []) {
+export function useChange<R extends ChangeRoute>(route: R, touches: string[] = []) {
   const client = useQueryClient();
-  return useMutation<T, Error, Change>({
-    mutationFn: change => api.send<T>(change.method, change.path, { body: change.body, text: change.text, reason: change.reason, key: newKey() }),
+  return useMutation<Result<R>, Error, Change<R>>({
+    mutationFn: change => call(route, change),
     onSettled: () => {
       for (const path of touches) void invalidate(client, path);
     },

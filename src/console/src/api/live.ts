@@ -1,7 +1,6 @@
 import { Cell } from './cell';
-import type { ClusterStatus } from './cluster';
 import { invalidate, queries } from './hooks';
-import type { Overview, ServiceState } from './management';
+import type { Overview, ServiceState, StreamEvents } from './management';
 import { browserStream } from './openStream';
 import { session } from './session';
 import type { ServerEvent } from './sse';
@@ -19,7 +18,7 @@ export interface Connection {
 export const connection = new Cell<Connection>({ state: 'connecting', since: Date.now(), service: null, moved: null });
 
 /** What a kind of event makes old. */
-const touches: Record<string, string[]> = {
+const touches: Record<keyof StreamEvents, string[]> = {
   service: ['/overview'],
   cluster: ['/overview', '/nodes', '/roles', '/machines'],
   event: ['/events', '/history', '/overview'],
@@ -58,20 +57,20 @@ export function sawService(now: ServiceState) {
 export const dismissMoved = () => connection.set({ ...connection.get(), moved: null });
 
 function take(event: ServerEvent) {
-  touch(touches[event.type] ?? []);
+  touch(touches[event.type as keyof StreamEvents] ?? []);
   if (event.type === 'service') {
-    const service = parse<ServiceState>(event.data);
+    const service = parse<'service'>(event.data);
     if (service?.node) sawService(service);
   } else if (event.type === 'cluster') {
-    const status = parse<ClusterStatus>(event.data);
+    const status = parse<'cluster'>(event.data);
     if (status?.nodes && status.roles) queries.setQueryData(['/cluster', {}], status);
     else touch(['/cluster']);
   }
 }
 
-function parse<T>(data: string): Partial<T> & T | null {
+function parse<Name extends keyof StreamEvents>(data: string): StreamEvents[Name] | null {
   try {
-    return JSON.parse(data) as T;
+    return JSON.parse(data) as StreamEvents[Name];
   } catch {
     return null;
   }

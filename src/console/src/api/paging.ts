@@ -1,4 +1,6 @@
-import type { Page } from './management';
+import type { PageEventRow } from './management';
+
+export type Page<T> = Omit<PageEventRow, 'items'> & { items: T[] };
 
 /** Lists are pages or, where the node API answers itself, whole arrays. */
 export function pageOf<T>(answer: Page<T> | T[] | null | undefined): Page<T> {

@@ -1,3 +1,5 @@
+import type { ApiProblem } from './management';
+
 /** What the service answered instead of what was asked: problem+json with a stable code. */
 export class Problem extends Error {
   constructor(
@@ -6,7 +8,6 @@ export class Problem extends Error {
     readonly title: string,
     detail: string,
     readonly hint: string | null = null,
-    readonly field: string | null = null,
   ) {
     super(detail || title);
     this.name = 'Problem';
@@ -21,13 +22,7 @@ export class Unreachable extends Problem {
   }
 }
 
-interface ProblemBody {
-  title?: unknown;
-  detail?: unknown;
-  code?: unknown;
-  hint?: unknown;
-  field?: unknown;
-}
+type ProblemBody = Partial<Record<keyof ApiProblem, unknown>>;
 
 const text = (value: unknown): string | null => (typeof value === 'string' && value.length > 0 ? value : null);
 
@@ -42,7 +37,7 @@ export async function problemOf(response: Response): Promise<Problem> {
   }
   const title = text(body.title) ?? (response.statusText || `Status ${response.status}`);
   const detail = text(body.detail) ?? title;
-  return new Problem(response.status, text(body.code) ?? `http.${response.status}`, title, detail, text(body.hint), text(body.field));
+  return new Problem(response.status, text(body.code) ?? `http.${response.status}`, title, detail, text(body.hint));
 }
 
 /** A sentence for whatever was thrown. */

@@ -1,4 +1,5 @@
-import { Client, type ClientWorld } from './client';
+import { Client, type ClientWorld, type RequestOptions } from './client';
+import { target, type Input, type Params, type Result, type Route } from './routes';
 import { session } from './session';
 
 /** Waits; ends early, with an error, when the signal says so. */
@@ -32,3 +33,9 @@ const world: ClientWorld = {
 };
 
 export const api = new Client(world);
+
+/** Calls an operation: `call('POST /roles/{role}/move', { params: { role }, body: { to } })`. */
+export function call<R extends Route>(route: R, { params, ...options }: Input<R> & Omit<RequestOptions, 'body'>): Promise<Result<R>> {
+  const { method, url } = target(route, params as Params<R>);
+  return api.send(method, url, options);
+}

@@ -1,6 +1,5 @@
 import { Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { path } from '../api/client';
 import { useChange } from '../api/hooks';
 import type { AlertRow } from '../api/management';
 import { ConfirmDialog } from '../parts/ConfirmDialog';
@@ -9,9 +8,9 @@ import { tell } from '../parts/toasts';
 /** Says that somebody takes care of it: nobody further is told. */
 export function AcknowledgeDialog({ alert, onClose }: { alert: AlertRow; onClose: () => void }) {
   const [comment, setComment] = useState('');
-  const change = useChange<{ message?: string } | undefined>(['/alerts', '/overview']);
+  const change = useChange('POST /alerts/{id}/acknowledge', ['/alerts', '/overview']);
   const acknowledge = async () => {
-    await change.mutateAsync({ method: 'POST', path: path`/alerts/${alert.id}/acknowledge`, body: { comment: comment || null } });
+    await change.mutateAsync({ params: { id: alert.id }, body: { comment: comment || null } });
     tell(`${alert.subject}: acknowledged.`);
   };
   return (

@@ -18,7 +18,7 @@ const filters = [{ name: 'state', label: 'State', choices: ['open', 'acknowledge
 export function AlertList() {
   const can = useCan();
   const query = useFilters(filters);
-  const alerts = usePaged<AlertRow>('/alerts', row => row.id, query);
+  const alerts = usePaged('/alerts', row => row.id, query);
   const [acknowledging, setAcknowledging] = useState<AlertRow | null>(null);
   const [muting, setMuting] = useState<string | null>(null);
   return (

@@ -1,35 +1,13 @@
 import { Button, Group, Text } from '@mantine/core';
 import { useState } from 'react';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
+import type { AlertChannel as Channel, AlertRule as Rule } from '../api/management';
 import { Act } from '../parts/Act';
 import { State } from '../parts/Badge';
 import { DataTable } from '../parts/DataTable';
 import { DocumentDialog } from '../parts/DocumentDialog';
 import { Panel } from '../parts/Panel';
-
-interface Rule {
-  name: string;
-  revision?: string;
-  trigger?: string;
-  severity?: string;
-  disabled?: boolean;
-  subjects?: string[];
-  escalation?: { afterSeconds?: number; channels?: string[] }[];
-  deliversTo?: string[];
-  problem?: string;
-}
-
-interface Channel {
-  name: string;
-  revision?: string;
-  isDefault?: boolean;
-  problem?: string;
-  mail?: { host?: string; to?: string[] } | null;
-  webhook?: { url?: string } | null;
-  command?: { command?: string[] } | null;
-}
 
 const touches = ['/channels', '/alert-rules', '/overview'];
 
@@ -47,7 +25,7 @@ const newChannel = { mail: { host: 'mail.example.com', port: 587, from: 'holdfas
 /** When an alert is raised. */
 export function Rules() {
   const can = useCan();
-  const rules = useList<Rule>('/alert-rules');
+  const rules = useList('/alert-rules');
   const [edited, setEdited] = useState<Rule | 'new' | null>(null);
   return (
     <Panel title="Rules" flush actions={can('PUT /alert-rules/{name}') && <Button variant="default" onClick={() => setEdited('new')}>Add rule…</Button>}>
@@ -61,12 +39,12 @@ export function Rules() {
         { title: '', cell: row => (
           <Group gap={6} wrap="nowrap">
             {can('PUT /alert-rules/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
-            <Act size="compact-xs" needs="DELETE /alert-rules/{name}" label={`Delete ${row.name}`} change={{ method: 'DELETE', path: path`/alert-rules/${row.name}` }} touches={touches}
+            <Act size="compact-xs" needs="DELETE /alert-rules/{name}" label={`Delete ${row.name}`} params={{ name: row.name }} touches={touches}
               confirm={{ title: `Delete ${row.name}`, verb: 'Delete', typed: row.name, children: <Text size="sm">A custom rule is deleted. A built-in rule is reset to its defaults.</Text> }}>Delete</Act>
           </Group>
         ) },
       ]} />
-      {edited && <DocumentDialog title={edited === 'new' ? 'New rule' : `Rule ${edited.name}`} document={edited === 'new' ? newRule : editable(edited)} name={edited === 'new' ? null : edited.name} pathOf={name => path`/alert-rules/${name}`} touches={touches} onClose={() => setEdited(null)} />}
+      {edited && <DocumentDialog title={edited === 'new' ? 'New rule' : `Rule ${edited.name}`} document={edited === 'new' ? newRule : editable(edited)} name={edited === 'new' ? null : edited.name} route="PUT /alert-rules/{name}" touches={touches} onClose={() => setEdited(null)} />}
     </Panel>
   );
 }
@@ -76,7 +54,7 @@ const kindOf = (row: Channel) => (row.mail ? `email to ${row.mail.to?.join(', ')
 /** Who is told, and how. */
 export function Channels() {
   const can = useCan();
-  const channels = useList<Channel>('/channels');
+  const channels = useList('/channels');
   const [edited, setEdited] = useState<Channel | 'new' | null>(null);
   return (
     <Panel title="Channels" flush actions={can('PUT /channels/{name}') && <Button variant="default" onClick={() => setEdited('new')}>Add channel…</Button>}>
@@ -86,14 +64,14 @@ export function Channels() {
         { title: 'State', cell: row => <DeliveryState problem={row.problem} label="Failing" /> },
         { title: '', cell: row => (
           <Group gap={6} wrap="nowrap">
-            <Act size="compact-xs" needs="POST /channels/{name}/test" label={`Test ${row.name}`} change={{ method: 'POST', path: path`/channels/${row.name}/test` }} touches={touches}>Test</Act>
+            <Act size="compact-xs" needs="POST /channels/{name}/test" label={`Test ${row.name}`} params={{ name: row.name }} touches={touches}>Test</Act>
             {can('PUT /channels/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
-            <Act size="compact-xs" needs="DELETE /channels/{name}" label={`Delete ${row.name}`} change={{ method: 'DELETE', path: path`/channels/${row.name}` }} touches={touches}
+            <Act size="compact-xs" needs="DELETE /channels/{name}" label={`Delete ${row.name}`} params={{ name: row.name }} touches={touches}
               confirm={{ title: `Delete ${row.name}`, verb: 'Delete', typed: row.name, children: <Text size="sm">This channel stops receiving alerts. Its queued notifications are discarded.</Text> }}>Delete</Act>
           </Group>
         ) },
       ]} />
-      {edited && <DocumentDialog title={edited === 'new' ? 'New channel' : `Channel ${edited.name}`} document={edited === 'new' ? newChannel : editable(edited)} name={edited === 'new' ? null : edited.name} pathOf={name => path`/channels/${name}`} touches={touches} onClose={() => setEdited(null)} />}
+      {edited && <DocumentDialog title={edited === 'new' ? 'New channel' : `Channel ${edited.name}`} document={edited === 'new' ? newChannel : editable(edited)} name={edited === 'new' ? null : edited.name} route="PUT /channels/{name}" touches={touches} onClose={() => setEdited(null)} />}
     </Panel>
   );
 }

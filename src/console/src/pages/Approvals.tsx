@@ -1,8 +1,7 @@
 import { Group, Stack, Text } from '@mantine/core';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet, useList } from '../api/hooks';
-import type { Approval, ApprovalDetail } from '../api/management';
+import type { Approval } from '../api/management';
 import { Act } from '../parts/Act';
 import { State } from '../parts/Badge';
 import { DataTable } from '../parts/DataTable';
@@ -14,7 +13,7 @@ const touches = ['/approvals', '/overview', '/settings', '/acts', '/cluster', '/
 
 /** Destructive acts that wait for a second person. */
 export function Approvals() {
-  const rows = useList<Approval>('/approvals');
+  const rows = useList('/approvals');
   return (
     <PageFrame title="Approvals" lead="Requests that need approval by a second administrator. You cannot approve your own requests.">
       <div className="panel">
@@ -37,10 +36,10 @@ function Decide({ approval }: { approval: Approval }) {
     <Group gap={6} wrap="nowrap">
       {!approval.own && (
         <Act size="compact-xs" needs="POST /approvals/{id}/approve" label={`Approve: ${approval.what}`} touches={touches}
-          change={{ method: 'POST', path: path`/approvals/${approval.id}/approve`, body: { digest: approval.digest } }}
+          params={{ id: approval.id }} body={{ digest: approval.digest }}
           confirm={{ title: 'Approve', verb: 'Approve', danger: true, children: <Details approval={approval} /> }}>Approve…</Act>
       )}
-      <Act size="compact-xs" needs="POST /approvals/{id}/refuse" label={`${approval.own ? 'Withdraw' : 'Reject'}: ${approval.what}`} change={{ method: 'POST', path: path`/approvals/${approval.id}/refuse`, body: {} }} touches={touches}>{approval.own ? 'Withdraw' : 'Reject'}</Act>
+      <Act size="compact-xs" needs="POST /approvals/{id}/refuse" label={`${approval.own ? 'Withdraw' : 'Reject'}: ${approval.what}`} params={{ id: approval.id }} body={{}} touches={touches}>{approval.own ? 'Withdraw' : 'Reject'}</Act>
     </Group>
   );
 }
@@ -48,7 +47,7 @@ function Decide({ approval }: { approval: Approval }) {
 /** All that was asked for: what is approved is exactly this. */
 function Details({ approval }: { approval: Approval }) {
   const can = useCan();
-  const { data, error } = useGet<ApprovalDetail>(can('GET /approvals/{id}') ? path`/approvals/${approval.id}` : null);
+  const { data, error } = useGet(can('GET /approvals/{id}') ? '/approvals/{id}' : null, { id: approval.id });
   return (
     <Stack gap={6}>
       <Text size="sm">{approval.what}, requested by {approval.askedBy}{approval.reason ? `: ${approval.reason}` : '.'} It runs as soon as you approve it.</Text>

@@ -2,7 +2,6 @@ import { SegmentedControl, SimpleGrid } from '@mantine/core';
 import { useMemo } from 'react';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
-import type { ChartSeries } from '../api/management';
 import { Chart } from '../parts/Chart';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
@@ -27,14 +26,14 @@ export function Charts() {
   return (
     <PageFrame title="Charts" actions={<SegmentedControl size="xs" aria-label="Time range" data={Object.keys(spans)} value={span} onChange={value => setQuery({ span: value })} />}>
       <SimpleGrid cols={{ base: 1, lg: 2 }} spacing="md">
-        {kinds.filter(({ kind }) => can(`GET /charts/${kind}`)).map(({ kind, title, worst }) => <One key={kind} kind={kind} title={title} worst={worst} from={from} to={new Date(to).toISOString()} />)}
+        {can('GET /charts/{chart}') && kinds.map(({ kind, title, worst }) => <One key={kind} kind={kind} title={title} worst={worst} from={from} to={new Date(to).toISOString()} />)}
       </SimpleGrid>
     </PageFrame>
   );
 }
 
 function One({ kind, title, worst, from, to }: { kind: string; title: string; worst?: boolean; from: string; to: string }) {
-  const { data, error } = useGet<{ series: ChartSeries[] }>(`/charts/${kind}`, { from, to });
+  const { data, error } = useGet('/charts/{chart}', { chart: kind, from, to });
   const empty = data && !data.series.some(series => series.points.length > 0);
   return (
     <Panel title={title}>

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
-import type { FoundFile, Vault } from '../api/management';
+import type { FoundFile } from '../api/management';
 import { DataTable } from '../parts/DataTable';
 import { Download, downloads } from '../parts/Download';
 import { bytes, moment } from '../parts/format';
@@ -17,11 +17,11 @@ export function Find() {
   const can = useCan();
   const { query } = usePlace();
   const [asked, of] = [query.get('pattern') ?? '', query.get('vault') ?? ''];
-  const vaults = useList<Vault>('/vaults').items.map(vault => vault.name);
+  const vaults = useList('/vaults').items.map(vault => vault.name);
   const [vault, setVault] = useState(of);
   const [pattern, setPattern] = useState(asked);
   const ready = vault !== '' && pattern.trim() !== '';
-  const found = useList<FoundFile>(asked && of ? path`/vaults/${of}/files` : null, { pattern: asked });
+  const found = useList(asked && of ? '/vaults/{name}/files' : null, { name: of, pattern: asked });
   return (
     <PageFrame title="Find a file" trail={[{ to: '/snapshots', text: 'Snapshots' }]}>
       <form onSubmit={event => { event.preventDefault(); if (ready) setQuery({ vault, pattern: pattern.trim() }); }}>

@@ -1,5 +1,4 @@
 import { Code, SimpleGrid, Text } from '@mantine/core';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import type { JobDetail, RunInfo } from '../api/jobs';
@@ -22,7 +21,7 @@ import { termFor } from '../parts/terms';
 /** One job: what it does now, its ledger, its calendar. */
 export function Job({ job: name }: { job: string }) {
   const can = useCan();
-  const { data, error } = useGet<JobDetail>(path`/jobs/${name}`, {}, 2_000);
+  const { data, error } = useGet('/jobs/{job}', { job: name }, 2_000);
   const trail = [{ to: '/jobs', text: 'Jobs' }];
   if (!data) return <PageFrame title={name} trail={trail}><ProblemNote error={error} /></PageFrame>;
   const { job } = data;
@@ -54,7 +53,7 @@ export function Job({ job: name }: { job: string }) {
   );
 }
 
-export const runFacts = (run: RunInfo): [string, React.ReactNode][] => [
+export const runFacts = (run: Omit<RunInfo, 'state'>): [string, React.ReactNode][] => [
   ['Scheduled', moment(run.due, true)], ['Started', moment(run.started, true)], ['Ended', moment(run.ended, true)], ['Snapshot', run.snapshot ? <span key="s" className="mono">{run.snapshot}</span> : null],
   ...Object.entries(run.figures ?? {}).map(([key, value]): [string, React.ReactNode] => [words(key), figure(key, value)]),
 ];
@@ -65,12 +64,12 @@ function Actions({ of }: { of: JobDetail }) {
   const active = job.state === 'running' || job.state === 'resuming';
   return (
     <>
-      {!active && <Act variant="filled" needs="POST /jobs/{job}/run" change={{ method: 'POST', path: path`/jobs/${job.name}/run` }} touches={touches}>Run now</Act>}
-      {active && <Act needs="POST /jobs/{job}/cancel" change={{ method: 'POST', path: path`/jobs/${job.name}/cancel` }} touches={touches}
+      {!active && <Act variant="filled" needs="POST /jobs/{job}/run" params={{ job: job.name }} touches={touches}>Run now</Act>}
+      {active && <Act needs="POST /jobs/{job}/cancel" params={{ job: job.name }} touches={touches}
         confirm={{ title: `Cancel the run of ${job.name}?`, verb: 'Cancel run', danger: true, children: <Text size="sm">The run is marked as failed. Data already uploaded stays in the vault until the next prune.</Text> }}>Cancel run</Act>}
       {job.state === 'paused'
-        ? <Act needs="POST /jobs/{job}/resume" change={{ method: 'POST', path: path`/jobs/${job.name}/resume` }} touches={touches}>Resume</Act>
-        : <Act needs="POST /jobs/{job}/pause" change={{ method: 'POST', path: path`/jobs/${job.name}/pause`, body: { reason: null } }} touches={touches}>Pause</Act>}
+        ? <Act needs="POST /jobs/{job}/resume" params={{ job: job.name }} touches={touches}>Resume</Act>
+        : <Act needs="POST /jobs/{job}/pause" params={{ job: job.name }} body={{ reason: null }} touches={touches}>Pause</Act>}
     </>
   );
 }

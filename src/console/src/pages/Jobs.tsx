@@ -1,5 +1,4 @@
 import { Group, Tabs, Text } from '@mantine/core';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import type { JobInfo } from '../api/jobs';
@@ -45,7 +44,7 @@ function Runs() {
 }
 
 function JobTable() {
-  const { data, error, isPending } = useGet<JobInfo[]>('/jobs', {}, 10_000);
+  const { data, error, isPending } = useGet('/jobs', {}, 10_000);
   const touches = ['/jobs', '/operations', '/overview'];
   return (
     <DataTable<JobInfo> label="Jobs" rows={Array.isArray(data) ? data : []} find={row => `${row.name} ${row.kind} ${row.state} ${row.owner ?? ''}`} error={error} pending={isPending} rowKey={row => row.name} empty="No jobs. Create a policy, or apply a configuration file with kind: Job."
@@ -59,8 +58,8 @@ function JobTable() {
       { title: 'Node', sort: row => row.owner, cell: row => <NodeLink name={row.owner} />, look: 'tight' },
       { title: '', cell: row => (
         <Group gap={6} wrap="nowrap">
-          {row.state !== 'running' && row.state !== 'resuming' && <Act size="compact-xs" needs="POST /jobs/{job}/run" label={`Run now: ${row.name}`} change={{ method: 'POST', path: path`/jobs/${row.name}/run` }} touches={touches}>Run now</Act>}
-          {row.state === 'running' && <Act size="compact-xs" needs="POST /jobs/{job}/cancel" label={`Cancel the run of ${row.name}`} change={{ method: 'POST', path: path`/jobs/${row.name}/cancel` }} touches={touches}
+          {row.state !== 'running' && row.state !== 'resuming' && <Act size="compact-xs" needs="POST /jobs/{job}/run" label={`Run now: ${row.name}`} params={{ job: row.name }} touches={touches}>Run now</Act>}
+          {row.state === 'running' && <Act size="compact-xs" needs="POST /jobs/{job}/cancel" label={`Cancel the run of ${row.name}`} params={{ job: row.name }} touches={touches}
             confirm={{ title: `Cancel the run of ${row.name}?`, verb: 'Cancel run', danger: true }}>Cancel</Act>}
         </Group>
       ) },

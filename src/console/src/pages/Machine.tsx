@@ -1,8 +1,7 @@
 import { Stack, Text } from '@mantine/core';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
-import type { MachineDetail, SharedVolumeRow, VolumeDisk, VolumeRow } from '../api/management';
+import type { SharedVolumeRow, VolumeDisk, VolumeRow } from '../api/inventory';
 import { State } from '../parts/Badge';
 import { NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
@@ -17,15 +16,15 @@ import { When } from '../parts/When';
 /** One machine: its volumes, the shared volumes it sees, its snapshots. */
 export function Machine({ machine: name }: { machine: string }) {
   const can = useCan();
-  const { data, error } = useGet<MachineDetail>(path`/machines/${name}`);
+  const { data, error } = useGet('/machines/{name}', { name });
   const trail = [{ to: '/machines', text: 'Machines' }];
   if (!data) return <PageFrame title={name} trail={trail}><ProblemNote error={error} /></PageFrame>;
-  const lead = [data.kind, data.address, data.version, data.inventoryAt ? `inventory updated ${moment(data.inventoryAt)}` : null].filter(Boolean).join(' · ');
+  const lead = [data.kind, data.address, data.inventoryAt ? `inventory updated ${moment(data.inventoryAt)}` : null].filter(Boolean).join(' · ');
   return (
     <PageFrame title={name} trail={trail} badge={<State of={data.state} />} lead={lead}>
       {data.problem && <Text size="sm" c="var(--bad)">{data.problem}</Text>}
-      <Panel title="Volumes" flush><Volumes of={data.volumes ?? []} /></Panel>
-      <Panel title="Shared volumes" flush><SharedVolumes of={data.sharedVolumes ?? []} /></Panel>
+      <Panel title="Volumes" flush><Volumes of={(data.volumes ?? []) as VolumeRow[]} /></Panel>
+      <Panel title="Shared volumes" flush><SharedVolumes of={(data.sharedVolumes ?? []) as SharedVolumeRow[]} /></Panel>
       {can('GET /snapshots') && <Panel title="Snapshots" flush><SnapshotTable query={{ node: name }} /></Panel>}
     </PageFrame>
   );

@@ -4,12 +4,10 @@ import { State } from '../parts/Badge';
 import { DataTable } from '../parts/DataTable';
 import { PageFrame } from '../parts/PageFrame';
 import { Link } from '../parts/router';
-import { When } from '../parts/When';
 
 /** Members and clients, with the shared volumes attached to each. */
 export function Machines() {
-  const machines = useList<MachineRow>('/machines');
-  const have = (key: keyof MachineRow) => machines.items.some(row => row[key] !== null && row[key] !== undefined);
+  const machines = useList('/machines');
   return (
     <PageFrame title="Machines" lead="Cluster members and backup clients.">
       <div className="panel">
@@ -18,11 +16,8 @@ export function Machines() {
           { title: 'Machine', sort: row => row.name, cell: row => <Link to={`/machines/${encodeURIComponent(row.name)}`}>{row.name}</Link> },
           { title: 'Kind', cell: row => row.kind, look: 'tight' },
           { title: 'State', sort: row => row.state, cell: row => <State of={row.state} />, look: 'tight' },
-          { title: 'Address', cell: row => <span className="mono">{row.address ?? '–'}</span>, when: have('address') },
-          { title: 'Version', cell: row => row.version ?? '–', when: have('version') },
-          { title: 'Last seen', cell: row => <When at={row.lastSeen} />, when: have('lastSeen') },
+          { title: 'Address', cell: row => <span className="mono">{row.address}</span> },
           { title: 'Shared volumes attached', cell: row => row.sharedVolumes?.join(', ') || '–' },
-          { title: 'Snapshots', cell: row => row.snapshots ?? '–', look: 'right', when: have('snapshots') },
         ]} />
       </div>
     </PageFrame>

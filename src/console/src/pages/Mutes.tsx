@@ -1,6 +1,5 @@
 import { Button, Group, NumberInput, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useChange, useList } from '../api/hooks';
 import type { Mute } from '../api/management';
@@ -14,7 +13,7 @@ import { When } from '../parts/When';
 /** What nobody is told of for a while. */
 export function Mutes() {
   const can = useCan();
-  const mutes = useList<Mute>('/mutes');
+  const mutes = useList('/mutes');
   const [adding, setAdding] = useState(false);
   return (
     <Panel title="Mutes" flush actions={can('POST /mutes') && <Button variant="default" onClick={() => setAdding(true)}>Mute…</Button>}>
@@ -23,7 +22,7 @@ export function Mutes() {
         { title: 'Until', cell: row => <When at={row.until} absolute />, look: 'tight' },
         { title: 'Reason', cell: row => row.reason ?? '–' },
         { title: 'Created by', cell: row => row.by ?? '–', when: mutes.items.some(row => row.by) },
-        { title: '', cell: row => <Act size="compact-xs" needs="DELETE /mutes/{id}" label={`Unmute ${row.subject}`} change={{ method: 'DELETE', path: path`/mutes/${row.id}` }} touches={['/mutes', '/alerts']}>Unmute</Act> },
+        { title: '', cell: row => <Act size="compact-xs" needs="DELETE /mutes/{id}" label={`Unmute ${row.subject}`} params={{ id: row.id }} touches={['/mutes', '/alerts']}>Unmute</Act> },
       ]} />
       {adding && <MuteDialog subject="" onClose={() => setAdding(false)} />}
     </Panel>
@@ -35,9 +34,9 @@ export function MuteDialog({ subject, onClose }: { subject: string; onClose: () 
   const [about, setAbout] = useState(subject);
   const [hours, setHours] = useState<number | string>(2);
   const [reason, setReason] = useState('');
-  const change = useChange<{ message?: string } | undefined>(['/mutes', '/alerts']);
+  const change = useChange('POST /mutes', ['/mutes', '/alerts']);
   const mute = async () => {
-    await change.mutateAsync({ method: 'POST', path: '/mutes', body: { subject: about, until: new Date(Date.now() + Number(hours) * 3_600_000).toISOString(), reason: reason || null } });
+    await change.mutateAsync({ body: { subject: about, until: new Date(Date.now() + Number(hours) * 3_600_000).toISOString(), reason: reason || null } });
     tell(`${about} is muted.`);
   };
   return (

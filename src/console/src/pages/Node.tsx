@@ -1,6 +1,4 @@
 import { SimpleGrid, Text } from '@mantine/core';
-import type { UpgradeStatus } from '../api/cluster';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import { Act } from '../parts/Act';
@@ -22,7 +20,7 @@ import { useCluster } from '../parts/useCluster';
 export function Node({ node: name }: { node: string }) {
   const { data, error } = useCluster();
   const can = useCan();
-  const upgrade = useGet<UpgradeStatus>(can('GET /upgrade') ? '/upgrade' : null);
+  const upgrade = useGet(can('GET /upgrade') ? '/upgrade' : null);
   const node = data?.nodes.find(item => item.name === name);
   const trail = [{ to: '/nodes', text: 'Nodes' }];
   if (!node) return <PageFrame title={name} trail={trail}><ProblemNote error={error} />{data && <Text>Node {name} does not exist.</Text>}</PageFrame>;
@@ -46,7 +44,7 @@ export function Node({ node: name }: { node: string }) {
             ...(can('GET /machines/{name}') ? [['Machine', <Link key="m" to={`/machines/${encodeURIComponent(name)}`}>Volumes and snapshots</Link>] as [string, React.ReactNode]] : []),
           ]} />
         </Panel>
-        <Panel title="Agent" actions={<Act needs="POST /nodes/{node}/renew-certificate" change={{ method: 'POST', path: path`/nodes/${name}/renew-certificate` }} touches={['/upgrade']}>Renew certificate</Act>}>
+        <Panel title="Agent" actions={<Act needs="POST /nodes/{node}/renew-certificate" params={{ node: name }} touches={['/upgrade']}>Renew certificate</Act>}>
           <Facts of={[
             ['Agent version', build?.agent],
             ['Leash version', build?.leash],

@@ -1,6 +1,4 @@
-import { path } from '../api/client';
 import { useGet } from '../api/hooks';
-import type { Operation } from '../api/jobs';
 import { State } from '../parts/Badge';
 import { JobLink, NodeLink } from '../parts/ConsoleLink';
 import { Facts } from '../parts/Facts';
@@ -15,7 +13,7 @@ import { termFor } from '../parts/terms';
 
 /** One run. */
 export function OperationPage({ id }: { id: string }) {
-  const { data, error } = useGet<Operation>(path`/operations/${id}`, {}, 2_000);
+  const { data, error } = useGet('/operations/{id}', { id }, 2_000);
   const trail = [{ to: '/jobs?tab=runs', text: 'Runs' }];
   if (!data) return <PageFrame title="Run" trail={trail}><ProblemNote error={error} /></PageFrame>;
   return (

@@ -2,7 +2,6 @@ import { Button, Group, SimpleGrid, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
-import type { JobInfo } from '../api/jobs';
 import type { Need, Overview as OverviewData } from '../api/management';
 import { State } from '../parts/Badge';
 import { ConsoleLink, JobLink } from '../parts/ConsoleLink';
@@ -19,7 +18,7 @@ import { termFor } from '../parts/terms';
 
 /** Is all well, and what needs me. */
 export function Overview() {
-  const { data, error } = useGet<OverviewData>('/overview', {}, 30_000);
+  const { data, error } = useGet('/overview', {}, 30_000);
   return (
     <PageFrame title="Overview" badge={data && <State of={data.cluster.state} />}>
       <ProblemNote error={data ? null : error} />
@@ -94,7 +93,7 @@ function Needs({ needs }: { needs: Need[] }) {
 
 function Running() {
   const can = useCan();
-  const jobs = useGet<JobInfo[]>(can('GET /jobs') ? '/jobs' : null, {}, 10_000).data ?? [];
+  const jobs = useGet(can('GET /jobs') ? '/jobs' : null, {}, 10_000).data ?? [];
   const running = jobs.filter(job => job.state === 'running' || job.state === 'resuming');
   return (
     <Panel title="Running jobs">

@@ -1,10 +1,10 @@
 import { Button, Group, Select, Stack, Switch, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import type { GrantInfo, Level } from '../api/cluster';
-import { path } from '../api/client';
+import { executed } from '../api/acts';
 import { useCan } from '../api/features';
 import { useChange, useGet, useList } from '../api/hooks';
-import type { ApiToken, Person } from '../api/management';
+import type { Person } from '../api/management';
 import { Act } from '../parts/Act';
 import { State } from '../parts/Badge';
 import { ConfirmDialog } from '../parts/ConfirmDialog';
@@ -20,9 +20,9 @@ export const levels: { value: Level; label: string }[] = [{ value: 'viewer', lab
 /** Who may sign in, and with which rights. */
 export function People() {
   const can = useCan();
-  const people = useList<Person>('/people');
-  const tokens = useList<ApiToken>(can('GET /tokens') ? '/tokens' : null);
-  const grants = useGet<GrantInfo[]>(can('GET /access') ? '/access' : null);
+  const people = useList('/people');
+  const tokens = useList(can('GET /tokens') ? '/tokens' : null);
+  const grants = useGet(can('GET /access') ? '/access' : null);
   const [edited, setEdited] = useState<Person | 'new' | null>(null);
   const [made, setMade] = useState<string | null>(null);
   return (
@@ -37,7 +37,7 @@ export function People() {
           { title: '', cell: row => (
             <Group gap={6} wrap="nowrap">
               {can('PUT /people/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
-              <Act size="compact-xs" needs="DELETE /people/{name}" label={`Remove ${row.name}`} change={{ method: 'DELETE', path: path`/people/${row.name}` }} touches={['/people']}
+              <Act size="compact-xs" needs="DELETE /people/{name}" label={`Remove ${row.name}`} params={{ name: row.name }} touches={['/people']}
                 confirm={{ title: `Remove ${row.name}`, verb: 'Remove', typed: row.name, children: <Text size="sm">The user is signed out immediately.</Text> }}>Remove</Act>
             </Group>
           ) },
@@ -48,7 +48,7 @@ export function People() {
         <Panel title="Command-line access" flush>
           <DataTable<GrantInfo> label="Grants" rows={grants.data} rowKey={row => row.subject} empty="Only root may use the command line." columns={[
             { title: 'Subject', cell: row => <span className="mono">{row.subject}</span> }, { title: 'Access level', cell: row => row.level }, { title: 'Label', cell: row => row.label ?? '–' },
-            { title: '', cell: row => <Act size="compact-xs" needs="DELETE /access/{subject}" label={`Revoke access for ${row.subject}`} change={{ method: 'DELETE', path: path`/access/${row.subject}` }} touches={['/access']} confirm={{ title: `Revoke access for ${row.subject}`, verb: 'Revoke', typed: row.subject }}>Revoke</Act> },
+            { title: '', cell: row => <Act size="compact-xs" needs="DELETE /access/{subject}" label={`Revoke access for ${row.subject}`} params={{ subject: row.subject }} touches={['/access']} confirm={{ title: `Revoke access for ${row.subject}`, verb: 'Revoke', typed: row.subject }}>Revoke</Act> },
           ]} />
         </Panel>
       )}
@@ -59,20 +59,21 @@ export function People() {
 
 function PersonDialog({ person, onMade, onClose }: { person: Person | null; onMade: (password: string) => void; onClose: () => void }) {
   const [name, setName] = useState(person?.name ?? '');
-  const [level, setLevel] = useState<string>(person?.level ?? 'viewer');
+  const [level, setLevel] = useState<Level>(person?.level ?? 'viewer');
   const [oneTime, setOneTime] = useState(person === null);
   const [disabled, setDisabled] = useState(person?.disabled ?? false);
-  const change = useChange<{ message: string; oneTimePassword?: string | null }>(['/people']);
+  const change = useChange('PUT /people/{name}', ['/people']);
   const keep = async () => {
-    const answer = await change.mutateAsync({ method: 'PUT', path: path`/people/${name}`, body: { level, disabled, oneTimePassword: oneTime } });
+    const answer = await change.mutateAsync({ params: { name }, body: { level, disabled, oneTimePassword: oneTime } });
     told(answer, 'Saved.');
-    if (answer.oneTimePassword) onMade(answer.oneTimePassword);
+    const password = executed(answer)?.oneTimePassword;
+    if (password) onMade(password);
   };
   return (
     <ConfirmDialog title={person ? `Edit ${person.name}` : 'Add user'} verb="Save" onConfirm={keep} onClose={onClose}>
       <Stack gap="sm">
         <TextInput label="Name" required readOnly={person !== null} value={name} onChange={event => setName(event.currentTarget.value)} autoComplete="off" spellCheck={false} />
-        <Select label="Access level" data={levels} value={level} onChange={value => setLevel(value ?? 'viewer')} />
+        <Select label="Access level" data={levels} value={level} onChange={value => setLevel((value ?? 'viewer') as Level)} />
         <Switch label="Generate a one-time password" description="It is shown once. The user must change it at the next sign-in." checked={oneTime} disabled={person === null} onChange={event => setOneTime(event.currentTarget.checked)} />
         <Switch label="Disabled: cannot sign in" checked={disabled} onChange={event => setDisabled(event.currentTarget.checked)} />
       </Stack>

@@ -12,7 +12,7 @@ import { go, Link } from '../parts/router';
 /** What is protected, where to, when, and for how long. */
 export function Policies() {
   const can = useCan();
-  const policies = useList<Policy>('/policies');
+  const policies = useList('/policies');
   return (
     <PageFrame title="Policies" actions={can('PUT /policies/{name}') && <Button leftSection={<PlusIcon size={14} />} onClick={() => go('/new-policy')}>New policy</Button>}>
       <div className="panel">

@@ -1,12 +1,11 @@
 import { Button, Group, List, Loader, Stack, Tabs, Text } from '@mantine/core';
 import { useEffect, useState } from 'react';
 import { parse, stringify } from 'yaml';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useChange, useGet } from '../api/hooks';
 import type { Policy, PolicyPreview } from '../api/management';
 import { sentenceOf } from '../api/problem';
-import { api } from '../api/world';
+import { call } from '../api/world';
 import { Act } from '../parts/Act';
 import { State } from '../parts/Badge';
 import { DataTable } from '../parts/DataTable';
@@ -26,7 +25,7 @@ const touches = ['/policies', '/jobs', '/things', '/schedulers', '/overview'];
 
 /** Makes or changes a policy, with what it would do shown before it is applied. */
 export function PolicyEdit({ policy: name }: { policy?: string }) {
-  const there = useGet<Policy>(name ? path`/policies/${name}` : null);
+  const there = useGet(name ? '/policies/{name}' : null, { name: name ?? '' });
   const trail = [{ to: '/policies', text: 'Policies' }];
   if (name && !there.data) return <PageFrame title={name} trail={trail}><ProblemNote error={there.error} /></PageFrame>;
   return <Editor key={name} name={name ?? null} start={there.data ?? emptyPolicy} />;
@@ -38,16 +37,16 @@ function Editor({ name, start }: { name: string | null; start: Policy }) {
   const [drafted] = useState(() => hasDraft(key));
   const [policy, setPolicy, clear] = useDraft(key, start);
   const preview = usePreview(policy);
-  const apply = useChange<{ message?: string } | undefined>(touches);
+  const apply = useChange('PUT /policies/{name}', touches);
   const may = can('PUT /policies/{name}');
   const wrong = (preview.answer?.problems.length ?? 0) > 0;
   const leave = () => { clear(); go('/policies'); };
-  const submit = () => apply.mutateAsync({ method: 'PUT', path: path`/policies/${policy.name}`, body: { revision: name ? undefined : 'none', ...policy } }).then(answer => { told(answer, `Policy ${policy.name} applied.`); leave(); }, () => undefined);
+  const submit = () => apply.mutateAsync({ params: { name: policy.name }, body: { revision: name ? undefined : 'none', ...policy } }).then(answer => { told(answer, `Policy ${policy.name} applied.`); leave(); }, () => undefined);
   return (
     <PageFrame title={name ?? 'New policy'} trail={[{ to: '/policies', text: 'Policies' }]} lead={drafted ? 'This draft has not been applied.' : undefined}
       actions={name && (
         <>
-          <Act needs="DELETE /policies/{name}" color="red.8" change={{ method: 'DELETE', path: path`/policies/${name}` }} touches={touches} then={leave}
+          <Act needs="DELETE /policies/{name}" color="red.8" params={{ name }} touches={touches} then={leave}
             confirm={{ title: `Delete ${name}`, verb: 'Delete', typed: name, children: <Text size="sm">The jobs of this policy are deleted and its backups stop. Existing snapshots are kept.</Text> }}>Delete</Act>
         </>
       )}>
@@ -110,7 +109,7 @@ function usePreview(policy: Policy): PreviewState {
     if (!offered || !policy.name) return;
     const stop = new AbortController();
     const timer = setTimeout(() => {
-      api.post<PolicyPreview>(path`/policies/${policy.name}/preview`, JSON.parse(text), { signal: stop.signal, patienceMs: 10_000 })
+      call('POST /policies/{name}/preview', { params: { name: policy.name }, body: JSON.parse(text) as Policy, signal: stop.signal, patienceMs: 10_000 })
         .then(answer => setState({ of: text, answer, error: null, busy: false }), (error: unknown) => { if (!stop.signal.aborted) setState(before => ({ ...before, of: text, error, busy: false })); });
     }, 500);
     return () => { clearTimeout(timer); stop.abort(); };

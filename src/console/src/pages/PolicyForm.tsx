@@ -1,7 +1,7 @@
 import { Button, Fieldset, Group, MultiSelect, NumberInput, Select, SimpleGrid, Stack, Switch, TagsInput, TextInput } from '@mantine/core';
 import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
-import type { Policy, PolicyProblem, PolicyThing, Vault } from '../api/management';
+import type { Policy, PolicyProblem, PolicyThing } from '../api/management';
 import { useCluster } from '../parts/useCluster';
 import { changed, problemOfField, withoutThing, withThing } from './policyDraft';
 
@@ -19,8 +19,8 @@ const keeps = ['last', 'hourly', 'daily', 'weekly', 'monthly', 'yearly'];
 /** The usual parts of a policy; what it does not show stays as it is. */
 export function PolicyForm({ policy, onChange, problems, fixedName, readOnly }: Props) {
   const can = useCan();
-  const vaults = useList<Vault>(can('GET /vaults') ? '/vaults' : null).items.map(vault => vault.name);
-  const channels = useList<{ name: string }>(can('GET /channels') ? '/channels' : null).items.map(channel => channel.name);
+  const vaults = useList(can('GET /vaults') ? '/vaults' : null).items.map(vault => vault.name);
+  const channels = useList(can('GET /channels') ? '/channels' : null).items.map(channel => channel.name);
   const set = (path: string, value: unknown) => onChange(changed(policy, path.split('.'), value));
   const wrong = (field: string) => problemOfField(problems, field);
   const text = (label: string, path: string, value: string | null | undefined, more: { placeholder?: string; description?: string; required?: boolean } = {}) =>
@@ -95,7 +95,7 @@ function ThingFields({ at, thing, problem, onChange, onRemove }: ThingProps) {
   return (
     <Stack gap={4} role="group" aria-label={`Item ${at + 1}`}>
       <SimpleGrid cols={{ base: 1, sm: 4 }} style={{ alignItems: 'end' }}>
-        <Select label="Kind" data={kinds} value={thing.kind} onChange={value => onChange({ ...thing, kind: value ?? 'tree' })} />
+        <Select label="Kind" data={kinds} value={thing.kind} onChange={value => onChange({ ...thing, kind: (value ?? 'tree') as PolicyThing['kind'] })} />
         <TextInput label={thing.kind === 'tree' || thing.kind === 'image' ? 'Path' : `${label} name`} value={thing.name} onChange={event => onChange({ ...thing, name: event.currentTarget.value })} placeholder={thing.kind === 'tree' ? '/srv/data' : undefined} error={problem} spellCheck={false} />
         <Select label="Node or role" data={[...nodes, ...(onRole ? roles.map(role => `role ${role}`) : []), ...(where && !nodes.includes(where) && !roles.some(role => `role ${role}` === where) ? [where] : [])]} value={where} onChange={choose} clearable allowDeselect placeholder="any" clearButtonProps={{ 'aria-label': 'Any node' }} />
         <Button variant="default" onClick={onRemove} aria-label={`Remove item ${at + 1}`}>Remove</Button>

@@ -18,7 +18,7 @@ interface StepProps {
 
 /** Brings a database back: which and to what point, where to, what it would be made of, go. */
 export function RestoreDatabase({ vault }: { vault: string }) {
-  const found = useList<DatabaseInVault>('/databases', { vault });
+  const found = useList('/databases', { vault });
   const [step, setStep] = useState(0);
   const [draft, setDraft, clear] = useDraft<DatabaseDraft>(`restore-database.${vault}`, emptyDraft);
   const wanted = wantedOf(draft, found.items);

@@ -1,9 +1,7 @@
 import { Code, List, SimpleGrid, Stack, Tabs, Text } from '@mantine/core';
-import type { RoleDetail, RoleExplain, RoleSummary, Standby } from '../api/cluster';
-import { path } from '../api/client';
+import type { RoleDetail, RoleSummary } from '../api/cluster';
 import { useCan } from '../api/features';
 import { useGet, usePaged } from '../api/hooks';
-import type { PlacementRow } from '../api/management';
 import { State } from '../parts/Badge';
 import { NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
@@ -24,7 +22,7 @@ import { When } from '../parts/When';
 export function Role({ role: name }: { role: string }) {
   const can = useCan();
   const cluster = useCluster();
-  const { data, error } = useGet<RoleDetail>(path`/roles/${name}`, {}, 15_000);
+  const { data, error } = useGet('/roles/{role}', { role: name }, 15_000);
   const tab = usePlace().query.get('tab') ?? 'explain';
   const trail = [{ to: '/roles', text: 'Roles' }];
   // The stream's copy is the newest.
@@ -66,7 +64,7 @@ export function Role({ role: name }: { role: string }) {
 
 function StandbyPanel({ role }: { role: RoleSummary }) {
   const can = useCan();
-  const { data, error, isPending } = useGet<Standby[]>(can('GET /roles/{role}/standby') ? path`/roles/${role.name}/standby` : null, {}, 15_000);
+  const { data, error, isPending } = useGet(can('GET /roles/{role}/standby') ? '/roles/{role}/standby' : null, { role: role.name }, 15_000);
   return (
     <Panel title="Standby nodes" flush actions={(data?.length ?? 0) > 0 && <Rehearse role={role} />}>
       <DataTable label="Standby nodes" rows={data ?? []} error={error} pending={isPending} rowKey={row => row.node} empty={role.instances?.length ? 'This role runs on all possible owners.' : 'No standby node. The role goes offline if its owner fails.'} columns={[
@@ -80,7 +78,7 @@ function StandbyPanel({ role }: { role: RoleSummary }) {
 }
 
 function Explain({ name }: { name: string }) {
-  const { data, error } = useGet<RoleExplain>(path`/roles/${name}/explain`, {}, 15_000);
+  const { data, error } = useGet('/roles/{role}/explain', { role: name }, 15_000);
   if (!data) return <div className="inside"><ProblemNote error={error} /></div>;
   return (
     <Stack gap="sm" p="sm">
@@ -102,7 +100,7 @@ function Explain({ name }: { name: string }) {
 /** The service's own history where it has one; the last ten decisions of the cluster otherwise. */
 function Owners({ name, detail }: { name: string; detail: RoleDetail | undefined }) {
   const can = useCan();
-  const kept = usePaged<PlacementRow>(can('GET /history/placements') ? '/history/placements' : null, row => `${row.from} ${row.node}`, { role: name }, 50);
+  const kept = usePaged(can('GET /history/placements') ? '/history/placements' : null, row => `${row.from} ${row.node}`, { role: name }, 50);
   return (
     <>
       {kept.items.length > 0 && <DataTable label="Owners" rows={kept.items} more={kept.more} loadingMore={kept.loadingMore} rowKey={row => `${row.from} ${row.node}`} columns={[

@@ -1,9 +1,10 @@
 import { Button, Group, Loader, MultiSelect, Select, Stack, Stepper, Text, TextInput } from '@mantine/core';
 import { useEffect, useState } from 'react';
-import type { ApplyResponse, RoleDetail } from '../api/cluster';
+import type { ApplyResponse } from '../api/cluster';
+import { executed } from '../api/acts';
 import { path } from '../api/client';
 import { useChange, useGet } from '../api/hooks';
-import { api } from '../api/world';
+import { call } from '../api/world';
 import { Diff } from '../parts/Diff';
 import { DataTable } from '../parts/DataTable';
 import { useDraft, hasDraft } from '../parts/drafts';
@@ -19,7 +20,7 @@ import { emptyRole, readRole, withKey, withName, withoutResource, withResource }
 
 /** Makes or changes a role, step by step: place, resources, summary. The declaration is what is edited; each step is a view of it. */
 export function RoleEdit({ role }: { role?: string }) {
-  const there = useGet<RoleDetail>(role && !hasDraft(`role.${role}`) ? path`/roles/${role}` : null);
+  const there = useGet(role && !hasDraft(`role.${role}`) ? '/roles/{role}' : null, { role: role ?? '' });
   const start = role ? there.data?.declaration : emptyRole;
   const trail = [{ to: '/roles', text: 'Roles' }, ...(role ? [{ to: path`/roles/${role}`, text: role }] : [])];
   const title = role ? `Edit ${role}` : 'New role';
@@ -86,18 +87,18 @@ function Resources({ text, setText }: { text: string; setText: (text: string) =>
 /** The text as it will be applied, and what it would change: asked anew after each change of the text. */
 function Summary({ text, setText, applied }: { text: string; setText: (text: string) => void; applied: () => void }) {
   const [preview, setPreview] = useState<{ of: string; answer?: ApplyResponse; error?: unknown } | null>(null);
-  const apply = useChange<ApplyResponse>(['/cluster', '/roles', '/jobs', '/overview']);
+  const apply = useChange('POST /apply', ['/cluster', '/roles', '/jobs', '/overview']);
   useEffect(() => {
     const stop = new AbortController();
     const timer = setTimeout(() => {
-      api.post<ApplyResponse>('/apply?dryRun=true', undefined, { text: { content: text, type: 'application/yaml' }, signal: stop.signal })
-        .then(answer => setPreview({ of: text, answer }), (error: unknown) => { if (!stop.signal.aborted) setPreview({ of: text, error }); });
+      call('POST /apply', { params: { dryRun: true }, body: text, signal: stop.signal })
+        .then(answer => setPreview({ of: text, answer: executed(answer) }), (error: unknown) => { if (!stop.signal.aborted) setPreview({ of: text, error }); });
     }, 400);
     return () => { clearTimeout(timer); stop.abort(); };
   }, [text]);
   const fresh = preview?.of === text ? preview : null;
   const submit = () =>
-    apply.mutateAsync({ method: 'POST', path: '/apply', text: { content: text, type: 'application/yaml' } })
+    apply.mutateAsync({ body: text })
       .then(answer => { told(answer, 'Applied.'); applied(); }, () => undefined);
   return (
     <Stack gap="sm">

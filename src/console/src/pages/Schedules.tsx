@@ -1,5 +1,4 @@
 import { Group, Select, Text } from '@mantine/core';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
 import type { Scheduler } from '../api/jobs';
@@ -14,7 +13,7 @@ import { setQuery, usePlace } from '../parts/router';
 /** The schedulers of the nodes, with their jobs; and what is due when. */
 export function Schedules() {
   const can = useCan();
-  const schedulers = useList<Scheduler>('/schedulers');
+  const schedulers = useList('/schedulers');
   const jobs = [...new Set(schedulers.items.flatMap(item => item.jobs.map(job => job.name)))].sort();
   const chosen = usePlace().query.get('job') ?? jobs[0] ?? null;
   const stopped = (row: Scheduler) => row.state === 'stopped';
@@ -29,8 +28,8 @@ export function Schedules() {
           { title: '', cell: row => row.node && (
             <Group gap={6} wrap="nowrap">
               {stopped(row)
-                ? <Act size="compact-xs" needs="POST /schedulers/{node}/start" label={`Start the scheduler of ${row.node}`} change={{ method: 'POST', path: path`/schedulers/${row.node}/start` }} touches={['/schedulers']}>Start</Act>
-                : <Act size="compact-xs" needs="POST /schedulers/{node}/stop" label={`Stop the scheduler of ${row.node}`} change={{ method: 'POST', path: path`/schedulers/${row.node}/stop`, body: { reason: null } }} touches={['/schedulers']}
+                ? <Act size="compact-xs" needs="POST /schedulers/{node}/start" label={`Start the scheduler of ${row.node}`} params={{ node: row.node }} touches={['/schedulers']}>Start</Act>
+                : <Act size="compact-xs" needs="POST /schedulers/{node}/stop" label={`Stop the scheduler of ${row.node}`} params={{ node: row.node }} body={{ reason: null }} touches={['/schedulers']}
                   confirm={{ title: `Stop the scheduler of ${row.node}?`, verb: 'Stop', danger: true, children: <Text size="sm">This node starts no new runs. Jobs that can run elsewhere move to other nodes.</Text> }}>Stop</Act>}
             </Group>
           ) },

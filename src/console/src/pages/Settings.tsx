@@ -2,7 +2,7 @@ import { Button, Checkbox, Group, NumberInput, Stack, Switch, Text, TextInput } 
 import { useState, type ReactNode } from 'react';
 import { useCan } from '../api/features';
 import { useChange, useGet } from '../api/hooks';
-import type { ActInfo, DatabaseReport, Settings as SettingsData } from '../api/management';
+import type { Settings as SettingsData } from '../api/management';
 import { State } from '../parts/Badge';
 import { useDraft } from '../parts/drafts';
 import { PageFrame } from '../parts/PageFrame';
@@ -13,7 +13,7 @@ import { told } from '../parts/told';
 /** What the management service is set to. */
 export function Settings() {
   const can = useCan();
-  const { data, error } = useGet<SettingsData>('/settings');
+  const { data, error } = useGet('/settings');
   return (
     <PageFrame title="Settings">
       {data ? <Form key={data.revision} start={data} /> : <ProblemNote error={error} />}
@@ -28,14 +28,14 @@ const history: [keyof SettingsData['history'], string][] = [
 
 function Form({ start }: { start: SettingsData }) {
   const can = useCan();
-  const acts = useGet<ActInfo[]>(can('GET /acts') ? '/acts' : null).data ?? [];
+  const acts = useGet(can('GET /acts') ? '/acts' : null).data ?? [];
   const [settings, set, clear] = useDraft('settings', start);
-  const keep = useChange<{ message?: string } | undefined>(['/settings', '/acts', '/overview']);
+  const keep = useChange('PUT /settings', ['/settings', '/acts', '/overview']);
   const readOnly = !can('PUT /settings');
   const second = settings.secondPerson;
   const changed = JSON.stringify(settings) !== JSON.stringify(start);
   const restart = () => { set(start); clear(); };
-  const submit = () => keep.mutateAsync({ method: 'PUT', path: '/settings', body: settings }).then(answer => { if (told(answer, 'Settings saved.')) clear(); else restart(); }, () => undefined);
+  const submit = () => keep.mutateAsync({ body: settings }).then(answer => { if (told(answer, 'Settings saved.')) clear(); else restart(); }, () => undefined);
   return (
     <form onSubmit={event => { event.preventDefault(); void submit(); }}>
       <Stack gap="md">
@@ -77,10 +77,10 @@ function Days({ label, unit = 'days', value, readOnly, onChange }: { label: stri
 /** Tries a database from where the service runs; what is typed is kept nowhere. */
 function DatabaseTest() {
   const [address, setAddress] = useState('');
-  const test = useChange<DatabaseReport>();
+  const test = useChange('POST /database/test');
   const report = test.data;
   return (
-    <form onSubmit={event => { event.preventDefault(); test.mutate({ method: 'POST', path: '/database/test', body: { address: address || null } }); }}>
+    <form onSubmit={event => { event.preventDefault(); test.mutate({ body: { address: address || null } }); }}>
       <Stack gap="sm" align="flex-start">
         <TextInput w="100%" maw={560} type="password" label="Connection URL" description="postgres://USER:PASSWORD@HOST/DATABASE; leave empty to test the current database. To switch databases, edit the management role." value={address} onChange={event => setAddress(event.currentTarget.value)} autoComplete="off" spellCheck={false} />
         <Button type="submit" variant="default" loading={test.isPending}>Test connection</Button>

@@ -1,9 +1,8 @@
 import { Button, Center, Paper, PasswordInput, Stack, Text, TextInput, Title } from '@mantine/core';
 import { useEffect, useState, type FormEvent } from 'react';
-import type { Session } from '../api/management';
 import { Problem } from '../api/problem';
 import { session } from '../api/session';
-import { api } from '../api/world';
+import { call } from '../api/world';
 import { differ, NewPassword, showPassword, type Chosen } from '../parts/NewPassword';
 import { cameFromInside } from '../parts/PageFrame';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -27,7 +26,7 @@ export function SignIn({ again }: { again?: string }) {
     setBusy(true);
     setError(null);
     try {
-      session.open(await api.post<Session>('/session', { name, password, newPassword: own?.first ?? null }));
+      session.open(await call('POST /session', { body: { name, password, newPassword: own?.first ?? null } }));
     } catch (thrown) {
       if (own === null && thrown instanceof Problem && thrown.code === 'session.password-used') setOwn({ first: '', second: '' });
       else {

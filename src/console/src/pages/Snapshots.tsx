@@ -1,7 +1,6 @@
 import { Button } from '@mantine/core';
 import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
-import type { Vault } from '../api/management';
 import { Filters, useFilters } from '../parts/Filters';
 import { PageFrame } from '../parts/PageFrame';
 import { go } from '../parts/router';
@@ -10,7 +9,7 @@ import { SnapshotTable } from '../parts/SnapshotTable';
 /** All snapshots of all vaults. */
 export function Snapshots() {
   const can = useCan();
-  const vaults = useList<Vault>(can('GET /vaults') ? '/vaults' : null).items.map(vault => vault.name);
+  const vaults = useList(can('GET /vaults') ? '/vaults' : null).items.map(vault => vault.name);
   const filters = [{ name: 'vault', label: 'Vault', ...(vaults.length > 0 ? { choices: vaults } : {}) }, { name: 'thing', label: 'Item' }, { name: 'host', label: 'Host' }, { name: 'node', label: 'Machine' }];
   const query = useFilters(filters);
   return (

@@ -16,7 +16,7 @@ const filters = [{ name: 'state', label: 'State', choices: ['met', 'broken', 'un
 /** Is the recovery point met, now, for each protected thing. */
 export function Things() {
   const query = useFilters(filters);
-  const things = usePaged<Thing>('/things', row => `${row.kind} ${row.name} ${row.node} ${row.policy}`, query);
+  const things = usePaged('/things', row => `${row.kind} ${row.name} ${row.node} ${row.policy}`, query);
   return (
     <PageFrame title="Protected items" lead="The age of each item’s newest backup compared with its RPO, and the recovery time estimated from measured restores and failovers.">
       <Filters of={filters} />

@@ -1,7 +1,7 @@
 import { Button, Group, MultiSelect, NumberInput, Select, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useCell } from '../api/cell';
-import { path } from '../api/client';
+import type { Level } from '../api/cluster';
 import { areas, useCan } from '../api/features';
 import { useChange, type useList } from '../api/hooks';
 import type { ApiToken } from '../api/management';
@@ -14,7 +14,7 @@ import { When } from '../parts/When';
 import { levels } from './People';
 
 /** Tokens for programs. A token's text is shown once. */
-export function Tokens({ of }: { of: ReturnType<typeof useList<ApiToken>> }) {
+export function Tokens({ of }: { of: ReturnType<typeof useList<'/tokens'>> }) {
   const can = useCan();
   const [adding, setAdding] = useState(false);
   const [made, setMade] = useState<string | null>(null);
@@ -27,7 +27,7 @@ export function Tokens({ of }: { of: ReturnType<typeof useList<ApiToken>> }) {
         { title: 'Areas', cell: row => (row.areas?.length ? row.areas.join(', ') : 'all'), look: 'tight' },
         { title: 'Expires', cell: row => <When at={row.expires} absolute />, look: 'tight' },
         { title: 'Created by', cell: row => row.by ?? '–', look: 'tight' },
-        { title: '', cell: row => <Act size="compact-xs" needs="DELETE /tokens/{id}" label={`Revoke ${row.name}`} change={{ method: 'DELETE', path: path`/tokens/${row.id}` }} touches={['/tokens']} confirm={{ title: `Revoke ${row.name}`, verb: 'Revoke', typed: row.name, children: <Text size="sm">Clients that use this token lose access immediately.</Text> }}>Revoke</Act> },
+        { title: '', cell: row => <Act size="compact-xs" needs="DELETE /tokens/{id}" label={`Revoke ${row.name}`} params={{ id: row.id }} touches={['/tokens']} confirm={{ title: `Revoke ${row.name}`, verb: 'Revoke', typed: row.name, children: <Text size="sm">Clients that use this token lose access immediately.</Text> }}>Revoke</Act> },
       ]} />
       {adding && <TokenDialog onMade={setMade} onClose={() => setAdding(false)} />}
     </Panel>
@@ -36,20 +36,20 @@ export function Tokens({ of }: { of: ReturnType<typeof useList<ApiToken>> }) {
 
 function TokenDialog({ onMade, onClose }: { onMade: (text: string) => void; onClose: () => void }) {
   const [name, setName] = useState('');
-  const [level, setLevel] = useState('viewer');
+  const [level, setLevel] = useState<Level>('viewer');
   const [days, setDays] = useState<number | string>(90);
   const [only, setOnly] = useState<string[]>([]);
   const known = useCell(areas);
-  const change = useChange<{ token: string }>(['/tokens']);
+  const change = useChange('POST /tokens', ['/tokens']);
   const make = async () => {
-    const answer = await change.mutateAsync({ method: 'POST', path: '/tokens', body: { name, level, expires: new Date(Date.now() + Number(days) * 86_400_000).toISOString(), ...(only.length > 0 && { areas: only }) } });
+    const answer = await change.mutateAsync({ body: { name, level, expires: new Date(Date.now() + Number(days) * 86_400_000).toISOString(), ...(only.length > 0 && { areas: only }) } });
     onMade(answer.token);
   };
   return (
     <ConfirmDialog title="New token" verb="Create" onConfirm={make} onClose={onClose}>
       <TextInput label="Name" required value={name} onChange={event => setName(event.currentTarget.value)} data-autofocus spellCheck={false} />
       <Group grow align="flex-end">
-        <Select label="Access level" data={levels} value={level} onChange={value => setLevel(value ?? 'viewer')} />
+        <Select label="Access level" data={levels} value={level} onChange={value => setLevel((value ?? 'viewer') as Level)} />
         <NumberInput label="Lifetime (days)" required min={1} max={400} value={days} onChange={setDays} />
       </Group>
       {known.length > 0 && (

@@ -3,7 +3,6 @@ import { useState } from 'react';
 import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet, useList } from '../api/hooks';
-import type { Vault as VaultRow, VaultFigures } from '../api/management';
 import { Act } from '../parts/Act';
 import { Facts } from '../parts/Facts';
 import { bytes } from '../parts/format';
@@ -20,13 +19,12 @@ import { When } from '../parts/When';
 /** One vault: what is in it, what keeps it in order, who can open it. */
 export function Vault({ vault: name }: { vault: string }) {
   const can = useCan();
-  const vaults = useList<VaultRow>('/vaults');
+  const vaults = useList('/vaults');
   const [editing, setEditing] = useState(false);
   const [all, setAll] = useState(false);
   const vault = vaults.items.find(row => row.name === name);
   const trail = [{ to: '/vaults', text: 'Vaults' }];
   if (!vault) return <PageFrame title={name} trail={trail}>{vaults.error ? <ProblemNote error={vaults.error} /> : !vaults.pending && <Text size="sm">This vault is not registered.</Text>}</PageFrame>;
-  const base = path`/vaults/${name}`;
   return (
     <PageFrame title={name} trail={trail} lead={<span className="mono">{vault.location}</span>} actions={
       <>
@@ -38,11 +36,11 @@ export function Vault({ vault: name }: { vault: string }) {
         <Facts of={[['Snapshots', vault.snapshots], ['Catalog updated', <When key="l" at={vault.listed} />], ['Password file', <span key="p" className="mono">{vault.passwordFile}</span>], ['Access node', vault.node ?? 'any node']]} />
         {vault.trouble && <Text size="sm" c="var(--bad)" mt="xs">{vault.trouble}</Text>}
         <Group gap="xs" mt="sm">
-          <Act size="xs" needs="POST /vaults/{name}/test" change={{ method: 'POST', path: `${base}/test` }} touches={['/vaults', '/snapshots']}>Test</Act>
-          {vault.trouble && <Act size="xs" needs="POST /vaults/{name}/create" change={{ method: 'POST', path: `${base}/create`, body: {} }} touches={['/vaults', '/snapshots']}
+          <Act size="xs" needs="POST /vaults/{name}/test" params={{ name }} touches={['/vaults', '/snapshots']}>Test</Act>
+          {vault.trouble && <Act size="xs" needs="POST /vaults/{name}/create" params={{ name }} body={{}} touches={['/vaults', '/snapshots']}
             confirm={{ title: `Initialize ${name}`, verb: 'Initialize', children: <Text size="sm">Creates an empty vault at {vault.location}, with the password in {vault.passwordFile}. An existing vault is not modified.</Text> }}>Initialize…</Act>}
           <VaultWork vault={name} />
-          <Act size="xs" needs="POST /vaults/{name}/unlock" change={() => ({ method: 'POST', path: `${base}/unlock`, body: { all } })} touches={[]}
+          <Act size="xs" needs="POST /vaults/{name}/unlock" params={{ name }} body={{ all }} touches={[]}
             confirm={{ title: `Remove stale locks from ${name}`, verb: 'Remove', danger: all, children: <Checkbox label="Also remove active locks (aborts running operations)" checked={all} onChange={event => setAll(event.currentTarget.checked)} /> }}>Unlock…</Act>
         </Group>
       </Panel>
@@ -57,7 +55,7 @@ export function Vault({ vault: name }: { vault: string }) {
 /** Counted when it is asked for: every snapshot is gone through. */
 function Contents({ vault }: { vault: string }) {
   const [asked, setAsked] = useState(false);
-  const { data, error, isFetching } = useGet<VaultFigures>(asked ? path`/vaults/${vault}/statistics` : null);
+  const { data, error, isFetching } = useGet(asked ? '/vaults/{name}/statistics' : null, { name: vault });
   return (
     <Panel title="Statistics" actions={!data && <Button size="xs" variant="default" loading={isFetching} onClick={() => setAsked(true)}>Calculate</Button>}>
       <ProblemNote error={error} />

@@ -8,14 +8,14 @@ import { Act } from '../parts/Act';
 import { DataTable } from '../parts/DataTable';
 import { PageFrame } from '../parts/PageFrame';
 import { go, Link } from '../parts/router';
-import { VaultDialog } from '../parts/VaultDialog';
+import { VaultDialog, type EditedVault } from '../parts/VaultDialog';
 import { When } from '../parts/When';
 
 /** Where snapshots are kept. */
 export function Vaults() {
   const can = useCan();
-  const vaults = useList<Vault>('/vaults');
-  const [edited, setEdited] = useState<Vault | null>(null);
+  const vaults = useList('/vaults');
+  const [edited, setEdited] = useState<EditedVault | null>(null);
   return (
     <PageFrame title="Vaults" actions={can('PUT /vaults/{name}') && <Button onClick={() => setEdited({ name: '', location: '', passwordFile: '' })}>Add vault…</Button>}>
       <div className="panel">
@@ -28,11 +28,11 @@ export function Vaults() {
           { title: 'Catalog updated', cell: row => <><When at={row.listed} />{row.trouble && <Text size="xs" c="var(--bad)">{row.trouble}</Text>}</> },
           { title: '', cell: row => (
             <Group gap={6}>
-              <Act size="compact-xs" needs="POST /vaults/{name}/test" label={`Test ${row.name}`} change={{ method: 'POST', path: path`/vaults/${row.name}/test` }} touches={['/vaults', '/snapshots']}>Test</Act>
-              <Act size="compact-xs" needs="POST /vaults/{name}/catalogue" label={`Refresh catalog of ${row.name}`} change={{ method: 'POST', path: path`/vaults/${row.name}/catalogue` }} touches={['/snapshots', '/vaults']}>Refresh catalog</Act>
+              <Act size="compact-xs" needs="POST /vaults/{name}/test" label={`Test ${row.name}`} params={{ name: row.name }} touches={['/vaults', '/snapshots']}>Test</Act>
+              <Act size="compact-xs" needs="POST /vaults/{name}/catalogue" label={`Refresh catalog of ${row.name}`} params={{ name: row.name }} touches={['/snapshots', '/vaults']}>Refresh catalog</Act>
               {can('GET /databases') && can('POST /restores') && <Button size="compact-xs" variant="default" aria-label={`Restore a database from ${row.name}`} onClick={() => go(path`/restore-database/${row.name}`)}>Restore database…</Button>}
               {can('PUT /vaults/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
-              <Act size="compact-xs" needs="DELETE /vaults/{name}" label={`Unregister ${row.name}`} change={{ method: 'DELETE', path: path`/vaults/${row.name}` }} touches={['/vaults']}
+              <Act size="compact-xs" needs="DELETE /vaults/{name}" label={`Unregister ${row.name}`} params={{ name: row.name }} touches={['/vaults']}
                 confirm={{ title: `Unregister ${row.name}`, verb: 'Unregister', typed: row.name, children: <Text size="sm">The vault is removed from the configuration, and policies can no longer use it. Its snapshots are not deleted.</Text> }}>Unregister</Act>
             </Group>
           ) },

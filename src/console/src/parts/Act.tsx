@@ -5,14 +5,14 @@ import { useSecondPerson } from '../api/acts';
 import { useCan } from '../api/features';
 import { useChange, type Change } from '../api/hooks';
 import { sentenceOf } from '../api/problem';
+import type { ChangeRoute, Input } from '../api/routes';
 import { ConfirmDialog, type Confirmation } from './ConfirmDialog';
 import { tell } from './toasts';
 import { told } from './told';
 
-interface Props extends Omit<ButtonProps, 'onClick'> {
-  /** The operation it needs: not shown where the service has none, or the person may not ask for it. */
-  needs: string;
-  change: Change | (() => Change);
+interface Props<R> extends Omit<ButtonProps, 'onClick'> {
+  /** The operation it calls: not shown where the service has none, or the person may not ask for it. */
+  needs: R;
   touches: string[];
   confirm?: Confirmation;
   done?: string;
@@ -22,19 +22,15 @@ interface Props extends Omit<ButtonProps, 'onClick'> {
   atLeast?: Level;
 }
 
-interface Answer {
-  message?: string;
-}
-
 /** A button that does one thing through the API, asks first where it should, and says what came of it. */
-export function Act({ needs, change, touches, confirm, done, then, children, label, ...rest }: Props) {
+export function Act<R extends ChangeRoute>({ needs, params, body, touches, confirm, done, then, children, label, ...rest }: Props<R> & NoInfer<Input<R>>) {
   const can = useCan();
   const secondPerson = useSecondPerson()(needs);
   const [asking, setAsking] = useState(false);
-  const making = useChange<Answer | undefined>(touches);
+  const making = useChange(needs, touches);
   if (!can(needs)) return null;
   const make = async (reason?: string) => {
-    const answer = await making.mutateAsync({ ...(typeof change === 'function' ? change() : change), reason });
+    const answer = await making.mutateAsync({ params, body, reason } as unknown as Change<R>);
     if (told(answer, done ?? 'Done.')) then?.();
   };
   // Whoever has to wait for somebody else is told so before.

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
-import type { CalendarRun, JobCalendar } from '../api/jobs';
+import type { CalendarRun } from '../api/jobs';
 import { State } from './Badge';
 import { monthDays, monthName, sameDay } from './days';
 import { Link } from './router';
@@ -21,7 +21,7 @@ export function Calendar({ job }: { job: string }) {
   const end = new Date(days[days.length - 1] ?? month);
   end.setDate(end.getDate() + 1);
   const can = useCan();
-  const answer = useGet<JobCalendar>(path`/jobs/${job}/calendar`, { from: (days[0] ?? month).toISOString(), to: end.toISOString() });
+  const answer = useGet('/jobs/{job}/calendar', { job, from: (days[0] ?? month).toISOString(), to: end.toISOString() });
   const runs = answer.data?.runs ?? [];
   const shown = can('GET /operations/{id}');
   const turn = (by: number) => setMonth(new Date(month.getFullYear(), month.getMonth() + by, 1));

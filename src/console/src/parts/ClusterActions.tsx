@@ -7,12 +7,7 @@ const touches = ['/cluster', '/roles', '/jobs', '/overview'];
 export function ClusterActions({ cluster }: { cluster: ClusterStatus }) {
   if (cluster.stopped) {
     return (
-      <Act
-        key="start"
-        needs="POST /cluster/start"
-        change={{ method: 'POST', path: '/cluster/start' }}
-        touches={touches}
-      >
+      <Act key="start" needs="POST /cluster/start" touches={touches}>
         Start cluster
       </Act>
     );
@@ -25,13 +20,7 @@ export function ClusterActions({ cluster }: { cluster: ClusterStatus }) {
     danger: true,
   };
   return (
-    <Act
-      key="stop"
-      needs="POST /cluster/stop"
-      change={{ method: 'POST', path: '/cluster/stop' }}
-      touches={touches}
-      confirm={confirm}
-    >
+    <Act key="stop" needs="POST /cluster/stop" touches={touches} confirm={confirm}>
       Stop cluster…
     </Act>
   );

@@ -1,6 +1,5 @@
 import { Button, Text } from '@mantine/core';
 import { useState } from 'react';
-import type { DoctorReport } from '../api/cluster';
 import { useGet } from '../api/hooks';
 import { State } from './Badge';
 import { DataTable } from './DataTable';
@@ -11,7 +10,7 @@ const order = { problem: 0, warning: 1, ok: 2 };
 /** Has every node look at itself and at its way to the others: asked for, because it takes seconds. */
 export function Doctor() {
   const [asked, setAsked] = useState(false);
-  const { data, error, isFetching, refetch } = useGet<DoctorReport>(asked ? '/doctor' : null);
+  const { data, error, isFetching, refetch } = useGet(asked ? '/doctor' : null);
   const rows = [...(data?.findings ?? [])].sort((a, b) => order[a.level] - order[b.level]);
   return (
     <Panel title="Diagnostics" flush actions={<Button variant="default" loading={isFetching} onClick={() => (asked ? void refetch() : setAsked(true))}>Run diagnostics</Button>}>

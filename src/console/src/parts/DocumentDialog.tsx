@@ -1,7 +1,7 @@
 import { Button, Group, Modal, Stack, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { parse, stringify } from 'yaml';
-import { useChange } from '../api/hooks';
+import { useChange, type Change } from '../api/hooks';
 import { sentenceOf } from '../api/problem';
 import { ProblemNote } from './ProblemNote';
 import { tell } from './toasts';
@@ -13,17 +13,17 @@ interface Props {
   document: object;
   name: string | null;
   /** Where it is put. */
-  pathOf: (name: string) => string;
+  route: 'PUT /alert-rules/{name}' | 'PUT /channels/{name}';
   touches: string[];
   onClose: () => void;
 }
 
 /** Edits a small document as text; the service checks it whole and names the field that is wrong. */
-export function DocumentDialog({ title, document, name, pathOf, touches, onClose }: Props) {
+export function DocumentDialog({ title, document, name, route, touches, onClose }: Props) {
   const [called, setCalled] = useState(name ?? '');
   const [text, setText] = useState(() => stringify({ ...document, revision: undefined }, { lineWidth: 0 }));
   const [wrong, setWrong] = useState<string | null>(null);
-  const keep = useChange<{ message?: string } | undefined>(touches);
+  const keep = useChange(route, touches);
   const submit = () => {
     let body: unknown;
     try {
@@ -33,7 +33,7 @@ export function DocumentDialog({ title, document, name, pathOf, touches, onClose
       return setWrong(sentenceOf(error));
     }
     const named = typeof body === 'object' && body !== null && !Array.isArray(body) ? { ...body, name: called, revision: name === null ? 'none' : (document as { revision?: string }).revision } : body;
-    keep.mutateAsync({ method: 'PUT', path: pathOf(called), body: named }).then(answer => { tell(answer?.message ?? `${called} saved.`); onClose(); }, () => undefined);
+    keep.mutateAsync({ params: { name: called }, body: named } as Change<typeof route>).then(answer => { tell(answer?.message ?? `${called} saved.`); onClose(); }, () => undefined);
   };
   return (
     <Modal opened onClose={onClose} size="xl" title={<Text fw={600}>{title}</Text>}>

@@ -7,8 +7,8 @@ import { When } from './When';
 const keyOf = (event: EventRow) => String(event.id);
 
 /** What happened, newest first. */
-export function EventTable({ query }: { query: Query }) {
-  const events = usePaged<EventRow>('/events', keyOf, query, 50);
+export function EventTable({ query }: { query: Query<'/events'> }) {
+  const events = usePaged('/events', keyOf, query, 50);
   return (
     <DataTable label="Events" rows={events.items} error={events.error} pending={events.pending} more={events.more} loadingMore={events.loadingMore} rowKey={keyOf} empty="No events." columns={[
       { title: 'Time', cell: event => <When at={event.at} absolute="seconds" />, look: 'tight' },

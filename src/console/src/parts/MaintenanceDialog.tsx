@@ -1,6 +1,5 @@
 import { Button, Group, Modal, NumberInput, Stack, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { path } from '../api/client';
 import { useChange } from '../api/hooks';
 import { ProblemNote } from './ProblemNote';
 import { tell } from './toasts';
@@ -9,9 +8,9 @@ import { tell } from './toasts';
 export function MaintenanceDialog({ role, onClose }: { role: string; onClose: () => void }) {
   const [hours, setHours] = useState<number | string>(2);
   const [reason, setReason] = useState('');
-  const begin = useChange<{ message: string }>(['/cluster', '/roles', '/overview']);
+  const begin = useChange('POST /roles/{role}/maintenance', ['/cluster', '/roles', '/overview']);
   const submit = () =>
-    begin.mutateAsync({ method: 'POST', path: path`/roles/${role}/maintenance`, body: { seconds: Number(hours) * 3600, reason: reason || null } })
+    begin.mutateAsync({ params: { role }, body: { seconds: Number(hours) * 3600, reason: reason || null } })
       .then(answer => { tell(answer.message); onClose(); }, () => undefined);
   return (
     <Modal opened onClose={onClose} title={<Text fw={600}>Maintenance mode for {role}</Text>}>

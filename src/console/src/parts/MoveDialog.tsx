@@ -1,7 +1,6 @@
 import { Button, Group, Modal, Radio, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
-import type { RoleExplain, RoleSummary, Standby } from '../api/cluster';
-import { path } from '../api/client';
+import type { RoleSummary } from '../api/cluster';
 import { useChange, useGet } from '../api/hooks';
 import { milliseconds } from './format';
 import { ProblemNote } from './ProblemNote';
@@ -12,10 +11,10 @@ import { LossEffects } from './RoleActions';
 /** Moves a role: where it can go, how long it takes, and what happens on the way. */
 export function MoveDialog({ role, onClose }: { role: RoleSummary; onClose: () => void }) {
   const can = useCan();
-  const standby = useGet<Standby[]>(can('GET /roles/{role}/standby') ? path`/roles/${role.name}/standby` : null);
-  const explain = useGet<RoleExplain>(path`/roles/${role.name}/explain`);
+  const standby = useGet(can('GET /roles/{role}/standby') ? '/roles/{role}/standby' : null, { role: role.name });
+  const explain = useGet('/roles/{role}/explain', { role: role.name });
   const [to, setTo] = useState('');
-  const move = useChange<{ message: string }>(['/cluster', '/roles', '/overview', '/nodes']);
+  const move = useChange('POST /roles/{role}/move', ['/cluster', '/roles', '/overview', '/nodes']);
   const others = (explain.data?.candidates ?? []).filter(candidate => candidate.node !== role.owner);
   const reach = (node: string) => standby.data?.find(item => item.node === node);
   // The first of the ranking, which a move goes to; who would win after a loss may be another, because then other roles move too.
@@ -25,7 +24,7 @@ export function MoveDialog({ role, onClose }: { role: RoleSummary; onClose: () =
   const nobody = explain.data !== undefined && best === undefined;
   const submit = async () => {
     try {
-      const answer = await move.mutateAsync({ method: 'POST', path: path`/roles/${role.name}/move`, body: { to: to || null } });
+      const answer = await move.mutateAsync({ params: { role: role.name }, body: { to: to || null } });
       tell(answer.message);
       onClose();
     } catch {

@@ -1,9 +1,8 @@
 import { Button, Group, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
-import type { NodeStatus, WhatIfAnswer } from '../api/cluster';
+import type { NodeStatus } from '../api/cluster';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
-import { path } from '../api/client';
 import { Act } from './Act';
 import { Outlooks } from './Outlooks';
 import { RebootDialog } from './RebootDialog';
@@ -19,17 +18,17 @@ export function NodeActions({ node, compact }: { node: NodeStatus; compact?: boo
     <Group gap={6} wrap={compact ? 'nowrap' : 'wrap'}>
       {can('GET /nodes/{node}/reboot') && <Button size={size} variant="default" onClick={() => setAsking(true)} aria-label={`Reboot check for ${node.name}`}>Reboot check</Button>}
       {node.intent === 'active' && (
-        <Act size={size} needs="POST /nodes/{node}/drain" label={`Drain ${node.name}`} change={{ method: 'POST', path: path`/nodes/${node.name}/drain` }} touches={touches}
+        <Act size={size} needs="POST /nodes/{node}/drain" label={`Drain ${node.name}`} params={{ node: node.name }} touches={touches}
           confirm={{ title: `Drain ${node.name}?`, verb: 'Drain', children: <DrainEffects node={node.name} /> }}>Drain</Act>
       )}
-      {!compact && node.intent === 'active' && <Act needs="POST /nodes/{node}/pause" change={{ method: 'POST', path: path`/nodes/${node.name}/pause` }} touches={touches}>Pause</Act>}
-      {(node.intent !== 'active' || node.quarantine) && <Act size={size} needs="POST /nodes/{node}/resume" label={`Resume ${node.name}`} change={{ method: 'POST', path: path`/nodes/${node.name}/resume` }} touches={touches}>Resume</Act>}
+      {!compact && node.intent === 'active' && <Act needs="POST /nodes/{node}/pause" params={{ node: node.name }} touches={touches}>Pause</Act>}
+      {(node.intent !== 'active' || node.quarantine) && <Act size={size} needs="POST /nodes/{node}/resume" label={`Resume ${node.name}`} params={{ node: node.name }} touches={touches}>Resume</Act>}
       {!compact && node.state === 'down' && (
-        <Act needs="POST /nodes/{node}/confirm-down" color="red.8" change={{ method: 'POST', path: path`/nodes/${node.name}/confirm-down` }} touches={touches}
+        <Act needs="POST /nodes/{node}/confirm-down" color="red.8" params={{ node: node.name }} touches={touches}
           confirm={{ title: `Confirm that ${node.name} is powered off`, verb: 'Confirm fencing', typed: node.name, children: <Text size="sm">Its roles will start on other nodes. Check the machine first: if it is still writing to a shared disk, data will be corrupted.</Text> }}>Confirm down</Act>
       )}
       {!compact && (
-        <Act needs="POST /nodes/{node}/evict" color="red.8" change={{ method: 'POST', path: path`/nodes/${node.name}/evict` }} touches={touches}
+        <Act needs="POST /nodes/{node}/evict" color="red.8" params={{ node: node.name }} touches={touches}
           confirm={{ title: `Evict ${node.name}`, verb: 'Evict', typed: node.name, children: <><Text size="sm">The node is removed from the cluster and must join again to return.</Text><DrainEffects node={node.name} /></> }}>Evict</Act>
       )}
       {asking && <RebootDialog node={node.name} onClose={() => setAsking(false)} />}
@@ -39,7 +38,7 @@ export function NodeActions({ node, compact }: { node: NodeStatus; compact?: boo
 
 function DrainEffects({ node }: { node: string }) {
   const can = useCan();
-  const { data } = useGet<WhatIfAnswer>(can('GET /what-if') ? '/what-if' : null, { down: node });
+  const { data } = useGet(can('GET /what-if') ? '/what-if' : null, { down: node });
   if (!data) return <Text size="sm">All roles move off {node}.</Text>;
   return (
     <Stack gap={6}>

@@ -1,6 +1,4 @@
 import { Button, List, Stack, Text } from '@mantine/core';
-import type { NodeTestAnswer } from '../api/cluster';
-import { path } from '../api/client';
 import { useChange } from '../api/hooks';
 import { State } from './Badge';
 import { duration, milliseconds, moment } from './format';
@@ -10,11 +8,11 @@ const certificates: Record<string, string> = { node: 'Node certificate', authori
 
 /** Tests the connection to one node, from the one that owns the management service. */
 export function NodeConnection({ node }: { node: string }) {
-  const test = useChange<NodeTestAnswer>();
+  const test = useChange('POST /nodes/{node}/test');
   const answer = test.data;
   return (
     <Stack gap={6} mt="sm" align="flex-start">
-      <Button variant="default" loading={test.isPending} onClick={() => test.mutate({ method: 'POST', path: path`/nodes/${node}/test` })}>Test connection</Button>
+      <Button variant="default" loading={test.isPending} onClick={() => test.mutate({ params: { node } })}>Test connection</Button>
       <div role="status">
         <ProblemNote error={test.error} />
         {answer && <Text size="sm"><State of={answer.works ? 'ok' : 'problem'} text={answer.works ? 'Connected' : 'Unreachable'} /> {answer.sentence} {answer.hint}</Text>}

@@ -22,7 +22,7 @@ const fields: [keyof NodeSettingsForm, string, string][] = [
 
 /** What a node is set to. */
 export function NodeSettings({ node }: { node: string }) {
-  const { data, error } = useGet<NodeSettingsAnswer>(path`/nodes/${node}/settings`);
+  const { data, error } = useGet('/nodes/{node}/settings', { node });
   return (
     <Panel title="Settings">
       {data?.node === node ? <Form key={`${node} ${JSON.stringify(data)}`} answer={data} /> : <ProblemNote error={error} />}
@@ -39,12 +39,12 @@ function Form({ answer }: { answer: NodeSettingsAnswer }) {
   const form = { ...start, ...draft.form }; // A draft of an older build may lack some of it.
   const set = (next: typeof start) => setDraft(before => ({ ...before, form: next }));
   const at = path`/nodes/${answer.node}/settings`;
-  const save = useChange<{ message?: string } | undefined>([at, '/nodes', '/cluster']);
+  const save = useChange('PUT /nodes/{node}/settings', [at, '/nodes', '/cluster']);
   const readOnly = !can('PUT /nodes/{node}/settings');
   const mistakes = mistakesOf(form, answer.defaults);
   const changed = JSON.stringify(form) !== JSON.stringify(start);
   const restart = () => { setDraft({ form: start, revision }); clear(); save.reset(); };
-  const submit = () => save.mutateAsync({ method: 'PUT', path: at, body: { ...settingsOf(form, answer.names, answer.settings.powerPassword), revision: draft.revision } }).then(done => { if (told(done, 'Settings saved.')) clear(); else restart(); }, () => undefined);
+  const submit = () => save.mutateAsync({ params: { node: answer.node }, body: { ...settingsOf(form, answer.names, answer.settings.powerPassword), revision: draft.revision } }).then(done => { if (told(done, 'Settings saved.')) clear(); else restart(); }, () => undefined);
   return (
     <form onSubmit={event => { event.preventDefault(); if (Object.keys(mistakes).length === 0) void submit(); }}>
       <Stack gap="sm">

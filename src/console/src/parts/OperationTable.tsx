@@ -9,8 +9,8 @@ export const tookSeconds = (run: { started?: string | null; ended?: string | nul
   run.started && run.ended ? (Date.parse(run.ended) - Date.parse(run.started)) / 1000 : null;
 
 /** Runs of jobs, newest first. */
-export function OperationTable({ query }: { query: Query }) {
-  const runs = usePaged<Operation>('/operations', row => row.id, query);
+export function OperationTable({ query }: { query: Query<'/operations'> }) {
+  const runs = usePaged('/operations', row => row.id, query);
   return (
     <DataTable<Operation> label="Runs" rows={runs.items} error={runs.error} pending={runs.pending} more={runs.more} loadingMore={runs.loadingMore} rowKey={row => row.id} empty="No runs." columns={[
       { title: 'Scheduled', cell: row => <OperationLink id={row.id}>{moment(row.due)}</OperationLink>, look: 'tight' },

@@ -1,8 +1,7 @@
 import { PasswordInput, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
-import type { Session } from '../api/management';
 import { session } from '../api/session';
-import { api } from '../api/world';
+import { call } from '../api/world';
 import { ConfirmDialog } from './ConfirmDialog';
 import { differ, NewPassword, showPassword } from './NewPassword';
 import { tell } from './toasts';
@@ -13,7 +12,7 @@ export function PasswordDialog({ name, onClose }: { name: string; onClose: () =>
   const [own, setOwn] = useState({ first: '', second: '' });
   const change = async () => {
     if (own.first !== own.second) throw new Error('The new passwords do not match.');
-    session.open(await api.post<Session>('/session', { name, password, newPassword: own.first }));
+    session.open(await call('POST /session', { body: { name, password, newPassword: own.first } }));
     tell('Password changed. Your other sessions were signed out.');
   };
   return (

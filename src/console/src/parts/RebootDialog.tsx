@@ -1,6 +1,4 @@
 import { List, Modal, Stack, Text } from '@mantine/core';
-import type { RebootAnswer } from '../api/cluster';
-import { path } from '../api/client';
 import { useGet } from '../api/hooks';
 import { State } from './Badge';
 import { Outlooks } from './Outlooks';
@@ -8,7 +6,7 @@ import { ProblemNote } from './ProblemNote';
 
 /** Can I reboot it now? Yes or no, why, and what moves meanwhile. */
 export function RebootDialog({ node, onClose }: { node: string; onClose: () => void }) {
-  const { data, error } = useGet<RebootAnswer>(path`/nodes/${node}/reboot`);
+  const { data, error } = useGet('/nodes/{node}/reboot', { node });
   return (
     <Modal opened onClose={onClose} title={<Text fw={600}>Is it safe to reboot {node}?</Text>} size="xl">
       <Stack gap="sm" aria-live="polite">

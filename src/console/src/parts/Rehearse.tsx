@@ -1,7 +1,6 @@
 import { Button, Text } from '@mantine/core';
 import { useState } from 'react';
-import type { RehearsalAnswer, RoleSummary } from '../api/cluster';
-import { path, withQuery } from '../api/client';
+import type { RoleSummary } from '../api/cluster';
 import { useCan } from '../api/features';
 import { useChange } from '../api/hooks';
 import { sentenceOf } from '../api/problem';
@@ -15,10 +14,10 @@ const longest = 5;
 /** Starts the role for real on its standby, in isolation, and says how long it took; on its disks only when that is wanted, because whoever writes there waits meanwhile. */
 export function Rehearse({ role }: { role: RoleSummary }) {
   const can = useCan();
-  const rehearse = useChange<RehearsalAnswer>(['/events']);
+  const rehearse = useChange('POST /roles/{role}/rehearse', ['/events']);
   const [asking, setAsking] = useState(false);
   if (!can('POST /roles/{role}/rehearse')) return null;
-  const run = (freeze?: string) => rehearse.mutateAsync({ method: 'POST', path: withQuery(path`/roles/${role.name}/rehearse`, { freeze }) }).then(
+  const run = (freeze?: string) => rehearse.mutateAsync({ params: { role: role.name, freeze } }).then(
     answer => tell(`${answer.node}: ${answer.passed ? 'rehearsal passed' : 'rehearsal failed'} in ${milliseconds(answer.startMs)}. ${answer.frozenMs ? `Writes were blocked for ${milliseconds(answer.frozenMs)}. ` : ''}${answer.resources.filter(item => item.reason).map(item => `${item.name}: ${item.reason}`).join('; ')}`, answer.passed ? 'ok' : 'bad'),
     (error: unknown) => tell(sentenceOf(error), 'bad'));
   return (

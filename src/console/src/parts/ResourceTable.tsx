@@ -1,7 +1,6 @@
 import { Button, Group, Text } from '@mantine/core';
 import { useState } from 'react';
 import type { ResourceSummary, RoleSummary } from '../api/cluster';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { Act } from './Act';
 import { AddResource } from './AddResource';
@@ -15,7 +14,7 @@ const touches = ['/cluster', '/roles'];
 export function ResourceTable({ role }: { role: RoleSummary }) {
   const can = useCan();
   const [adding, setAdding] = useState(false);
-  const change = (resource: ResourceSummary, verb: string) => ({ method: 'POST' as const, path: path`/roles/${role.name}/resources/${resource.name}/` + verb });
+  const paramsOf = (resource: ResourceSummary) => ({ role: role.name, resource: resource.name });
   // A job is a role that the cluster wrote; and who takes the service offline here has nothing left to bring it back with.
   const fixed = role.resources.some(resource => resource.type === 'job');
   return (
@@ -27,10 +26,10 @@ export function ResourceTable({ role }: { role: RoleSummary }) {
         { title: 'Reason', cell: row => row.reason },
         { title: '', when: !fixed, cell: row => row.type !== 'management' && (
           <Group gap={6} wrap="nowrap">
-            {row.state === 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/online" label={`Bring ${row.name} online`} change={change(row, 'online')} touches={touches}>Online</Act>}
-            {row.state !== 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/offline" label={`Take ${row.name} offline`} change={change(row, 'offline')} touches={touches}
+            {row.state === 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/online" label={`Bring ${row.name} online`} params={paramsOf(row)} touches={touches}>Online</Act>}
+            {row.state !== 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/offline" label={`Take ${row.name} offline`} params={paramsOf(row)} touches={touches}
               confirm={{ title: `Take ${row.name} offline?`, verb: 'Take offline', danger: true, children: <Text size="sm">Dependent resources also go offline until you bring this resource online.</Text> }}>Offline</Act>}
-            {row.state !== 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/restart" label={`Restart ${row.name}`} change={change(row, 'restart')} touches={touches}
+            {row.state !== 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/restart" label={`Restart ${row.name}`} params={paramsOf(row)} touches={touches}
               confirm={{ title: `Restart ${row.name}?`, verb: 'Restart', children: <Text size="sm">The resource and its dependents restart on the same node.</Text> }}>Restart</Act>}
           </Group>
         ) },

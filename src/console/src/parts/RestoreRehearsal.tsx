@@ -1,8 +1,9 @@
 import { Button, Group, Select, Stack, Text } from '@mantine/core';
 import { useState, type ReactNode } from 'react';
+import { executed } from '../api/acts';
 import { path } from '../api/client';
 import { useChange } from '../api/hooks';
-import type { RestoreAnswer, RestoreRequest } from '../api/management';
+import type { RestoreRequest } from '../api/management';
 import { ConfirmDialog } from './ConfirmDialog';
 import { DataTable } from './DataTable';
 import { Facts } from './Facts';
@@ -22,31 +23,32 @@ interface Props {
 
 /** The last step of a restore: what it would do, and then doing it. */
 export function RestoreRehearsal({ request, facts, overwrites, done }: Props) {
-  const dry = useChange<RestoreAnswer>();
-  const real = useChange<RestoreAnswer>(['/operations', '/jobs']);
+  const dry = useChange('POST /restores');
+  const real = useChange('POST /restores', ['/operations', '/jobs']);
   const [asking, setAsking] = useState(false);
-  const overwrite = overwrites === true || (dry.data?.figures?.overwritten ?? 0) > 0;
+  const preview = executed(dry.data);
+  const overwrite = overwrites === true || (preview?.figures?.overwritten ?? 0) > 0;
   const restore = async () => {
-    const answer = await real.mutateAsync({ method: 'POST', path: '/restores', body: { ...request, overwrite, dryRun: false } });
+    const answer = await real.mutateAsync({ body: { ...request, overwrite, dryRun: false } });
     done();
     if (!told(answer, 'Restore started.')) return go('/approvals');
-    const operation = answer?.operation;
+    const operation = executed(answer)?.operation;
     go(operation ? path`/operations/${operation}` : '/jobs?tab=runs');
   };
   return (
     <Stack gap="sm">
       <Facts of={facts} />
       <Group gap="xs">
-        <Button variant="default" loading={dry.isPending} onClick={() => dry.mutate({ method: 'POST', path: '/restores', body: { ...request, dryRun: true } })}>Dry run</Button>
-        <Button disabled={!dry.data} loading={real.isPending} onClick={() => (overwrite ? setAsking(true) : void restore().catch(() => undefined))}>Restore</Button>
+        <Button variant="default" loading={dry.isPending} onClick={() => dry.mutate({ body: { ...request, dryRun: true } })}>Dry run</Button>
+        <Button disabled={!preview} loading={real.isPending} onClick={() => (overwrite ? setAsking(true) : void restore().catch(() => undefined))}>Restore</Button>
       </Group>
       <div aria-live="polite">
         <ProblemNote error={dry.error ?? real.error} />
-        {dry.data && (
+        {preview && (
           <div className="panel">
-            {dry.data.reason && <div className="inside"><Text size="sm">{dry.data.reason}</Text></div>}
-            {dry.data.figures && <div className="inside"><Facts of={Object.entries(dry.data.figures).map(([name, value]) => [words(name), figure(name, value)])} /></div>}
-            <DataTable label="Planned changes" rows={dry.data.changes ?? []} rowKey={row => row.path} empty="No changes listed." columns={[
+            {preview.reason && <div className="inside"><Text size="sm">{preview.reason}</Text></div>}
+            {preview.figures && <div className="inside"><Facts of={Object.entries(preview.figures).map(([name, value]) => [words(name), figure(name, value)])} /></div>}
+            <DataTable label="Planned changes" rows={preview.changes ?? []} rowKey={row => row.path} empty="No changes listed." columns={[
               { title: 'Change', cell: row => row.action, look: 'tight' },
               { title: 'Path', cell: row => <span className="mono">{row.path}</span> },
               { title: 'Size', cell: row => bytes(row.size), look: 'right' },

@@ -1,6 +1,6 @@
 import { Button, Text } from '@mantine/core';
 import { useState } from 'react';
-import type { RoleSummary, WhatIfAnswer } from '../api/cluster';
+import type { RoleSummary } from '../api/cluster';
 import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
@@ -22,18 +22,18 @@ export function RoleActions({ role }: { role: RoleSummary }) {
   return (
     <>
       {single && role.owner && elsewhere && can('POST /roles/{role}/move') && <Button onClick={() => setDialog('move')}>Move…</Button>}
-      {(role.desired === 'offline' || role.phase === 'failed') && <Act needs="POST /roles/{role}/start" change={{ method: 'POST', path: path`/roles/${role.name}/start` }} touches={touches}>Start</Act>}
+      {(role.desired === 'offline' || role.phase === 'failed') && <Act needs="POST /roles/{role}/start" params={{ role: role.name }} touches={touches}>Start</Act>}
       {role.desired === 'online' && role.name !== 'management' && (
-        <Act needs="POST /roles/{role}/stop" change={{ method: 'POST', path: path`/roles/${role.name}/stop` }} touches={touches}
+        <Act needs="POST /roles/{role}/stop" params={{ role: role.name }} touches={touches}
           confirm={{ title: `Stop ${role.name}?`, verb: 'Stop', danger: true, children: <Text size="sm">All resources of the role stay offline until you start it again.</Text> }}>Stop</Act>
       )}
       {single && <FailbackActions role={role} />}
       {role.maintenance
-        ? <Act needs="DELETE /roles/{role}/maintenance" change={{ method: 'DELETE', path: path`/roles/${role.name}/maintenance` }} touches={touches}>End maintenance</Act>
+        ? <Act needs="DELETE /roles/{role}/maintenance" params={{ role: role.name }} touches={touches}>End maintenance</Act>
         : can('POST /roles/{role}/maintenance') && <Button variant="default" onClick={() => setDialog('maintenance')}>Maintenance…</Button>}
       {can('POST /apply') && <Button variant="default" onClick={() => go(path`/roles/${role.name}/edit`)}>Edit</Button>}
       {role.name !== 'management' && (
-        <Act needs="DELETE /roles/{role}" color="red.8" change={{ method: 'DELETE', path: path`/roles/${role.name}` }} touches={touches} then={() => go('/roles')}
+        <Act needs="DELETE /roles/{role}" color="red.8" params={{ role: role.name }} touches={touches} then={() => go('/roles')}
           confirm={{ title: `Delete ${role.name}`, verb: 'Delete', typed: role.name, children: <Text size="sm">The role is taken offline and its configuration is deleted. Data on its disks is kept.</Text> }}>Delete</Act>
       )}
       {dialog === 'move' && <MoveDialog role={role} onClose={() => setDialog(null)} />}
@@ -48,8 +48,8 @@ function FailbackActions({ role }: { role: RoleSummary }) {
   if (!warnings.some(warning => warning.includes(`holdfast role failback ${role.name} --no`))) return null;
   return (
     <>
-      <Act needs="POST /roles/{role}/failback" change={{ method: 'POST', path: path`/roles/${role.name}/failback` }} touches={touches}>Fail back</Act>
-      <Act needs="POST /roles/{role}/stay" change={{ method: 'POST', path: path`/roles/${role.name}/stay` }} touches={touches}>Decline failback</Act>
+      <Act needs="POST /roles/{role}/failback" params={{ role: role.name }} touches={touches}>Fail back</Act>
+      <Act needs="POST /roles/{role}/stay" params={{ role: role.name }} touches={touches}>Decline failback</Act>
     </>
   );
 }
@@ -57,6 +57,6 @@ function FailbackActions({ role }: { role: RoleSummary }) {
 /** What the loss of the owner would do to the others: shown beside a move, which takes the same way. */
 export function LossEffects({ node, role }: { node: string; role: string }) {
   const can = useCan();
-  const { data } = useGet<WhatIfAnswer>(can('GET /what-if') ? '/what-if' : null, { down: node });
+  const { data } = useGet(can('GET /what-if') ? '/what-if' : null, { down: node });
   return data ? <Outlooks of={data.roles.filter(item => item.role === role)} label={`If ${node} fails`} /> : null;
 }

@@ -1,7 +1,6 @@
 import { Menu, Button, TextInput, Text, Select } from '@mantine/core';
 import { useState } from 'react';
 import { useSecondPerson } from '../api/acts';
-import { path, withQuery } from '../api/client';
 import { useCan } from '../api/features';
 import { useChange } from '../api/hooks';
 import type { SnapshotRow } from '../api/management';
@@ -11,9 +10,9 @@ import { told } from './told';
 
 type Asked = 'tags' | 'hold' | 'release' | 'forget' | 'back';
 
-const needs: Record<Asked, string> = {
+const needs = {
   tags: 'POST /snapshots/{id}/tags', hold: 'POST /snapshots/{id}/hold', release: 'DELETE /snapshots/{id}/hold', forget: 'DELETE /snapshots/{id}', back: 'POST /snapshots/{id}/bring-back',
-};
+} as const;
 
 const names: Record<Asked, string> = { tags: 'Tags…', hold: 'Place legal hold…', release: 'Release hold…', forget: 'Forget…', back: 'Undelete…' };
 
@@ -44,15 +43,11 @@ function SnapshotDialog({ row, act, onClose }: { row: SnapshotRow; act: Asked; o
   const [tags, setTags] = useState(row.tags.join(', '));
   const [delay, setDelay] = useState('7d');
   const secondPerson = useSecondPerson()(needs[act]);
-  const change = useChange<{ message?: string }>(['/snapshots', '/vaults']);
+  const change = useChange(needs[act], ['/snapshots', '/vaults']);
   const short = row.id.slice(0, 8);
-  const base = path`/snapshots/${row.id}`;
-  const ends: Record<Asked, string> = { tags: '/tags', hold: '/hold', release: '/hold', forget: '', back: '/bring-back' };
+  const params = { id: row.id, vault: row.vault, delay: act === 'forget' ? delay : null };
   const make = async (reason: string) => {
-    const answer = await change.mutateAsync({
-      method: needs[act].startsWith('DELETE') ? 'DELETE' : 'POST', path: withQuery(base + ends[act], { vault: row.vault, delay: act === 'forget' ? delay : null }),
-      body: act === 'tags' ? changedTags(row.tags, tags) : undefined, reason,
-    });
+    const answer = await change.mutateAsync(act === 'tags' ? { params, body: changedTags(row.tags, tags), reason } : { params, reason });
     told(answer, 'Done.');
   };
   const verbs: Record<Asked, string> = { tags: 'Save', hold: 'Place legal hold', release: 'Release hold', forget: 'Forget', back: 'Undelete' };

@@ -2,7 +2,6 @@ import { Group, Text } from '@mantine/core';
 import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { usePaged, type Query } from '../api/hooks';
-import type { SnapshotRow } from '../api/management';
 import { State } from './Badge';
 import { OperationLink } from './ConsoleLink';
 import { DataTable } from './DataTable';
@@ -13,9 +12,9 @@ import { SnapshotActions } from './SnapshotActions';
 import { When } from './When';
 
 /** Points in time that can be gone back to. */
-export function SnapshotTable({ query }: { query: Query }) {
+export function SnapshotTable({ query }: { query: Query<'/snapshots'> }) {
   const can = useCan();
-  const snapshots = usePaged<SnapshotRow>('/snapshots', row => `${row.vault}/${row.id}`, query);
+  const snapshots = usePaged('/snapshots', row => `${row.vault}/${row.id}`, query);
   return (
     <DataTable label="Snapshots" rows={snapshots.items} error={snapshots.error} pending={snapshots.pending} more={snapshots.more} loadingMore={snapshots.loadingMore} rowKey={row => `${row.vault}/${row.id}`} empty="No snapshots." columns={[
       { title: 'Status', cell: row => <State of={row.status} />, look: 'tight' },

@@ -1,6 +1,5 @@
 import { Button, Checkbox, Group, Modal, PasswordInput, Select, Stack, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useChange } from '../api/hooks';
 import type { Vault } from '../api/management';
@@ -8,8 +7,10 @@ import { ProblemNote } from './ProblemNote';
 import { tell } from './toasts';
 import { useCluster } from './useCluster';
 
+export type EditedVault = Pick<Vault, 'name' | 'location' | 'passwordFile'> & Partial<Vault>;
+
 /** Makes a vault known, or changes where it is. */
-export function VaultDialog({ vault, onClose }: { vault: Vault; onClose: () => void }) {
+export function VaultDialog({ vault, onClose }: { vault: EditedVault; onClose: () => void }) {
   const can = useCan();
   const isNew = vault.name === '';
   const [name, setName] = useState(vault.name);
@@ -22,11 +23,12 @@ export function VaultDialog({ vault, onClose }: { vault: Vault; onClose: () => v
   const [revision, setRevision] = useState(isNew ? 'none' : vault.revision);
   const onServer = /^(rest|s3):/.test(location);
   const nodes = useCluster().data?.nodes.map(item => item.name) ?? [];
-  const keep = useChange<{ message?: string } | undefined>(['/vaults', '/snapshots']);
+  const keep = useChange('PUT /vaults/{name}', ['/vaults', '/snapshots']);
+  const creating = useChange('POST /vaults/{name}/create', ['/vaults', '/snapshots']);
   const submit = async () => {
-    let answer = await keep.mutateAsync({ method: 'PUT', path: path`/vaults/${name}`, body: { location, passwordFile, node, revision, ...(onServer && user !== '' ? { login: { user, password: secret } } : {}) } });
+    let answer = await keep.mutateAsync({ params: { name }, body: { location, passwordFile, node, revision, ...(onServer && user !== '' ? { login: { user, password: secret } } : {}) } });
     setRevision(undefined); // It is this one's own from here on, also when what follows fails and is tried again.
-    if (create) answer = await keep.mutateAsync({ method: 'POST', path: path`/vaults/${name}/create`, body: {} });
+    if (create) answer = await creating.mutateAsync({ params: { name }, body: {} });
     tell(answer?.message ?? 'Saved.');
     onClose();
   };
@@ -45,8 +47,8 @@ export function VaultDialog({ vault, onClose }: { vault: Vault; onClose: () => v
           )}
           <Select label="Access node" description="Set this if only some nodes can reach the vault." data={nodes} value={node} onChange={setNode} clearable allowDeselect placeholder="any node" clearButtonProps={{ 'aria-label': 'Any node' }} />
           {isNew && can('POST /vaults/{name}/create') && <Checkbox label="Initialize a new vault at this location" checked={create} onChange={event => setCreate(event.currentTarget.checked)} />}
-          <ProblemNote error={keep.error} />
-          <Group justify="flex-end" gap="xs"><Button variant="default" onClick={onClose}>Cancel</Button><Button type="submit" loading={keep.isPending}>Save</Button></Group>
+          <ProblemNote error={keep.error ?? creating.error} />
+          <Group justify="flex-end" gap="xs"><Button variant="default" onClick={onClose}>Cancel</Button><Button type="submit" loading={keep.isPending || creating.isPending}>Save</Button></Group>
         </Stack>
       </form>
     </Modal>

@@ -15,7 +15,7 @@ import { When } from './When';
 export function VaultKeys({ vault }: { vault: string }) {
   const can = useCan();
   const place = path`/vaults/${vault}/keys`;
-  const keys = useList<VaultKey>(place);
+  const keys = useList('/vaults/{name}/keys', { name: vault });
   const [adding, setAdding] = useState(false);
   return (
     <Panel title="Passwords" flush actions={can('POST /vaults/{name}/keys') && <Button size="xs" variant="default" onClick={() => setAdding(true)}>Add password…</Button>}>
@@ -25,7 +25,7 @@ export function VaultKeys({ vault }: { vault: string }) {
         { title: 'Created', cell: row => <When at={row.created} />, look: 'tight' },
         { title: 'Status', cell: row => (row.current ? 'Used by the cluster' : 'Additional key') },
         { title: '', cell: row => !row.current && (
-          <Act size="compact-xs" needs="DELETE /vaults/{name}/keys/{key}" label={`Remove key ${row.id.slice(0, 10)}`} change={{ method: 'DELETE', path: path`/vaults/${vault}/keys/${row.id}` }} touches={[place]}
+          <Act size="compact-xs" needs="DELETE /vaults/{name}/keys/{key}" label={`Remove key ${row.id.slice(0, 10)}`} params={{ name: vault, key: row.id }} touches={[place]}
             confirm={{ title: `Remove key ${row.id.slice(0, 10)}`, verb: 'Remove', typed: row.id.slice(0, 10), children: <Text size="sm">Jobs and users that use this password lose access to the vault.</Text> }}>Remove</Act>
         ) },
       ]} />
@@ -40,9 +40,9 @@ function KeyDialog({ vault, place, onClose }: { vault: string; place: string; on
   const [again, setAgain] = useState('');
   const [passwordFile, setPasswordFile] = useState('');
   const [use, setUse] = useState(false);
-  const add = useChange<{ message?: string }>([place, '/vaults']);
+  const add = useChange('POST /vaults/{name}/keys', [place, '/vaults']);
   const ready = inFile ? passwordFile.startsWith('/') : password.trim() !== '' && password === again;
-  const submit = () => add.mutateAsync({ method: 'POST', path: place, body: inFile ? { passwordFile, use } : { password } }).then(answer => { tell(answer.message ?? 'Added.'); onClose(); }, () => undefined);
+  const submit = () => add.mutateAsync({ params: { name: vault }, body: inFile ? { passwordFile, use } : { password } }).then(answer => { tell(answer.message ?? 'Added.'); onClose(); }, () => undefined);
   return (
     <Modal opened onClose={onClose} title={<Text fw={600}>Add a password to {vault}</Text>}>
       <form onSubmit={event => { event.preventDefault(); if (ready) void submit(); }}>

@@ -1,10 +1,11 @@
 import { Button, Group, Modal, MultiSelect, Radio, Select, Stack, Text, TextInput } from '@mantine/core';
 import { useState, type ReactNode } from 'react';
-import { useSecondPerson } from '../api/acts';
+import { executed, useSecondPerson } from '../api/acts';
 import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useChange, useList } from '../api/hooks';
-import type { JudgedSnapshot, SnapshotRow, Vault, VaultWorkAnswer } from '../api/management';
+import type { JudgedSnapshot, VaultWorkAnswer } from '../api/management';
+import type { Body, Input } from '../api/routes';
 import { State } from './Badge';
 import { DataTable } from './DataTable';
 import { Facts } from './Facts';
@@ -32,14 +33,16 @@ export function VaultWork({ vault }: { vault: string }) {
   );
 }
 
-interface Props {
+type WorkRoute<W extends Work | 'seed'> = `POST /vaults/{name}/${W}`;
+
+interface Props<W extends Work | 'seed'> {
   vault: string;
   /** The end of the request's path. */
-  what: string;
+  what: W;
   title: string;
   verb: string;
   /** Null while something is missing. */
-  body: Record<string, unknown> | null;
+  body: NoInfer<Body<WorkRoute<W>>> | null;
   /** It has to be seen what it would do before it is done. */
   rehearsed?: boolean;
   danger?: boolean;
@@ -47,30 +50,32 @@ interface Props {
   onClose: () => void;
 }
 
-function WorkDialog({ vault, what, title, verb, body, rehearsed, danger, children, onClose }: Props) {
-  const needs = `POST /vaults/{name}/${what}`;
+function WorkDialog<W extends Work | 'seed'>({ vault, what, title, verb, body, rehearsed, danger, children, onClose }: Props<W>) {
+  const needs: WorkRoute<Work | 'seed'> = `POST /vaults/{name}/${what}`;
   const secondPerson = useSecondPerson()(needs);
   const [reason, setReason] = useState('');
   // What was looked at counts for exactly that: a rule changed afterwards has to be looked at again.
   const [seen, setSeen] = useState<string | null>(null);
-  const dry = useChange<VaultWorkAnswer>();
-  const real = useChange<VaultWorkAnswer>(['/operations', '/jobs']);
-  const place = path`/vaults/${vault}` + `/${what}`;
+  const dry = useChange(needs);
+  const real = useChange(needs, ['/operations', '/jobs']);
+  const request = (more?: { dryRun: true }) => ({ params: { name: vault }, body: { ...(body as object), ...more } }) as Input<typeof needs>;
   const current = JSON.stringify(body);
-  const rehearse = () => dry.mutateAsync({ method: 'POST', path: place, body: { ...body, dryRun: true } }).then(() => setSeen(current), () => setSeen(null));
+  const rehearse = () => dry.mutateAsync(request({ dryRun: true })).then(() => setSeen(current), () => setSeen(null));
   const begin = async () => {
-    const answer = await real.mutateAsync({ method: 'POST', path: place, body, reason: reason.trim() });
+    const answer = await real.mutateAsync({ ...request(), reason: reason.trim() });
     onClose();
-    if (!told(answer, answer.reason)) return go('/approvals');
-    if (answer.operation) go(path`/operations/${answer.operation}`);
+    const started = executed(answer);
+    if (!told(answer, started?.reason ?? '')) return go('/approvals');
+    if (started?.operation) go(path`/operations/${started.operation}`);
   };
+  const preview = executed(dry.data);
   const isSeen = seen === current;
   return (
     <Modal opened onClose={onClose} size="xl" title={<Text fw={600}>{title}</Text>}>
       <form onSubmit={event => { event.preventDefault(); if (body && (!rehearsed || isSeen)) void begin().catch(() => undefined); }}>
         <Stack gap="sm">
           {children}
-          <div aria-live="polite">{isSeen && dry.data && <Preview of={dry.data} />}</div>
+          <div aria-live="polite">{isSeen && preview && <Preview of={preview} />}</div>
           {secondPerson && <TextInput label="Reason for the request" description="This action runs only after a second administrator approves it." value={reason} maxLength={400} onChange={event => setReason(event.currentTarget.value)} autoComplete="off" />}
           <ProblemNote error={real.error ?? dry.error} />
           <Group justify="flex-end" gap="xs">
@@ -151,14 +156,14 @@ function ForgetDialog({ vault, onClose }: { vault: string; onClose: () => void }
 type Part = 'all' | 'some' | 'seed';
 
 function CopyDialog({ vault, onClose }: { vault: string; onClose: () => void }) {
-  const others = useList<Vault>('/vaults').items.map(other => other.name).filter(name => name !== vault);
+  const others = useList('/vaults').items.map(other => other.name).filter(name => name !== vault);
   const [from, setFrom] = useState<string | null>(null);
   const [part, setPart] = useState<Part>('all');
   const [snapshots, setSnapshots] = useState<string[]>([]);
   const [nodes, setNodes] = useState<string[]>([]);
   const [volumes, setVolumes] = useState<string[]>([]);
   const can = useCan();
-  const there = useList<SnapshotRow>(from && can('GET /snapshots') ? '/snapshots' : null, { vault: from, limit: 500 }).items.filter(row => row.status !== 'forgotten');
+  const there = useList(from && can('GET /snapshots') ? '/snapshots' : null, { vault: from, limit: 500 }).items.filter(row => row.status !== 'forgotten');
   const choose = (name: string | null) => { setFrom(name); setSnapshots([]); setNodes([]); setVolumes([]); };
   const body = from === null || (part === 'some' && snapshots.length === 0) ? null : part === 'all' ? { from } : part === 'some' ? { from, snapshots } : { from, nodes, sharedVolumes: volumes };
   return (

@@ -1,6 +1,5 @@
 import { Checkbox, Group, MultiSelect, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
-import type { FailureOutlook, WhatIfAnswer } from '../api/cluster';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import { State } from './Badge';
@@ -17,8 +16,8 @@ const few = 16;
 export function WhatIf({ nodes }: { nodes: string[] }) {
   const [down, setDown] = useState<string[]>([]);
   const can = useCan();
-  const answer = useGet<WhatIfAnswer>(down.length > 0 ? '/what-if' : null, { down: down.join(',') });
-  const failures = useGet<FailureOutlook[]>(can('GET /failures') && nodes.length > 1 ? '/failures' : null);
+  const answer = useGet(down.length > 0 ? '/what-if' : null, { down: down.join(',') });
+  const failures = useGet(can('GET /failures') && nodes.length > 1 ? '/failures' : null);
   return (
     <Panel title="Failure analysis">
       <Stack gap="sm">

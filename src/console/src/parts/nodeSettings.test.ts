@@ -10,21 +10,20 @@ describe('the form of what a node is set to', () => {
     const settings = { description: 'rack 4', jobs: 2, bandwidth: 10 * 2 ** 20, diskFreePercent: 10, memoryFreePercent: null, storeMilliseconds: 200, power: 'fence_apc ip=10.0.0.7 plug=3', secondAddress: '10.1.0.2' };
 
     expect(formOf(settings)).toEqual({ description: 'rack 4', jobs: '2', bandwidth: '10MiB', diskFreePercent: '10', memoryFreePercent: '', storeMilliseconds: '200', power: 'fence_apc ip=10.0.0.7 plug=3', secondAddress: '10.1.0.2' });
-    expect(settingsOf(formOf(settings), names)).toEqual(settings);
+    expect(settingsOf(formOf(settings), names)).toEqual({ ...settings, bandwidth: '10MiB' });
   });
 
-  it('reads sizes as jobs and vaults write them, and shows each so that nothing is lost', () => {
-    const read = (bandwidth: string) => settingsOf({ ...empty, bandwidth }, names).bandwidth;
+  it('shows a size exactly, and sends it as typed', () => {
+    const sent = (bandwidth: string) => settingsOf({ ...empty, bandwidth }, names).bandwidth;
 
-    expect(['1024', '10M', '10 MiB', '1g', '500KiB', ''].map(read)).toEqual([1024, 10 * 2 ** 20, 10 * 2 ** 20, 2 ** 30, 500 * 1024, null]);
-    for (const bandwidth of [1025, 1024, 1536 * 2 ** 20, 2 ** 40, 10_000_000]) expect(read(formOf({ bandwidth }).bandwidth)).toBe(bandwidth);
+    expect([1025, 1024, 1536 * 2 ** 20, 2 ** 40].map(bandwidth => formOf({ bandwidth }).bandwidth)).toEqual(['1025', '1KiB', '1536MiB', '1TiB']);
+    expect([' 1.5 MB/s ', ''].map(sent)).toEqual(['1.5 MB/s', null]);
   });
 
   it('says what is wrong by its name, and nothing of what is left empty', () => {
-    const wrong = { description: 'x'.repeat(201), jobs: '0', bandwidth: 'fast', diskFreePercent: '51', memoryFreePercent: '1.5', storeMilliseconds: '351', power: 'reboot b', secondAddress: '10.1.0.2/24' };
+    const wrong = { description: 'x'.repeat(201), jobs: '0', bandwidth: '', diskFreePercent: '51', memoryFreePercent: '1.5', storeMilliseconds: '351', power: 'reboot b', secondAddress: '10.1.0.2/24' };
 
-    expect(Object.keys(mistakesOf(wrong, defaults)).sort()).toEqual([...names].sort());
-    expect(mistakesOf({ ...empty, bandwidth: '1000' }, defaults)).toHaveProperty('bandwidth');
+    expect(Object.keys(mistakesOf(wrong, defaults)).sort()).toEqual(names.filter(name => name !== 'bandwidth').sort());
     expect(mistakesOf(empty, defaults)).toEqual({});
     expect(mistakesOf({ ...empty, storeMilliseconds: '350', jobs: '100' }, defaults)).toEqual({});
   });

@@ -1,12 +1,12 @@
-import type { NodeSettings, NodeSettingsAnswer } from '../api/cluster';
+import type { NodeSettings, NodeSettingsAnswer, NodeSettingsInput } from '../api/cluster';
 
 /** The form of a node's settings: texts as they are typed; empty is as by default. A password is none of them: what is typed here is kept as a draft. */
-export type NodeSettingsForm = Record<Exclude<keyof NodeSettings, 'powerPassword'>, string>;
+export type NodeSettingsForm = Record<Exclude<keyof NodeSettings, 'powerPassword' | 'revision'>, string>;
 
 const shifts: Record<string, number> = { '': 0, K: 10, M: 20, G: 30, T: 40 };
 
 /** The settings as texts. A bandwidth is in the largest unit that says it exactly. */
-export const formOf = (settings: NodeSettings): NodeSettingsForm => ({
+export const formOf = (settings: Partial<NodeSettings>): NodeSettingsForm => ({
   description: settings.description ?? '',
   jobs: text(settings.jobs),
   bandwidth: sizeText(settings.bandwidth),
@@ -18,14 +18,14 @@ export const formOf = (settings: NodeSettings): NodeSettingsForm => ({
 });
 
 /** What holds for a setting that is left empty. */
-export function placeholderOf(name: keyof NodeSettings, defaults: NodeSettings): string {
+export function placeholderOf(name: keyof NodeSettings, defaults: Partial<NodeSettings>): string {
   const usual = defaults[name];
   if (usual !== null && usual !== undefined) return String(usual);
   return { jobs: 'any number', bandwidth: 'no limit', power: 'none', secondAddress: 'none' }[name as string] ?? '';
 }
 
 /** What is wrong with what was typed, by setting; the service judges again. */
-export function mistakesOf(form: NodeSettingsForm, defaults: NodeSettings): Partial<NodeSettingsForm> {
+export function mistakesOf(form: NodeSettingsForm, defaults: Partial<NodeSettings>): Partial<NodeSettingsForm> {
   const mistakes: Partial<NodeSettingsForm> = {};
   const within = (name: keyof NodeSettingsForm, least: number, most: number) => {
     const typed = form[name].trim();
@@ -38,17 +38,15 @@ export function mistakesOf(form: NodeSettingsForm, defaults: NodeSettings): Part
   within('diskFreePercent', 1, 50);
   within('memoryFreePercent', 1, 50);
   within('storeMilliseconds', 50, defaults.storeMilliseconds ?? Number.MAX_SAFE_INTEGER);
-  const bandwidth = sizeOf(form.bandwidth);
-  if (form.bandwidth.trim() && (bandwidth === null || bandwidth < 1024 || bandwidth > 2 ** 40)) mistakes.bandwidth = 'A size such as 10MiB, from 1KiB to 1TiB.';
   return mistakes;
 }
 
 /** What is sent: all that this node can be set to; null makes it as by default. Only of a form without mistakes. */
-export function settingsOf(form: NodeSettingsForm, names: NodeSettingsAnswer['names'], powerPassword: string | null = null): NodeSettings {
-  const all: Required<NodeSettings> = {
+export function settingsOf(form: NodeSettingsForm, names: NodeSettingsAnswer['names'], powerPassword: string | null = null): NodeSettingsInput {
+  const all: Required<Omit<NodeSettingsInput, 'revision'>> = {
     description: form.description.trim() || null,
     jobs: number(form.jobs),
-    bandwidth: sizeOf(form.bandwidth),
+    bandwidth: form.bandwidth.trim() || null,
     diskFreePercent: number(form.diskFreePercent),
     memoryFreePercent: number(form.memoryFreePercent),
     storeMilliseconds: number(form.storeMilliseconds),
@@ -57,11 +55,6 @@ export function settingsOf(form: NodeSettingsForm, names: NodeSettingsAnswer['na
     secondAddress: form.secondAddress.trim() || null,
   };
   return Object.fromEntries(Object.entries(all).filter(([name]) => names.includes(name)));
-}
-
-function sizeOf(typed: string): number | null {
-  const [, digits, unit = ''] = /^(\d{1,13})\s*([KMGT]?)(?:i?B)?$/i.exec(typed.trim()) ?? [];
-  return digits === undefined ? null : Number(digits) * 2 ** (shifts[unit.toUpperCase()] ?? 0);
 }
 
 function sizeText(size: number | null | undefined): string {

@@ -56,7 +56,7 @@ it('finds names in a path, whatever they hold', () => {
 });
 
 it('says that the service moved only when it is on another node', () => {
-  const at = (node: string, outageSeconds: number | null = null) => ({ node, epoch: '1', since: '', outageSeconds });
+  const at = (node: string, outageSeconds: number | null = null) => ({ node, epoch: '1', since: '', movedFrom: null, outageSeconds });
 
   expect(movedTo(null, at('a'), 500)).toBeNull();
   expect(movedTo(at('a'), at('a', 1.1), 500)).toBeNull();
