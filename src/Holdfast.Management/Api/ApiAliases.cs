@@ -1,16 +1,11 @@
 using System.Text.Json.Nodes;
-using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 
 namespace Holdfast.Management.Api;
 
-/// <summary>Standard names that requests may use for routes and fields. Responses keep the original names.</summary>
+/// <summary>Standard names that requests may use for fields. Responses keep the original names.</summary>
 internal static class ApiAliases
 {
-    /// <summary>The alias of a route, or null if it has none.</summary>
-    public static string? OfPath(string path) =>
-        ContractCatalog.All.FirstOrDefault(contract => contract.RestPath == path)?.RestAlias;
-
     /// <summary>Replaces the aliases in a policy with the stored names, and returns whether there were any.</summary>
     /// <exception cref="HoldfastException">Code <c>request.invalid</c>: a field is given under both names.</exception>
     public static bool ResolvePolicyFields(JsonObject policy)

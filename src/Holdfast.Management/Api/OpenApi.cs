@@ -81,7 +81,7 @@ internal static partial class OpenApi
             },
         };
         if (operation.Level == AccessLevel.None) described["security"] = new JsonArray(); // It is how somebody becomes somebody.
-        if (ApiAliases.OfPath(operation.Path) is { } alias) described["x-alias"] = ApiRoutes.Base + alias;
+        if (operation.Contract.RestAlias is { } alias) described["x-alias"] = ApiRoutes.Base + alias;
         if (operation.StreamAnswer == "text/event-stream") described["x-events"] = DescribeEvents(schemas);
         if (operation.Acts.Count > 0)
         {
