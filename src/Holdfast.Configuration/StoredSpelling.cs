@@ -61,6 +61,11 @@ public static partial class StoredSpelling
             "command-timeout" or "delay" or "full-every" or "jitter" or "late" or "remove-after" => Duration(text),
             "append-only" or "hosts" or "read-only" or "use-network-name" => Boolean(text, "yes", "no"),
             "allow-empty" or "key-cache" or "one-file-system" => Boolean(text, "on", "off"),
+            "forget" or "immediate" or "overwrite" or "read-all-packs" or "replace-source" or "seed" => Boolean(
+                text,
+                "on",
+                "off"
+            ),
             "max-unused" or "quota" or "read" or "sample" => Size(text, ReleasedSize()),
             "bandwidth" => Bandwidth(text),
             "blackout" or "days" or "not-on" or "window" => TimeWindow.Normalize(text),

@@ -7,6 +7,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Tracing;
 
@@ -31,9 +32,8 @@ internal sealed partial class JobLoop
         Properties = resource.Properties,
     };
 
-    /// <summary>The vaults on servers that the job's worker opens: its own, or those that a command of the product's own names.</summary>
-    private static IReadOnlyList<string> ServersOf(ResourceSpec resource) => resource.Text("vault") is { } vault ? (VaultPlace.IsOnServer(vault) ? [vault] : [])
-        : resource.List("command") is [JobResourceType.OwnProgram, .. var arguments] ? [.. VaultPlace.AmongArguments(arguments)] : [];
+    /// <summary>The vaults on servers that the job's worker opens.</summary>
+    private IReadOnlyList<string> ServersOf(ResourceSpec resource) => [.. JobKinds.OptionsOf(Job.Value, resource)?.Servers() ?? []];
 
     private Task<ImmutableSortedDictionary<string, VaultLogin>> LoginsOfAsync(ResourceSpec resource) =>
         _desk.Logins is { } find && ServersOf(resource) is { Count: > 0 } servers ? find(servers, _abandoned.Token) : Task.FromResult(ImmutableSortedDictionary<string, VaultLogin>.Empty);

@@ -12,6 +12,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Accounts;
@@ -96,7 +97,7 @@ internal sealed partial class JobLoop
         if (_worker is not { HasBegun: true } worker || LeavingOf() is not { } leaving) return;
         var resource = Declared?.Resource ?? _resource.Resource;
         // Commands of people may have more to do than to write a checkpoint: what one froze the other thaws.
-        var isTheirs = Declared?.Job.Kind == JobKind.Command || resource.Text("post-command") is not null;
+        var isTheirs = Declared?.Job.Kind == CommandJob.Kind.Name || resource.Text("post-command") is not null;
         await worker.StopAsync(JobState.Resuming, leaving.Sentence, isTheirs || resource.StopTimeout < LongestLeave ? resource.StopTimeout : LongestLeave, cancellationToken);
     }
 
@@ -252,7 +253,7 @@ internal sealed partial class JobLoop
     {
         Unit = _resource.Unit, Warrant = _resource.Warrant, User = runAs.User, Directory = runAs.Directory, Environment = runAs.Environment, Tag = attempt.Nonce,
         // For both directions: opening does not wait for a writer, and there is no end of file while agents come and go.
-        Command = ["sh", "-c", "exec \"$@\" <>\"$0\"", _desk.Files.Input(Job, attempt.Nonce), _desk.Worker, "worker", JobReading.WordOf(job.Kind)],
+        Command = ["sh", "-c", "exec \"$@\" <>\"$0\"", _desk.Files.Input(Job, attempt.Nonce), _desk.Worker, "worker", job.Kind],
         LogFile = _desk.Files.Output(Job, attempt.Nonce),
     };
 

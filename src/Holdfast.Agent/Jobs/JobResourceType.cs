@@ -4,6 +4,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Jobs;
 
 namespace Holdfast.Agent.Jobs;
 
@@ -13,31 +14,27 @@ namespace Holdfast.Agent.Jobs;
 /// </summary>
 internal sealed class JobResourceType : IResourceType
 {
-    internal const string OwnProgram = "holdfast"; // The worker finds it beside itself, wherever it is installed.
-
     public const string TypeName = JobRoles.ResourceType;
 
     public string Name => TypeName;
 
-    public IReadOnlyList<PropertyRule> Properties { get; } = [.. JobProperties.Rules, .. RunAs.Rules.Select(rule => rule with { InPlace = true })];
+    public IReadOnlyList<PropertyRule> Properties { get; } =
+    [
+        JobProperties.Text("run", $"The job kind: {string.Join(", ", JobKinds.All.Select(kind => kind.Name))}. Alias of proof: verify.") with { Required = true },
+        .. JobProperties.Common, .. JobKinds.All.SelectMany(kind => kind.Properties).Distinct(), .. RunAs.Rules.Select(rule => rule with { InPlace = true }),
+    ];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
         foreach (var problem in RunAs.Validate(role, resource)) yield return problem;
         JobReading.Read(role.Name, resource, out var complaints);
-        if (JobReading.KindOf(resource) is { } kind)
-        {
-            complaints.AddRange(resource.Properties.Keys.Where(name => Properties.Any(rule => rule.Name == name) && !JobProperties.IsOf(kind, name))
-                .Select(name => (name, $"does not apply to {JobReading.WordOf(kind)} jobs; it is for {string.Join(" and ", JobProperties.KindsOf(name).Select(JobReading.WordOf))} jobs.")));
-        }
-
-        foreach (var (property, message) in complaints) yield return new(ResourceProperties.PathOf(role, resource, property), message);
+        foreach (var (property, message) in JobKinds.Validate(resource).Concat(complaints)) yield return new(ResourceProperties.PathOf(role, resource, property), message);
         if (role.Mode == RoleMode.Everywhere) yield return new($"roles.{role.Name}.mode", "is everywhere; a job runs on one node at a time.");
         if (role.Resources.Count(other => other.Type == TypeName) > 1) yield return new(ResourceProperties.PathOf(role, resource, "type"), "is job, but the role already has one; a role can have only one job.");
     }
 
     public Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<SpecProblem>>([.. CommandCheck.Run(role, resource, context.Node, resource.Text("run") == JobReading.WordOf(JobKind.Command) && resource.List("command") is not [OwnProgram, ..] ? ["command"] : [])]);
+        Task.FromResult<IReadOnlyList<SpecProblem>>([.. CommandCheck.Run(role, resource, context.Node, JobKinds.OptionsOf(role.Name.Value, resource) is CommandJob { Command: not [CommandJob.OwnProgram, ..] } ? ["command"] : [])]);
 
     public IResource Create(ResourceContext context) => new JobResource(context);
 }

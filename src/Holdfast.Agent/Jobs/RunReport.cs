@@ -2,7 +2,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
-using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Jobs;
@@ -19,18 +19,10 @@ internal static class RunReport
     {
         var volumes = resource.Map("volumes");
         return new RunSubject(
-            JobReading.WordOf(job.Kind), resource.Text("vault") is { } vault ? VaultPlace.Split(vault).Place : null, HostOf(job, resource),
+            job.Kind, resource.Text("vault") is { } vault ? VaultPlace.Split(vault).Place : null, JobKinds.OptionsOf(job.Name.Value, resource)?.SnapshotHost(),
             [.. resource.List("paths").Concat(volumes.Where(volume => volume.Value == "in").Select(volume => volume.Key)).Except(volumes.Where(volume => volume.Value == "out").Select(volume => volume.Key))],
             [.. resource.List("tags")]);
     }
-
-    // A database's chain is its name's, wherever it runs.
-    private static string? HostOf(JobSpec job, ResourceSpec resource) => job.Kind switch
-    {
-        JobKind.Backup or JobKind.Image => resource.Text("host") ?? job.Name.Value,
-        JobKind.Database => resource.Text("database"),
-        _ => null,
-    };
 
     /// <summary>What history keeps of a run.</summary>
     public static JournalData? EntryOf(RoleName job, RunSubject? subject, JobRun? run, string? proved = null) =>

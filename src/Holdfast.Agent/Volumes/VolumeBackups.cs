@@ -5,6 +5,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Jobs;
 
 namespace Holdfast.Agent.Volumes;
 
@@ -22,7 +23,7 @@ internal sealed class VolumeBackups
     [
         .. from role in view.Roles.Values
            let found = JobReading.Find(role.Value)
-           where found is { Job.Kind: JobKind.Backup or JobKind.Image or JobKind.Database }
+           where found is { } job && JobKinds.OptionsOf(job.Job.Name.Value, job.Resource)?.SnapshotHost() is not null
            let resource = found.Value.Resource
            select (
                role.Value.Affinity.FirstOrDefault(affinity => affinity.Required)?.Role,

@@ -12,8 +12,8 @@ public sealed record JobSpec
     /// <summary>Gets the name; that of its role.</summary>
     public required RoleName Name { get; init; }
 
-    /// <summary>Gets what it does.</summary>
-    public required JobKind Kind { get; init; }
+    /// <summary>Gets its kind: the value of <c>run</c>.</summary>
+    public required string Kind { get; init; }
 
     /// <summary>Gets when.</summary>
     public required JobSchedule Schedule { get; init; }

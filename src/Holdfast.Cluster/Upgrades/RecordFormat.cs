@@ -23,9 +23,16 @@ public static class RecordFormat
     /// <exception cref="HoldfastException">Code <c>format.not-yet</c>.</exception>
     public static void Require(object record, int format, string subject)
     {
-        if (SinceFormatAttribute.UsedBy(record) is not { } used || used.Format <= format) return;
+        if (SinceFormatAttribute.UsedBy(record) is { } used) RequireKey(used.Key, used.Format, format, subject);
+    }
+
+    /// <summary>Refuses a key that needs a newer format than the cluster's.</summary>
+    /// <exception cref="HoldfastException">Code <c>format.not-yet</c>.</exception>
+    public static void RequireKey(string key, int needed, int format, string subject)
+    {
+        if (needed <= format) return;
         throw new HoldfastException(ErrorKind.Conflict, "format.not-yet",
-            $"{subject} uses '{used.Key}', which older builds cannot read: it needs record format {used.Format}, and the cluster's is {format}. Nothing was changed.",
+            $"{subject} uses '{key}', which older builds cannot read: it needs record format {needed}, and the cluster's is {format}. Nothing was changed.",
             "Upgrade all nodes with 'holdfast cluster upgrade', then run 'holdfast cluster upgrade --finish'.");
     }
 }

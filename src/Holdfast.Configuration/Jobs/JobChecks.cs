@@ -10,9 +10,7 @@ public static class JobChecks
     public static IEnumerable<SpecProblem> Problems(RoleSpec role, JobJudge judge) =>
         from resource in role.Resources
         where resource.Type == JobRoles.ResourceType
-        let kind = JobReading.KindOf(resource)
-        where kind is not null
-        from problem in judge(kind.Value, resource.Properties)
+        from problem in judge(resource.Text("run") ?? "", resource.Properties)
         select new SpecProblem(ResourceProperties.PathOf(role, resource, problem.Property), problem.Message);
 
     /// <summary>30 February is only a warning, because it is also a common way to disable a cron job.</summary>

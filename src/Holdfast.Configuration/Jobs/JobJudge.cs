@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Configuration.Jobs;
@@ -10,4 +9,4 @@ namespace Holdfast.Configuration.Jobs;
 /// </summary>
 /// <param name="kind">What the job does.</param>
 /// <param name="properties">Its properties, by their names in declarations.</param>
-public delegate IEnumerable<(string Property, string Message)> JobJudge(JobKind kind, ImmutableSortedDictionary<string, PropertyValue> properties);
+public delegate IEnumerable<(string Property, string Message)> JobJudge(string kind, ImmutableSortedDictionary<string, PropertyValue> properties);

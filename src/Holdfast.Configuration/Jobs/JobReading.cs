@@ -7,7 +7,7 @@ using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Configuration.Jobs;
 
-/// <summary>Reads a job from the properties of its resource.</summary>
+/// <summary>Reads the keys that all jobs have. Each kind reads its own.</summary>
 public static class JobReading
 {
     private static readonly TimeSpan LeastInterval = TimeSpan.FromSeconds(10);
@@ -15,13 +15,6 @@ public static class JobReading
     private static readonly TimeSpan LeastLate = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MostLate = TimeSpan.FromDays(30);
     private static readonly TimeSpan UsualPause = TimeSpan.FromSeconds(10);
-
-    /// <summary>The word for a kind in declarations.</summary>
-    public static string WordOf(JobKind kind) => kind.ToString().ToLowerInvariant();
-
-    /// <summary>What a job does; null when it says nothing that this build knows.</summary>
-    public static JobKind? KindOf(ResourceSpec resource) =>
-        resource.Text("run") is { } word && Enum.TryParse<JobKind>(word, ignoreCase: true, out var kind) && WordOf(kind) == word ? kind : null;
 
     /// <summary>The job of a role; null when it carries none, or none that this build can read.</summary>
     public static (JobSpec Job, ResourceSpec Resource)? Find(RoleSpec role) =>
@@ -32,26 +25,13 @@ public static class JobReading
     public static JobSpec? Read(RoleName name, ResourceSpec resource, out List<(string Property, string Message)> complaints)
     {
         var wrong = complaints = [];
-        var known = KindOf(resource);
-        if (known is null)
-            wrong.Add(("run", NearestName.Sentence("job kind", resource.Text("run") ?? "", Enum.GetValues<JobKind>().Select(WordOf))));
         var zone = TimeZoneInfo.Utc;
         if (resource.Text("zone") is { } id && !TimeZoneInfo.TryFindSystemTimeZoneById(id, out zone!)) wrong.Add(("zone", $"'{id}' is not a known time zone; use a name such as Europe/Berlin, and check that tzdata is installed."));
         zone ??= TimeZoneInfo.Utc;
 
-        foreach (var (needed, why) in known is { } wanted ? Needed(wanted, resource) : [])
-        {
-            if (!resource.Properties.TryGetValue(needed, out var value) || value is { Text: "" or null, Items: null or { IsEmpty: true }, Entries: null }) wrong.Add((needed, why));
-        }
-
-        foreach (var (volume, setting) in resource.Map("volumes"))
-        {
-            if (setting is not ("in" or "out")) wrong.Add(($"volumes.{volume}", $"is '{setting}'; it must be in or out."));
-        }
-
         var job = new JobSpec
         {
-            Name = name, Kind = known.GetValueOrDefault(), Schedule = Schedule(resource.Text("schedule") ?? "on-demand", zone, wrong),
+            Name = name, Kind = resource.Text("run") ?? "", Schedule = Schedule(resource.Text("schedule") ?? "on-demand", zone, wrong),
             Zone = zone, Days = new(Rules(resource, "days", DayRule.Parse, wrong), Rules(resource, "not-on", DayRule.Parse, wrong)), Hours = Hours(resource, zone, wrong),
             Jitter = Span(resource.Text("jitter"), TimeSpan.Zero, "jitter", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), wrong),
             Retries = Retries(resource, wrong), Caps = Caps(resource, wrong),
@@ -65,23 +45,6 @@ public static class JobReading
 
     /// <summary>Reads <c>10MiB</c>; null when it is no such size, or less than 1 KiB.</summary>
     public static long? BytesOf(string text) => ByteSize.TryParseRate(text, out var bytes) && bytes >= 1024 ? bytes : null;
-
-    private static IEnumerable<(string Property, string Why)> Needed(JobKind kind, ResourceSpec resource) => kind switch
-    {
-        JobKind.Command => [("command", "is missing; a command job needs the program and its arguments.")],
-        JobKind.Backup => [("vault", "is missing; a backup job needs a vault."), ("password-file", "is missing; a backup job needs the vault's password file."), ("paths", "is missing; a backup job needs paths to back up.")],
-        JobKind.Image => [.. NeededOfVault, ("path", "is missing; an image job needs the device or the image file.")],
-        JobKind.Database => [.. NeededOfVault, ("database", "is missing; a database job needs the database's name in the vault."), .. NeededOfDatabase(resource)],
-        JobKind.Prune => [.. NeededOfVault, ("keep", "is missing; a prune job needs retention rules.")],
-        JobKind.Proof => [.. NeededOfVault, ("scratch", "is missing; a verification job needs a directory to restore to.")],
-        _ => NeededOfVault,
-    };
-
-    private static (string Property, string Why)[] NeededOfDatabase(ResourceSpec resource) => resource.Text("type") == "log"
-        ? [("spool", "is missing; a database job of type log needs the log archive directory.")]
-        : [("data", "is missing; a database job needs the server's data directory.")];
-
-    private static (string Property, string Why)[] NeededOfVault => [("vault", "is missing; the job needs a vault."), ("password-file", "is missing; the job needs the vault's password file.")];
 
     private static JobSchedule Schedule(string text, TimeZoneInfo zone, List<(string, string)> wrong)
     {

@@ -1,9 +1,12 @@
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
+using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Jobs;
 
@@ -15,32 +18,25 @@ internal sealed class JobDesk(AgentLink agent, ClusterFollower follower)
     /// <summary>Makes a job and asks for its run.</summary>
     /// <param name="what">How its name begins.</param>
     /// <param name="node">Where it runs.</param>
-    /// <param name="body">What it does: the lines of its declaration that say so.</param>
+    /// <param name="options">What it does.</param>
     /// <returns>The run's id in the history, and the job's name.</returns>
     /// <exception cref="HoldfastException">Code <c>node.not-found</c>, or what the node says of the declaration.</exception>
-    public async Task<(string Operation, string Job)> BeginAsync(string what, string node, IEnumerable<string> body, Person by, CancellationToken cancellationToken)
+    public async Task<(string Operation, string Job)> BeginAsync(string what, string node, IWritableJob options, Person by, CancellationToken cancellationToken)
     {
         node = NodeName.Normalize(node);
         if (follower.Status?.Nodes.All(known => known.Name != node) != false) throw new HoldfastException(ErrorKind.NotFound, "node.not-found", $"Node '{node}' does not exist.", "List nodes with GET /api/v1/nodes.");
         var job = $"{what}-{Convert.ToHexStringLower(Guid.NewGuid().ToByteArray())[..10]}";
-        string[] declaration = ["kind: Job", $"name: {job}", .. body, $"placement: {{ required: [{Quoted(node)}] }}", $"user: {Quoted(Environment.UserName)}", $"remove-after: {Durations.Format(Kept)}"];
-        await agent.SendTextAsync("v1/apply", string.Join('\n', declaration) + "\n", ApiJson.Default.ApplyResponse, by.Caller, cancellationToken);
-        var run = await agent.SendAsync(HttpMethod.Post, $"v1/jobs/{job}/run", new JobPauseRequest(null), ApiJson.Default.JobPauseRequest, ApiJson.Default.JobRunAnswer, by.Caller, cancellationToken);
+        var format = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
+        await agent.CallAsync(ClusterApi.Apply, Declare(job, node, options.ForFormat(format)), cancellationToken, by.Caller);
+        var run = await agent.CallAsync(JobApi.Run.At(job), cancellationToken, by.Caller);
         return ($"{job}:{run.Run}", job);
     }
 
-    /// <summary>The lines of a job that runs one of the product's own commands.</summary>
-    public static IEnumerable<string> Command(IEnumerable<string> arguments) => ["run: command", $"command: [{string.Join(", ", arguments.Prepend("holdfast").Select(Quoted))}]"];
-
-    /// <summary>A text as YAML has it, whatever is in it.</summary>
-    public static string Quoted(string text) => $"\"{string.Concat(text.Select(Escaped))}\"";
-
-    // YAML folds an unescaped line break of any kind into a space, which would name another file.
-    private static string Escaped(char character) => character switch
+    /// <summary>The declaration of an on-demand job on one node.</summary>
+    internal static string Declare(string job, string node, IWritableJob options)
     {
-        '\\' or '"' => $"\\{character}",
-        '\n' => "\\n",
-        < ' ' or (>= '\u007f' and <= '\u009f') or '\u2028' or '\u2029' or '\ufeff' => $"\\u{(int)character:x4}",
-        _ => character.ToString(),
-    };
+        var yaml = new YamlBuilder().Add("kind", "Job").Add("name", job);
+        foreach (var (key, value) in options.Write().Properties) yaml.Add(key, value);
+        return yaml.Add("placement", new YamlBuilder().Add("required", new[] { node })).Add("user", Environment.UserName).Add("remove-after", Durations.Format(Kept)).ToString();
+    }
 }

@@ -1,4 +1,5 @@
 using Holdfast.Cluster;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Link;
 using Microsoft.Extensions.Logging;
@@ -39,8 +40,8 @@ internal sealed partial class JobKeeper(AgentLink agent, TimeProvider time, ILog
     {
         try
         {
-            var (due, rest) = Judge(await agent.GetAsync("v1/jobs", ApiJson.Default.IReadOnlyListJobInfo, cancellationToken), time.GetUtcNow());
-            foreach (var job in due) await agent.ActAsync(HttpMethod.Delete, $"v1/roles/{job}", caller: null, cancellationToken);
+            var (due, rest) = Judge(await agent.CallAsync(JobApi.List, cancellationToken), time.GetUtcNow());
+            foreach (var job in due) await agent.CallAsync(RoleApi.Delete.At(job), cancellationToken);
             return rest;
         }
         catch (HoldfastException notNow)

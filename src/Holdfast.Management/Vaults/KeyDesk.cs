@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Holdfast.Cluster;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Api;
@@ -51,8 +52,7 @@ internal sealed class KeyDesk(AgentLink agent, VaultDesk vaults)
     }
 
     private async Task<T> ActAsync<T>(VaultRecord vault, VaultActRequest request, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type, Person by, CancellationToken cancellationToken) =>
-        JsonSerializer.Deserialize(await agent.SendForBytesAsync(
-            $"v1/nodes/{Uri.EscapeDataString(vaults.NodeFor(vault))}/vault", request with { Vault = vault.Location, PasswordFile = vault.PasswordFile }, ApiJson.Default.VaultActRequest, by.Caller, cancellationToken), type)!;
+        JsonSerializer.Deserialize(await agent.DownloadAsync(NodeVaultApi.ChangeVault.At(vaults.NodeFor(vault)), request with { Vault = vault.Location, PasswordFile = vault.PasswordFile }, cancellationToken, by.Caller), type)!;
 
     private static HoldfastException Invalid(string message, string hint) => new(ErrorKind.Invalid, "key.invalid", message, hint);
 }

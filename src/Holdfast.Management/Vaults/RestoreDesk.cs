@@ -3,6 +3,7 @@ using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Api;
@@ -32,7 +33,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     /// <returns>The node's answer, as it comes.</returns>
     /// <exception cref="HoldfastException">What the vault says.</exception>
     public Task<HttpResponseMessage> ReadAsync(string name, string snapshot, string path, Person by, CancellationToken cancellationToken) => vaults.Require(name) is var vault
-        ? agent.SendForStreamAsync($"v1/nodes/{Uri.EscapeDataString(vaults.NodeFor(vault))}/dump", new DumpRequest(vault.Location, vault.PasswordFile, snapshot, path), ApiJson.Default.DumpRequest, by.Caller, cancellationToken) : null!;
+        ? agent.OpenAsync(NodeVaultApi.Dump.At(vaults.NodeFor(vault)), new DumpRequest(vault.Location, vault.PasswordFile, snapshot, path), cancellationToken, by.Caller) : null!;
 
     /// <summary>Files in all snapshots of a vault.</summary>
     /// <param name="pattern">Names with <c>*</c> and <c>?</c>; with a slash, whole paths.</param>
@@ -101,7 +102,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
 
     private async Task<RestoreAnswer> PreviewAsync(VaultRecord vault, RestoreAsked asked, CancellationToken cancellationToken)
     {
-        var told = await vaults.LookAsync(vault, asked.Node, new LookRequest(LookKind.RestorePreview, Snapshot: asked.Snapshot, Paths: PatternsOf(asked), Target: asked.Target, Database: asked.Database), cancellationToken);
+        var told = await vaults.LookAsync(vault, asked.Node, JobOf(vault, asked).ToPreview(), cancellationToken);
         if (asked.Database is { } database)
         {
             var plan = JsonSerializer.Deserialize(told, MachineJson.Default.DatabasePreview)!;
@@ -139,26 +140,23 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
 
     private async Task<RestoreAnswer> BeginAsync(VaultRecord vault, RestoreAsked asked, Person by, CancellationToken cancellationToken)
     {
-        string[] access = ["--vault", vault.Location, "--password-file", vault.PasswordFile];
-        IEnumerable<string> command = asked.Database is { } database
-            ? [.. database.Command(asked.Target), .. access, .. database.Names()]
-            : ["restore", .. access, "--target", asked.Target, "--verify", .. await GuardTargetAsync(vault, asked, cancellationToken), .. PatternsOf(asked).SelectMany(path => (string[])["--include", path]), "--", asked.Snapshot!];
-        var (operation, job) = await jobs.BeginAsync("restore", asked.Node, JobDesk.Command(command), by, cancellationToken);
+        var restore = JobOf(vault, asked);
+        if (restore is { Database: null, Overwrite: false } && await IsCheckedForOlderNodeAsync(vault, asked, cancellationToken)) restore = restore with { Overwrite = true };
+        var (operation, job) = await jobs.BeginAsync("restore", asked.Node, restore, by, cancellationToken);
         return new RestoreAnswer(operation, job, $"Restore job {job} started on {asked.Node}.");
     }
 
-    /// <summary>The arguments that keep a restore from overwriting files without confirmation.</summary>
-    private async Task<string[]> GuardTargetAsync(VaultRecord vault, RestoreAsked asked, CancellationToken cancellationToken)
+    /// <summary>A node of record format 1 cannot refuse to overwrite, so its dry run decides. False for other nodes.</summary>
+    /// <exception cref="HoldfastException">Code <c>restore.would-overwrite</c>.</exception>
+    private async Task<bool> IsCheckedForOlderNodeAsync(VaultRecord vault, RestoreAsked asked, CancellationToken cancellationToken)
     {
-        if (asked.Overwrite ?? IsRoot(asked.Target)) return [];
-        var upgrade = await agent.GetAsync("v1/upgrade", ApiJson.Default.UpgradeStatus, cancellationToken);
-        if (upgrade.Format >= 2 || upgrade.Nodes.Any(node => node.Node == asked.Node && node.Format >= 2)) return ["--no-overwrite"];
+        var upgrade = await agent.CallAsync(UpgradeApi.Get, cancellationToken);
+        if (upgrade.Format >= 2 || upgrade.Nodes.Any(node => node.Node == asked.Node && node.Format >= 2)) return false;
 
-        // A node of record format 1 lacks that option, so its dry run decides.
         const string Hint = "Choose an empty directory, or set overwrite to true.";
         try
         {
-            if ((await PreviewAsync(vault, asked, cancellationToken)).Changes is not [{ Action: "update" } first, ..]) return [];
+            if ((await PreviewAsync(vault, asked, cancellationToken)).Changes is not [{ Action: "update" } first, ..]) return true;
             throw new HoldfastException(ErrorKind.Conflict, "restore.would-overwrite", $"The restore would overwrite {asked.Target}{first.Path}. Nothing was changed.", Hint);
         }
         catch (HoldfastException unknown) when (unknown.Code is "usage.image-option" or "look.too-long" or "look.timeout")
@@ -168,7 +166,8 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
         }
     }
 
-    private static string[] PatternsOf(RestoreAsked asked) => [.. (asked.Paths ?? []).Select(PatternOf)];
+    private static RestoreJob JobOf(VaultRecord vault, RestoreAsked asked) =>
+        new(vault.ToJobVault(), asked.Target, asked.Snapshot, [.. (asked.Paths ?? []).Select(PatternOf)], asked.Overwrite ?? IsRoot(asked.Target), asked.Database);
 
     // Paths are literal, and nodes of every version take patterns.
     private static string PatternOf(string path) => string.Concat(path.Select(character => character is '\\' or '*' or '?' or '[' ? $"\\{character}" : $"{character}"));

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Holdfast.Cluster;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Api;
@@ -65,8 +66,7 @@ internal sealed partial class SnapshotDesk(AgentLink agent, VaultDesk vaults, IL
     private async Task<byte[]> ActAsync(string name, string id, SnapshotActRequest request, Person by, CancellationToken cancellationToken)
     {
         var vault = vaults.Require(name);
-        var told = await agent.SendForBytesAsync(
-            $"v1/nodes/{Uri.EscapeDataString(vaults.NodeFor(vault))}/snapshots/{Uri.EscapeDataString(id)}", request with { Vault = vault.Location, PasswordFile = vault.PasswordFile }, ApiJson.Default.SnapshotActRequest, by.Caller, cancellationToken);
+        var told = await agent.DownloadAsync(NodeVaultApi.ChangeSnapshot.At(vaults.NodeFor(vault), id), request with { Vault = vault.Location, PasswordFile = vault.PasswordFile }, cancellationToken, by.Caller);
         try
         {
             await vaults.CatalogueAsync(vault.Name, cancellationToken);

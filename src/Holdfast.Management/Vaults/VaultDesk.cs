@@ -137,7 +137,7 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
     /// <returns>JSON, or JSON lines.</returns>
     /// <exception cref="HoldfastException">Code <c>vault.no-node</c>, or what the node says.</exception>
     public Task<byte[]> LookAsync(VaultRecord vault, string? node, LookRequest request, CancellationToken cancellationToken) =>
-        agent.SendForBytesAsync($"v1/nodes/{Uri.EscapeDataString(node ?? NodeFor(vault))}/look", request with { Vault = vault.Location, PasswordFile = vault.PasswordFile }, ApiJson.Default.LookRequest, null, cancellationToken);
+        agent.DownloadAsync(NodeVaultApi.Look.At(node ?? NodeFor(vault)), request with { Vault = vault.Location, PasswordFile = vault.PasswordFile }, cancellationToken);
 
     /// <summary>A vault by its name, or by where it is.</summary>
     /// <exception cref="HoldfastException">Code <c>vault.not-found</c>.</exception>
@@ -158,7 +158,7 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
         Revisions.Require(put.Revision, vaults.FirstOrDefault(vault => vault.Name == name)?.AsSet, put with { Login = null, Revision = null }, RestJson.Default.VaultPut, "vault.changed", $"vault {name}");
 
     private Task KeepLoginAsync(string location, VaultLogin? login, Person by, CancellationToken cancellationToken) =>
-        agent.SendAsync(HttpMethod.Put, "v1/vault-logins", new VaultLoginPut(location, login), ApiJson.Default.VaultLoginPut, ApiJson.Default.Done, by.Caller, cancellationToken);
+        agent.CallAsync(NodeVaultApi.PutLogin, new VaultLoginPut(location, login), cancellationToken, by.Caller);
 
     /// <summary>Forgets the logins for places where no vault is known any more.</summary>
     private async Task ForgetLoginsAsync(ImmutableArray<VaultRecord> before, Person by, CancellationToken cancellationToken)

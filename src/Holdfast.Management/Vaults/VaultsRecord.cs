@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Vaults;
 
@@ -18,6 +19,8 @@ internal sealed record VaultsRecord
 internal sealed record VaultRecord(string Name, string Location, string PasswordFile, string? Node, bool HasLogin = false)
 {
     public PolicyVault ForPolicies => new(Name, Location, PasswordFile);
+
+    public JobVault ToJobVault() => new(Location, PasswordFile);
 
     /// <summary>What people set of it, which is what its revision is of: that another vault at the same place was given a login changes nothing that anybody read here.</summary>
     public VaultPut AsSet => new(Location, PasswordFile, Node);

@@ -8,6 +8,9 @@ namespace Holdfast.Protection.Databases;
 /// <param name="time">The clock.</param>
 public sealed class DatabaseRehearsal(IDatabaseEngine engine, VaultRepository vault, TimeProvider time)
 {
+    /// <summary>Gets what measures the restore for a dump.</summary>
+    public DatabaseRestoreMeter? Meter { get; init; }
+
     /// <summary>Restores, starts, checks, and takes everything away again.</summary>
     /// <param name="chain">The database's snapshots.</param>
     /// <param name="target">How far to go.</param>
@@ -74,7 +77,7 @@ public sealed class DatabaseRehearsal(IDatabaseEngine engine, VaultRepository va
     {
         if (Path.Exists(request.Output)) throw DatabaseErrors.FileExists(request.Output); // Before a whole server is laid down for it.
         if (!Directory.Exists(Path.GetDirectoryName(request.Output))) throw DatabaseErrors.NoFolder(request.Output);
-        var wanted = new DatabaseRestoreRequest { Vault = vault, Chain = chain, Folder = Path.Combine(scratch, Guid.NewGuid().ToString("n")), Target = target, Base = baseId, DryRun = request.DryRun };
+        var wanted = new DatabaseRestoreRequest { Vault = vault, Chain = chain, Folder = Path.Combine(scratch, Guid.NewGuid().ToString("n")), Target = target, Base = baseId, DryRun = request.DryRun, Meter = Meter };
         if (request.DryRun) return await engine.RestoreAsync(wanted, cancellationToken);
         using var folder = DatabaseScratch.Below(scratch);
         var restored = await engine.RestoreAsync(wanted with { Folder = folder.Data }, cancellationToken);

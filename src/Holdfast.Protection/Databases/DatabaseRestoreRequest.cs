@@ -1,3 +1,4 @@
+using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 
 namespace Holdfast.Protection.Databases;
@@ -38,4 +39,10 @@ public sealed record DatabaseRestoreRequest
     /// <summary>Gets whether the restored server takes the source's place and continues its chain.</summary>
     /// <value>The default is false: it is an isolated copy.</value>
     public bool ReplaceSource { get; init; }
+
+    /// <summary>Gets what measures the progress.</summary>
+    public DatabaseRestoreMeter? Meter { get; init; }
+
+    /// <summary>Gets where the restored files are read from.</summary>
+    internal IBlobSource Source => Meter?.Measure(Vault) ?? Vault;
 }

@@ -16,6 +16,6 @@ internal static class AgentEntry
     {
         using var traces = TraceExport.Begin("holdfast-agent", Environment.GetEnvironmentVariable);
         if (Environment.IsPrivilegedProcess && !development) new FreezeNotes(TreeBackupOptions.FreezeFolder).ThawLeftOvers();
-        return await AgentHost.RunAsync(new AgentOptions { StateDirectory = stateDirectory, RunDirectory = runDirectory, Development = development, Listen = listen, JudgeJob = JobWords.Judge }, cancellationToken);
+        return await AgentHost.RunAsync(new AgentOptions { StateDirectory = stateDirectory, RunDirectory = runDirectory, Development = development, Listen = listen, JudgeJob = JobWorkers.Validate }, cancellationToken);
     }
 }

@@ -25,6 +25,6 @@ internal static class ManagementEntry
                 ConsoleDirectory = Path.Combine(AppContext.BaseDirectory, "console"),
                 Database = databaseFile is null ? null : (await File.ReadAllTextAsync(databaseFile, cancellationToken)).Trim(),
             },
-            new DeclarationSchema(JobWords.Judge), time, cancellationToken);
+            new DeclarationSchema(JobWorkers.Validate), time, cancellationToken);
     }
 }

@@ -9,6 +9,8 @@ namespace Holdfast.Cli.Databases;
 /// <summary><c>holdfast database dump</c></summary>
 internal static class DatabaseDumpCommand
 {
+    public const string DefaultScratch = "/var/tmp";
+
     public static Verb Create()
     {
         var access = new VaultAccess();
@@ -42,5 +44,5 @@ internal static class DatabaseDumpCommand
     }
 
     /// <summary>Where a copy is laid down for a while.</summary>
-    public static Option<string> ScratchOption() => new("--scratch") { Description = "A directory with space for a copy of the whole server.", HelpName = "DIRECTORY", DefaultValueFactory = _ => "/var/tmp" };
+    public static Option<string> ScratchOption() => new("--scratch") { Description = "A directory with space for a copy of the whole server.", HelpName = "DIRECTORY", DefaultValueFactory = _ => DefaultScratch };
 }

@@ -1,10 +1,9 @@
-using System.Collections.Concurrent;
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Calendars;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Repository;
-using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Databases;
 
@@ -45,14 +44,8 @@ internal sealed class TargetOptions
     }
 
     /// <summary>The chain of the database that is meant. Of a snapshot that cannot be read the person is told: it may have the newest log.</summary>
-    public async Task<(IReadOnlyList<DatabaseSnapshot> Chain, IReadOnlyList<string> Unreadable)> ChainAsync(
-        Invocation run, VaultRepository vault, string name, CancellationToken cancellationToken)
-    {
-        ConcurrentQueue<string> unreadable = [];
-        var all = await SnapshotFiles.ListAsync(vault, (file, error) => unreadable.Enqueue(DatabaseTexts.Unreadable(file, error)), cancellationToken);
-        DatabaseTexts.Warn(run.Report, unreadable);
-        return (DatabaseCatalog.Until(DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), name, run.Get(_id)), Until(run)), [.. unreadable]);
-    }
+    public Task<(IReadOnlyList<DatabaseSnapshot> Chain, IReadOnlyList<string> Unreadable)> ChainAsync(Invocation run, VaultRepository vault, string name, CancellationToken cancellationToken) =>
+        DatabaseRecovery.ChainAsync(vault, Read(run, name), warning => DatabaseTexts.Warn(run.Report, [warning]), cancellationToken);
 
     /// <summary>Gets the last snapshot to use.</summary>
     public string? Until(Invocation run) => run.Get(_until);
@@ -62,14 +55,8 @@ internal sealed class TargetOptions
 
     /// <summary>The target.</summary>
     /// <exception cref="UsageException">Two are named.</exception>
-    public RecoveryTarget Target(Invocation run)
-    {
-        List<RecoveryTarget> named = [];
-        if (run.Get(_time) is { } time) named.Add(new RecoveryTarget.Moment(time));
-        if (run.Get(_place) is { } place) named.Add(new RecoveryTarget.Place(place));
-        if (run.Get(_transaction) is { } transaction) named.Add(new RecoveryTarget.Transaction(transaction));
-        if (run.Get(_immediate)) named.Add(RecoveryTarget.Immediate);
-        if (named.Count > 1) throw new UsageException("target-twice", "More than one recovery target is set.", "Use only one of --target-time, --target-lsn, --target-xid and --immediate.");
-        return (named.Count == 1 ? named[0] : RecoveryTarget.Latest) with { Timeline = run.Get(_timeline) };
-    }
+    public RecoveryTarget Target(Invocation run) => DatabaseRecovery.TargetOf(Read(run, name: ""));
+
+    private DatabaseWanted Read(Invocation run, string name) =>
+        new(name, run.Get(_id), run.Get(_time), run.Get(_place), run.Get(_transaction), run.Get(_immediate), run.Get(_timeline), UntilSnapshot: Until(run));
 }

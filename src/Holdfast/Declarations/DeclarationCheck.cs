@@ -21,8 +21,8 @@ internal static class DeclarationCheck
     public static CheckResult Check(DeclarationFile file)
     {
         var documents = PolicyDocuments.Of(file.Text);
-        var (policies, mistakes, doubts) = PolicyText.Check(documents.Policies, file.Name, new DeclarationSchema(JobWords.Judge));
-        var others = HasOthers(documents) ? DeclarationReader.Check(documents.Others, file.Name, JobWords.Judge) : null;
+        var (policies, mistakes, doubts) = PolicyText.Check(documents.Policies, file.Name, new DeclarationSchema(JobWorkers.Validate));
+        var others = HasOthers(documents) ? DeclarationReader.Check(documents.Others, file.Name, JobWorkers.Validate) : null;
         List<DeclarationProblem> warnings = [.. others?.Warnings ?? [], .. doubts];
         if (others?.Roles.Length > MostNewRoles)
             warnings.Add(new("", $"defines {others.Roles.Length} roles and jobs, but one apply can create or change only about 1,000. Apply new ones in parts.", file.Name, 0, 0));

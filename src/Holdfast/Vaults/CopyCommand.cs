@@ -1,7 +1,5 @@
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Vault.Copying;
-using Holdfast.Vault.Locks;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Vaults;
@@ -26,28 +24,14 @@ internal static class CopyCommand
 
     public static async Task CopyAsync(Invocation run, OpenedVault source, LockedVault target, IReadOnlyList<Snapshot> snapshots, CancellationToken cancellationToken)
     {
-        await source.Repository.LoadIndexAsync(cancellationToken);
-        await target.Repository.LoadIndexAsync(cancellationToken);
-        var (meter, display) = (new CopyMeter(snapshots.Count, run.Surroundings.Time), new RunDisplay(run, "snapshots"));
-        var copier = new Copier(source.Repository, target.Repository, meter);
-        if (!copier.ShareCuts) run.Report.Warn("The vaults use different chunker parameters, so copies will not deduplicate against new backups. To avoid this, create the vault with: holdfast vault init --copy-chunker-params-from");
-        var copied = await display.WhileAsync(async () =>
-        {
-            var count = 0;
-            await foreach (var outcome in copier.CopyAsync(snapshots, target.Lock, cancellationToken))
-            {
-                if (!outcome.WasThere) count++;
-                display.Line(() => Tell(run, outcome));
-            }
-
-            return count;
-        }, meter.Read);
-        run.Report.Line($"{Phrases.Count(copied, "snapshot was", "snapshots were")} copied.");
+        var display = new RunDisplay(run, "snapshots");
+        var copy = new SnapshotCopy(source.Repository, target.Repository, target.Lock, display, run.Surroundings.Time);
+        run.Report.Line(SnapshotCopy.Summarize(await copy.RunAsync(snapshots, outcome => display.Line(() => Tell(run, outcome)), cancellationToken)));
     }
 
     private static void Tell(Invocation run, CopyOutcome outcome)
     {
         if (run.Json) run.Report.JsonLine(new CopyLine(outcome.Source.Id, outcome.Copy.Id, outcome.WasThere, outcome.Blobs, outcome.AddedBytes), KeepingJson.Default.CopyLine);
-        run.Report.Line(outcome.WasThere ? $"{outcome.Source.ShortId} was already copied as {outcome.Copy.ShortId}." : $"{outcome.Source.ShortId} was copied to {outcome.Copy.ShortId}: {SizeText.Format(outcome.AddedBytes)} were added.");
+        run.Report.Line(SnapshotCopy.Describe(outcome));
     }
 }

@@ -25,7 +25,7 @@ internal static class DumpCommand
                 var vault = await opened.LockedAsync(run, cancellationToken);
                 var choice = SnapshotChoice.Parse(run.Get(name));
                 var snapshot = await SnapshotFiles.FindAsync(vault, choice, filter.Read(run), LockedVault.LeftOut(run), cancellationToken);
-                RestoreGuards.CheckCompleteness(run, choice, snapshot);
+                RestoreGuards.CheckCompleteness(run.Report.Warn, choice, snapshot);
                 var node = await TreePath.FindAsync(vault, snapshot.Tree, $"{choice.Path}/{run.Get(file)}", cancellationToken);
                 if (node is { Type: not (NodeType.File or NodeType.Directory) }) throw new HoldfastException(ErrorKind.Invalid, "dump.no-content", $"'{run.Get(file)}' is neither a file nor a directory.");
                 // An archive would garble the screen, and what a file holds is for whoever asked for it.

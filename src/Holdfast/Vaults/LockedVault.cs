@@ -35,7 +35,10 @@ internal sealed class LockedVault(OpenedVault opened, VaultLock held) : IAsyncDi
         SnapshotFiles.ListAsync(vault, LeftOut(run), cancellationToken);
 
     /// <summary>What tells the person of a snapshot that cannot be read.</summary>
-    public static Action<VaultFile, HoldfastException> LeftOut(Invocation run) => (file, error) => run.Report.Warn($"{file}{LookRequest.LeftOut}{error.Message}");
+    public static Action<VaultFile, HoldfastException> LeftOut(Invocation run) => LeftOut(run.Report.Warn);
+
+    /// <inheritdoc cref="LeftOut(Invocation)"/>
+    public static Action<VaultFile, HoldfastException> LeftOut(Action<string> warn) => (file, error) => warn($"{file}{LookRequest.LeftOut}{error.Message}");
 
     public async ValueTask DisposeAsync()
     {

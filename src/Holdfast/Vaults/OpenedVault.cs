@@ -22,9 +22,13 @@ internal sealed class OpenedVault(IVaultBackend backend, VaultRepository reposit
     /// <summary>Reads the index, and returns the vault, ready to read blobs. An index file that cannot be read is named and left out: what others list can still be read.</summary>
     public async Task<VaultRepository> LoadedAsync(Invocation run, CancellationToken cancellationToken)
     {
-        await Repository.LoadIndexAsync((_, error) => run.Report.Warn($"{error.Message.TrimEnd('.')}. Data listed only in this file is unavailable. Rebuild the index: holdfast vault repair index"), cancellationToken);
+        await LoadIndexAsync(Repository, run.Report.Warn, cancellationToken);
         return Repository;
     }
+
+    /// <inheritdoc cref="LoadedAsync"/>
+    public static Task LoadIndexAsync(VaultRepository vault, Action<string> warn, CancellationToken cancellationToken) =>
+        vault.LoadIndexAsync((_, error) => warn($"{error.Message.TrimEnd('.')}. Data listed only in this file is unavailable. Rebuild the index: holdfast vault repair index"), cancellationToken);
 
     public async ValueTask DisposeAsync()
     {

@@ -15,10 +15,14 @@ internal static class ReadLock
         {
             return await VaultLock.ShareAsync(vault, run.Surroundings.Time, cancellationToken);
         }
-        catch (HoldfastException refused) when (refused.Code is "vault.read-only" or "vault.full")
+        catch (HoldfastException refused) when (WarningFor(refused) is { } warning)
         {
-            run.Report.Warn($"{refused.Message.TrimEnd('.')}. Reading without a lock; do not prune until this finishes.");
+            run.Report.Warn(warning);
             return null;
         }
     }
+
+    /// <summary>The warning for reading without a lock. Null if the error does not allow that.</summary>
+    public static string? WarningFor(HoldfastException refused) =>
+        refused.Code is "vault.read-only" or "vault.full" ? $"{refused.Message.TrimEnd('.')}. Reading without a lock; do not prune until this finishes." : null;
 }

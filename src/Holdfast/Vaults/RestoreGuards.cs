@@ -33,7 +33,7 @@ internal sealed class RestoreGuards
     }
 
     /// <summary>Warns of an incomplete snapshot. One that missed all its data must be named by its ID.</summary>
-    public static void CheckCompleteness(Invocation run, SnapshotChoice choice, Snapshot snapshot)
+    public static void CheckCompleteness(Action<string> warn, SnapshotChoice choice, Snapshot snapshot)
     {
         if (!snapshot.Facts.IsIncomplete)
             return;
@@ -51,7 +51,7 @@ internal sealed class RestoreGuards
             );
         }
 
-        run.Report.Warn($"Snapshot {snapshot.ShortId} is incomplete: {cause}. 'holdfast snapshots' lists the others.");
+        warn($"Snapshot {snapshot.ShortId} is incomplete: {cause}. 'holdfast snapshots' lists the others.");
     }
 
     /// <summary>Warns, and asks, before <c>--delete</c> with a snapshot that cannot tell what was skipped.</summary>
@@ -96,22 +96,23 @@ internal sealed class RestoreGuards
             Confirmation.Ask(run, Yes, $"{NameText.ForPeople(path)} already exists. Overwrite all files that differ?");
     }
 
+    public static HoldfastException WouldOverwrite(string path) =>
+        new HoldfastException(
+            ErrorKind.Conflict,
+            "restore.would-overwrite",
+            $"The restore would overwrite {NameText.ForPeople(path)}. Nothing was changed.",
+            "Choose an empty directory, or allow overwriting."
+        );
+
     private static async Task RefuseOverwriteAsync(Invocation run, Func<Task<string?>> findConflict)
     {
-        // A resumed job must not mistake its own half-written files for the user's.
+        // A resumed command job must not mistake its own half-written files for the user's.
         var checkpoint = $"{TargetChecked} {Uri.EscapeDataString(run.Parsed.GetValue<string>("--target")!)}";
         if (run.Surroundings.Environment(CommandWorker.CheckpointVariable) == checkpoint)
             return;
 
         if (await findConflict() is { } path)
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "restore.would-overwrite",
-                $"The restore would overwrite {NameText.ForPeople(path)}. Nothing was changed.",
-                "Choose an empty directory, or allow overwriting."
-            );
-        }
+            throw WouldOverwrite(path);
 
         if (!run.Json && run.Surroundings.Environment(CommandWorker.AttemptVariable) is { Length: > 0 })
             run.Report.Out.WriteLine(CommandWorker.CheckpointLine(checkpoint));

@@ -10,7 +10,7 @@ namespace Holdfast.Cli.Vaults;
 /// <summary>Shows how far a run is: a line that moves on a terminal, lines of JSON with <c>--json</c>, to the worker of a job what that passes on; nothing else.</summary>
 /// <param name="run">The run of the command.</param>
 /// <param name="things">What is counted beside bytes.</param>
-internal sealed class RunDisplay(Invocation run, string things = "files")
+internal sealed class RunDisplay(Invocation run, string things = "files") : IOperationReport
 {
     private const int BarCells = 20;
     private static readonly TimeSpan OnTerminal = TimeSpan.FromMilliseconds(200);
@@ -20,6 +20,8 @@ internal sealed class RunDisplay(Invocation run, string things = "files")
     private readonly bool _isInJob = !run.Json && !run.Report.Live && run.Surroundings.Environment(CommandWorker.AttemptVariable) is { Length: > 0 };
     private bool _isShown;
     private bool _isUnseen;
+
+    public void Warn(string message) => run.Report.Warn(message);
 
     /// <summary>Something went wrong with a file.</summary>
     public void Issue(FileIssue issue)

@@ -1,7 +1,5 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Vault.Copying;
-using Holdfast.Vault.Locks;
-using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -19,9 +17,7 @@ internal static class SeedCommand
             {
                 await using var source = await other.OpenAsync(run, access.Connection, cancellationToken);
                 await using var reading = await ReadLock.TakeAsync(run, source.Repository, cancellationToken);
-                // A base that cannot be read is no base; what is missing must be known.
-                var all = await SnapshotFiles.ListAsync(source.Repository, unreadable: null, cancellationToken);
-                var plan = SeedPlanner.Plan(all, OrKnown(run.Get(nodes), SeedPlanner.NodesOf(all)), OrKnown(run.Get(volumes), SeedPlanner.SharedVolumesOf(all)));
+                var plan = await SnapshotCopy.PlanSeedAsync(source.Repository, new(run.Get(nodes), run.Get(volumes)), cancellationToken);
                 if (run.Get(dryRun))
                 {
                     Show(run, plan);
@@ -33,8 +29,6 @@ internal static class SeedCommand
                 await CopyCommand.CopyAsync(run, source, target, plan.Snapshots, cancellationToken);
             });
     }
-
-    private static IReadOnlyList<string> OrKnown(string[] given, IReadOnlyList<string> known) => given.Length > 0 ? given : known;
 
     private static void Show(Invocation run, SeedPlan plan) =>
         run.Report.Result(new SeedLine(plan.Gaps.Count == 0, [.. plan.Snapshots.Select(snapshot => snapshot.Id)], [.. plan.Bases.Select(snapshot => snapshot.Id)], [.. plan.Gaps.Select(gap => gap.ToString())]), KeepingJson.Default.SeedLine, line =>

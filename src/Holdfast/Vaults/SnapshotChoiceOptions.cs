@@ -26,15 +26,17 @@ internal sealed class SnapshotChoiceOptions
     }
 
     /// <summary>What was asked for.</summary>
-    public SnapshotFilter Read(Invocation run, bool trash = false) => new()
+    public SnapshotFilter Read(Invocation run, bool trash = false) => Any(run.Surroundings.Time) with
     {
         Hosts = [.. run.Get(_hosts).Select(ByteText.ToRecorded)],
         Paths = [.. run.Get(_paths).Select(ByteText.ToRecorded)],
         TagLists = [.. run.Get(_tags).Select(ByteText.ToRecorded).Select(SnapshotFilter.TagList)],
         Volumes = run.Get(_volumes),
         Trash = trash,
-        LatestUntil = run.Surroundings.Time.GetUtcNow().AddHours(1), // So far clocks may be apart.
     };
+
+    /// <summary>The filter when no option is given.</summary>
+    public static SnapshotFilter Any(TimeProvider time) => new() { LatestUntil = time.GetUtcNow().AddHours(1) }; // So far clocks may be apart.
 
     /// <summary>The argument of commands that take several.</summary>
     public static Argument<string[]> Several() => new("SNAPSHOT") { Description = "A snapshot ID or ID prefix, or latest.", Arity = ArgumentArity.ZeroOrMore };
@@ -43,9 +45,9 @@ internal sealed class SnapshotChoiceOptions
     public static Argument<string> One(string name = "SNAPSHOT") => new(name) { Description = "A snapshot ID or ID prefix, or latest. Append :DIR to select one directory, as in latest:/srv/shop." };
 
     /// <summary>The snapshots that are named, or without names those that the options choose.</summary>
-    public IReadOnlyList<Snapshot> Choose(Invocation run, IReadOnlyList<Snapshot> all, string[] names, bool trash = false)
-    {
-        var filter = Read(run, trash);
-        return names.Length == 0 ? [.. all.Where(filter.Matches)] : [.. names.Select(name => SnapshotChoice.Parse(name).Find(all, filter)).DistinctBy(snapshot => snapshot.Id)];
-    }
+    public IReadOnlyList<Snapshot> Choose(Invocation run, IReadOnlyList<Snapshot> all, string[] names, bool trash = false) => Choose(all, names, Read(run, trash));
+
+    /// <summary>The snapshots that are named, or without names those that match the filter.</summary>
+    public static IReadOnlyList<Snapshot> Choose(IReadOnlyList<Snapshot> all, IReadOnlyList<string> names, SnapshotFilter filter) =>
+        names.Count == 0 ? [.. all.Where(filter.Matches)] : [.. names.Select(name => SnapshotChoice.Parse(name).Find(all, filter)).DistinctBy(snapshot => snapshot.Id)];
 }

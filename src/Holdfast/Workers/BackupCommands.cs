@@ -1,4 +1,4 @@
-using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Hooks;
 
@@ -7,13 +7,11 @@ namespace Holdfast.Cli.Workers;
 /// <summary>The commands of a backup job before and after its work, run as the job's account: in each attempt, while the vault is locked, so that nothing is held still for others.</summary>
 internal static class BackupCommands
 {
-    private static readonly TimeSpan UsualLimit = TimeSpan.FromMinutes(10);
-
     /// <summary>Runs the one before, does the work, and runs the one after, whatever came of it.</summary>
     /// <exception cref="HoldfastException">Codes <c>hook.failed</c>, <c>hook.timeout</c> of the one before: then nothing is backed up; or what the work throws.</exception>
-    public static async Task<WorkerMessage.Result> AroundAsync(WorkerAssignment assignment, WorkerTalk talk, Func<Task<WorkerMessage.Result>> work, CancellationToken working)
+    public static async Task<WorkerMessage.Result> AroundAsync(BackupSettings settings, WorkerTalk talk, Func<Task<WorkerMessage.Result>> work, CancellationToken working)
     {
-        var commands = new HookCommands { Before = assignment.Text("pre-command"), After = assignment.Text("post-command"), Limit = LimitOf(assignment) };
+        var commands = new HookCommands { Before = settings.PreCommand, After = settings.PostCommand, Limit = settings.CommandTimeout };
         if (commands.Before is { } before) talk.Log($"running pre-command: {before}");
         await commands.BeforeAsync(working);
         WorkerMessage.Result result;
@@ -30,12 +28,6 @@ internal static class BackupCommands
         // The snapshot is there: a run that failed for this would be made again for nothing.
         return await AfterAsync(commands, result.Completed, talk) is { } problem ? result with { Reason = $"{result.Reason}; post-command failed: {problem.TrimEnd('.')}" } : result;
     }
-
-    /// <summary>How long each command may take.</summary>
-    /// <exception cref="HoldfastException">Code <c>backup.bad-command-timeout</c>.</exception>
-    public static TimeSpan LimitOf(WorkerAssignment assignment) => assignment.Text("command-timeout") is not { } text ? UsualLimit
-        : Durations.TryParse(text, out var limit) && limit > TimeSpan.Zero && limit <= TimeSpan.FromDays(1) ? limit
-        : throw new HoldfastException(ErrorKind.Invalid, "backup.bad-command-timeout", $"is '{text}'; it must be from 1s to 24h.", "For example: 30m.");
 
     private static async Task<string?> AfterAsync(HookCommands commands, bool succeeded, WorkerTalk talk)
     {

@@ -16,9 +16,9 @@ internal static class RunSnapshots
     /// <param name="assignment">The run.</param>
     /// <param name="talk">Where the name is claimed.</param>
     /// <param name="held">The shared volumes whose content it holds, and what else.</param>
-    public static SnapshotRecorder RecorderTo(this WorkerAssignment assignment, WorkerTalk talk, (IReadOnlyList<string> Volumes, SnapshotRest Beside) held) => new()
+    public static SnapshotRecorder RecorderTo(this WorkerAssignment assignment, WorkerTalk talk, IEnumerable<string> tags, (IReadOnlyList<string> Volumes, SnapshotRest Beside) held) => new()
     {
-        Tags = [.. assignment.List("tags"), RunTag + assignment.Run], Claim = talk.ClaimAsync,
+        Tags = [.. tags, RunTag + assignment.Run], Claim = talk.ClaimAsync,
         Facts = facts => facts with { Node = assignment.Node, Volumes = [.. facts.Volumes, .. held.Volumes], Rest = held.Beside, SharedVolumes = [.. assignment.Attached.Select(volume => volume.Id)] },
     };
 

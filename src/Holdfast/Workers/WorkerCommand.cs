@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Jobs;
-using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Workers;
 
@@ -10,14 +9,15 @@ internal static class WorkerCommand
 {
     public static Verb Create()
     {
-        var kind = new Argument<string>("KIND") { Description = "The job kind: command, backup, image, database, prune, check or proof." };
+        var kind = new Argument<string>("KIND") { Description = "The job kind: the value of the job's run key." };
         return new Verb("worker", "Execute one job run for the agent. To start a job, use 'job run'.", "holdfast worker command") { kind }.AsHidden()
             .Does(async (run, stop) => await RunAsync(run.Get(kind), new WorkerTalk(run.Surroundings), run.Surroundings, stop));
     }
 
     private static async Task<int> RunAsync(string kind, WorkerTalk talk, Surroundings surroundings, CancellationToken stop)
     {
-        var worker = Find(kind, surroundings);
+        var worker = JobWorkers.Find(kind, surroundings.Time)
+            ?? throw new HoldfastException(ErrorKind.Invalid, "worker.kind-unknown", $"This version has no worker for '{kind}'.", "Upgrade every node with 'holdfast cluster upgrade'.");
         try
         {
             var assignment = await talk.AssignmentAsync(stop);
@@ -29,7 +29,7 @@ internal static class WorkerCommand
         }
         catch (HoldfastException error)
         {
-            talk.Result(new WorkerMessage.Result(Completed: false, $"{error.Message.TrimEnd('.')} [{error.Code}]", error.Kind is ErrorKind.Unavailable or ErrorKind.Conflict ? ErrorClass.Transient : ErrorClass.Permanent));
+            talk.Result(worker.ResultOf(error));
             throw;
         }
         finally
@@ -37,18 +37,6 @@ internal static class WorkerCommand
             talk.EndLog(); // Also of one that was told to stop, which leaves no result.
         }
     }
-
-    private static IWorker Find(string kind, Surroundings surroundings) => kind switch
-    {
-        "command" => new CommandWorker(surroundings.Time),
-        "backup" => new BackupWorker(surroundings.Time),
-        "image" => new ImageWorker(surroundings.Time),
-        "database" => new DatabaseWorker(surroundings.Time),
-        "prune" => new PruneWorker(surroundings.Time),
-        "check" => new CheckWorker(surroundings.Time),
-        "proof" => new ProofWorker(surroundings.Time),
-        _ => throw new HoldfastException(ErrorKind.Invalid, "worker.kind-unknown", $"This version has no worker for '{kind}'.", "Upgrade every node with 'holdfast cluster upgrade'."),
-    };
 
     private static Verb AsHidden(this Verb verb)
     {

@@ -1,5 +1,6 @@
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Vault.Backends;
@@ -9,6 +10,19 @@ using Holdfast.Vault.Repository;
 
 namespace Holdfast.Cli.Workers;
 
+/// <summary>Which lock a worker takes.</summary>
+internal enum VaultUse
+{
+    /// <summary>A shared lock, to add or to check.</summary>
+    Shared,
+
+    /// <summary>An exclusive lock, to remove or rewrite.</summary>
+    Exclusive,
+
+    /// <summary>A shared lock if the vault can store one. A full or read-only vault must still be readable.</summary>
+    Read,
+}
+
 /// <summary>The vault of a job, opened and locked for its worker.</summary>
 internal sealed class WorkerVault : IAsyncDisposable
 {
@@ -17,32 +31,32 @@ internal sealed class WorkerVault : IAsyncDisposable
     private static readonly TimeSpan LookPause = TimeSpan.FromSeconds(5);
 
     private readonly IVaultBackend _backend;
-    private readonly VaultLock _lock;
+    private readonly VaultLock? _lock;
     private readonly CancellationTokenSource _working;
 
-    private WorkerVault(IVaultBackend backend, VaultRepository repository, VaultLock held, CancellationToken stop)
+    private WorkerVault(IVaultBackend backend, VaultRepository repository, VaultLock? held, CancellationToken stop)
     {
         (_backend, Repository, _lock) = (backend, repository, held);
-        _working = CancellationTokenSource.CreateLinkedTokenSource(stop, held.Lost);
+        _working = CancellationTokenSource.CreateLinkedTokenSource(stop, held?.Lost ?? default);
     }
 
     public VaultRepository Repository { get; }
 
-    public VaultLock Lock => _lock;
+    public VaultLock Lock => _lock ?? throw new InvalidOperationException("The vault was opened for reading without a lock.");
 
     /// <summary>Gets the token of the work: the worker shall stop, or its lock is lost.</summary>
     public CancellationToken Working => _working.Token;
 
-    /// <summary>Opens the vault and waits for the lock: exclusive to remove or rewrite, shared for anything else.</summary>
+    /// <summary>Opens the vault and waits for the lock.</summary>
     /// <param name="asItIs">Whether everything is asked of the vault itself: who looks whether it is whole must not look at copies.</param>
-    public static Task<WorkerVault> OpenAsync(WorkerAssignment assignment, bool exclusive, WorkerTalk talk, TimeProvider time, CancellationToken stop, bool asItIs = false) =>
-        talk.PhaseAsync("open vault", () => OpenNowAsync(assignment, exclusive, talk, time, asItIs, stop));
+    public static Task<WorkerVault> OpenAsync(JobVault vault, WorkerAssignment assignment, VaultUse use, WorkerTalk talk, TimeProvider time, CancellationToken stop, bool asItIs = false) =>
+        talk.PhaseAsync("open vault", () => OpenNowAsync(vault, assignment, use, talk, time, asItIs, stop));
 
-    private static async Task<WorkerVault> OpenNowAsync(WorkerAssignment assignment, bool exclusive, WorkerTalk talk, TimeProvider time, bool asItIs, CancellationToken stop)
+    private static async Task<WorkerVault> OpenNowAsync(JobVault vault, WorkerAssignment assignment, VaultUse use, WorkerTalk talk, TimeProvider time, bool asItIs, CancellationToken stop)
     {
-        var place = assignment.Needed("vault");
+        var place = vault.Location;
         var url = VaultUrl.Parse(place);
-        using var password = VaultPassword.FromFile(assignment.Needed("password-file"));
+        using var password = VaultPassword.FromFile(vault.PasswordFile);
         var backend = VaultCache.Before(VaultBackends.Open(url, new VaultConnectOptions
         {
             UploadBytesPerSecond = assignment.BytesPerSecond, DownloadBytesPerSecond = assignment.ReadBytesPerSecond, Time = time, Environment = VaultLogin.EnvironmentOf(assignment.Logins, place, Environment.GetEnvironmentVariable),
@@ -50,9 +64,9 @@ internal sealed class WorkerVault : IAsyncDisposable
         VaultRepository? repository = null;
         try
         {
-            repository = await VaultRepository.OpenAsync(backend, password, new VaultOptions { KeyCache = KeyCaching.Of(assignment.Text("key-cache")) }, stop);
+            repository = await VaultRepository.OpenAsync(backend, password, new VaultOptions { KeyCache = KeyCaching.Of(vault.KeyCache) }, stop);
             VaultCache.Use(backend, repository);
-            return new WorkerVault(backend, repository, await LockAsync(repository, exclusive, assignment.Party is { } name ? new LockParty(name, talk.IsOverAsync) : null, talk, time, stop), stop);
+            return new WorkerVault(backend, repository, await LockAsync(repository, use, assignment.Party is { } name ? new LockParty(name, talk.IsOverAsync) : null, talk, time, stop), stop);
         }
         catch
         {
@@ -70,7 +84,7 @@ internal sealed class WorkerVault : IAsyncDisposable
         {
             return await work();
         }
-        catch (OperationCanceledException) when (_lock.Lost.IsCancellationRequested)
+        catch (OperationCanceledException) when (_lock is { Lost.IsCancellationRequested: true })
         {
             throw new HoldfastException(ErrorKind.Unavailable, "vault.lock-lost", $"The lock on vault {_backend.Location} was lost.", "The run resumes from its checkpoint.");
         }
@@ -79,19 +93,24 @@ internal sealed class WorkerVault : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _working.Dispose();
-        await _lock.DisposeAsync();
+        if (_lock is not null) await _lock.DisposeAsync();
         await Repository.DisposeAsync();
         await _backend.DisposeAsync();
     }
 
-    private static async Task<VaultLock> LockAsync(VaultRepository repository, bool exclusive, LockParty? party, WorkerTalk talk, TimeProvider time, CancellationToken stop)
+    private static async Task<VaultLock?> LockAsync(VaultRepository repository, VaultUse use, LockParty? party, WorkerTalk talk, TimeProvider time, CancellationToken stop)
     {
         string? told = null;
         for (var begun = time.GetTimestamp(); ;)
         {
             try
             {
-                return exclusive ? await VaultLock.ExcludeAsync(repository, party, time, stop) : await VaultLock.ShareAsync(repository, party, time, stop);
+                return use == VaultUse.Exclusive ? await VaultLock.ExcludeAsync(repository, party, time, stop) : await VaultLock.ShareAsync(repository, party, time, stop);
+            }
+            catch (HoldfastException refused) when (use == VaultUse.Read && ReadLock.WarningFor(refused) is { } warning)
+            {
+                talk.Log($"warning: {warning}");
+                return null;
             }
             catch (HoldfastException held) when (held.Code == "lock.held" && time.GetElapsedTime(begun) < LongestWait)
             {

@@ -32,7 +32,7 @@ public sealed class JobDeclarationTests
         Assert.Equal(["b", "a"], role.PreferredOwners.Select(node => node.Value));
         var (job, resource) = JobReading.Find(role)!.Value;
         var cron = Assert.IsType<JobSchedule.Cron>(job.Schedule);
-        Assert.Equal((JobKind.Command, "0 2 * * *", "Europe/Berlin", MissedPolicy.Skip), (job.Kind, cron.Expression.Text, cron.Zone.Id, job.Missed));
+        Assert.Equal(("command", "0 2 * * *", "Europe/Berlin", MissedPolicy.Skip), (job.Kind, cron.Expression.Text, cron.Zone.Id, job.Missed));
         Assert.Equal((new RetryPolicy(5, 0, TimeSpan.FromSeconds(10)), TimeSpan.FromHours(22)), (job.Retries, job.Hours!.Windows[0].From));
         Assert.Equal(["/bin/true", "now"], resource.Properties["command"].Items!.Value.AsEnumerable());
     }

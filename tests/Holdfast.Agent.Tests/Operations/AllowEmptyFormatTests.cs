@@ -15,16 +15,19 @@ public sealed class AllowEmptyFormatTests
     private const string Job = """
         kind: Job
         name: files
-        run: backup
         desired: offline
         vault: /srv/vault
         password-file: /srv/password
-        paths: [/srv/data]
-        allow-empty: on
+
         """;
 
-    [Fact]
-    public void A_job_with_allow_empty_is_refused_in_record_format_1() => SimulationRun.Play(1, async simulation =>
+    [Theory]
+    [InlineData("run: backup\npaths: [/srv/data]\nallow-empty: on", "allow-empty")]
+    [InlineData("run: restore\nsnapshot: latest\ntarget: /srv/restored", "run: restore")]
+    [InlineData("run: copy\nfrom-vault: /srv/other\nfrom-password-file: /srv/password", "run: copy")]
+    [InlineData("run: repair\npart: index", "run: repair")]
+    public void A_job_that_older_nodes_cannot_read_is_refused_in_record_format_1(string keys, string named) =>
+        SimulationRun.Play(1, async simulation =>
         {
             var cluster = await SimulatedCluster.StartAsync(simulation, ["a"]);
             var settings = cluster.View().Settings! with { Format = 1 };
@@ -36,11 +39,11 @@ public sealed class AllowEmptyFormatTests
             var declaring = new Declaring(node.Name, node.Agent!.Operations, leash, LonelyPeers.Instance, null);
 
             var error = await Assert.ThrowsAsync<HoldfastException>(() =>
-                declaring.ApplyAsync(Job, dryRun: false, default)
+                declaring.ApplyAsync(Job + keys, dryRun: false, default)
             );
 
             Assert.Equal("format.not-yet", error.Code);
-            Assert.Contains("empty", error.Message, StringComparison.OrdinalIgnoreCase);
+            Assert.Contains(named, error.Message, StringComparison.Ordinal);
             Assert.Empty(cluster.View().Roles);
         });
 }

@@ -1,7 +1,7 @@
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Configuration;
-using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Jobs;
 
 namespace Holdfast.Cli.Tests.Reference;
 
@@ -32,9 +32,9 @@ internal static class PropertyReference
 
     public static string GenerateJobKinds()
     {
-        var rules = ResourceTypes
+        var common = ResourceTypes
             .Require(JobRoles.ResourceType)
-            .Properties.ToLookup(rule => JobProperties.IsSomeKinds(rule.Name));
+            .Properties.Except(JobKinds.All.SelectMany(kind => kind.Properties));
         var page = new MarkdownPage("Job kinds")
             .Add(
                 """
@@ -43,11 +43,13 @@ internal static class PropertyReference
                 """
             )
             .Add("## All kinds")
-            .Table(Header, rules[false].Select(Row));
-        foreach (var kind in Enum.GetValues<JobKind>())
+            .Table(Header, common.Select(Row));
+        foreach (var kind in JobKinds.All)
         {
-            page.Add($"## {kind.ToString().ToLowerInvariant()}")
-                .Table(Header, rules[true].Where(rule => JobProperties.IsOf(kind, rule.Name)).Select(Row));
+            page.Add($"## {kind.Name}");
+            if (kind.SinceFormat > 1)
+                page.Add($"Needs [record format](../guides/upgrade.md) {kind.SinceFormat}.");
+            page.Table(Header, kind.Properties.Select(Row));
         }
 
         return page.ToString();

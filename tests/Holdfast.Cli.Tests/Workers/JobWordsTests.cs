@@ -56,6 +56,6 @@ public sealed class JobWordsTests
         var declared = DeclarationReader.Read($"{{ kind: Job, name: j, {job} }}", "job.yaml", null);
         declared.ThrowIfInvalid();
         var resource = declared.Roles[0].Resources[0];
-        return [.. JobWords.Judge(Enum.Parse<Cluster.Jobs.JobKind>(resource.Properties["run"].Text!, ignoreCase: true), resource.Properties)];
+        return [.. JobWorkers.Validate(resource.Properties["run"].Text!, resource.Properties)];
     }
 }

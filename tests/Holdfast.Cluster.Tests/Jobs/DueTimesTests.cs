@@ -83,7 +83,7 @@ public sealed class DueTimesTests
 
     private static JobSpec Daily(int minute, TimeZoneInfo zone, string days) => Job(new JobSchedule.Cron(CronExpression.Parse($"{minute % 60} {minute / 60} * * *"), zone), days);
 
-    private static JobSpec Job(JobSchedule schedule, string days) => new() { Name = new RoleName("j"), Kind = JobKind.Command, Schedule = schedule, Days = days.Length == 0 ? DaySet.EveryDay : new([DayRule.Parse(days)], []) };
+    private static JobSpec Job(JobSchedule schedule, string days) => new() { Name = new RoleName("j"), Kind = "command", Schedule = schedule, Days = days.Length == 0 ? DaySet.EveryDay : new([DayRule.Parse(days)], []) };
 
     private static IEnumerable<DateTimeOffset> Dues(JobSpec job, DateTimeOffset after)
     {

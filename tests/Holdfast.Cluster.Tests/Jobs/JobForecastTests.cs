@@ -8,7 +8,7 @@ namespace Holdfast.Cluster.Tests.Jobs;
 public sealed class JobForecastTests
 {
     private static readonly DateTimeOffset Saturday = DateTimeOffset.Parse("2026-11-21T00:00:00Z", CultureInfo.InvariantCulture);
-    private static readonly JobSpec Job = new() { Name = new RoleName("j"), Kind = JobKind.Command, Schedule = new JobSchedule.Cron(CronExpression.Parse("0 */6 * * *"), TimeZoneInfo.Utc) };
+    private static readonly JobSpec Job = new() { Name = new RoleName("j"), Kind = "command", Schedule = new JobSchedule.Cron(CronExpression.Parse("0 */6 * * *"), TimeZoneInfo.Utc) };
 
     [Fact]
     public void What_is_to_come_is_told_with_what_puts_it_off_or_leaves_it_out()

@@ -10,7 +10,7 @@ public sealed class JobPlannerTests
 {
     private static readonly RoleName Name = new("nightly");
     private static readonly DateTimeOffset Noon = At("2026-11-21T12:00:00Z");
-    private static readonly JobSpec Hourly = new() { Name = Name, Kind = JobKind.Command, Schedule = new JobSchedule.Cron(CronExpression.Parse("0 * * * *"), TimeZoneInfo.Utc) };
+    private static readonly JobSpec Hourly = new() { Name = Name, Kind = "command", Schedule = new JobSchedule.Cron(CronExpression.Parse("0 * * * *"), TimeZoneInfo.Utc) };
 
     [Fact]
     public void A_run_that_is_not_due_is_waited_for()

@@ -18,7 +18,7 @@ public sealed class PolicyCompilerTests
         Assert.Equal(["backup", "check", "proof", "prune"], compiled.Jobs.Select(job => job.Purpose).Order());
         var backup = compiled.Jobs.Single(job => job.Purpose == "backup");
         var (job, resource) = JobReading.Find(backup.Role)!.Value;
-        Assert.Equal((JobKind.Backup, "/srv/vault", "gold", "tree:/srv/data@role/files"), (job.Kind, resource.Text("vault"), resource.Text("policy"), resource.Text("thing")));
+        Assert.Equal(("backup", "/srv/vault", "gold", "tree:/srv/data@role/files"), (job.Kind, resource.Text("vault"), resource.Text("policy"), resource.Text("thing")));
         Assert.Equal(new JobSchedule.Every(TimeSpan.FromHours(1)), job.Schedule);
         Assert.Equal("files", Assert.Single(backup.Role.Affinity).Role.Value);
     }
@@ -185,7 +185,7 @@ public sealed class PolicyCompilerTests
 
         Assert.Empty(compiled.Problems);
         var backups = compiled.Jobs.Where(job => job.Purpose == "backup").Select(job => (job.Thing, JobReading.Find(job.Role)!.Value.Job.Kind, JobReading.Find(job.Role)!.Value.Resource.Text("path")));
-        Assert.Equal([("image:/dev/vg/disk@a", JobKind.Image, "/dev/vg/disk"), ("image:/srv/machines/shop.img@role/files", JobKind.Image, "/srv/machines/shop.img")], backups.Order());
+        Assert.Equal([("image:/dev/vg/disk@a", "image", "/dev/vg/disk"), ("image:/srv/machines/shop.img@role/files", "image", "/srv/machines/shop.img")], backups.Order());
         Assert.Equal(["things[0].name", "things[1].name", "things[2].node", "things[3].exclude"], wrong.Problems.Select(problem => problem.Field));
     }
 
@@ -199,9 +199,9 @@ public sealed class PolicyCompilerTests
         var (backup, log) = (compiled.Jobs.Single(job => job.Purpose == "backup"), compiled.Jobs.Single(job => job.Purpose == "log"));
         Assert.Equal(("gold-orders-f93c5f77", "gold-orders-f93c5f77-log"), (backup.Name, log.Name)); // Ledgers and chains hang on them.
         var (job, resource) = JobReading.Find(backup.Role)!.Value;
-        Assert.Equal((JobKind.Database, "orders", "postgresql", "/var/lib/postgresql/15/main", "backup", "/srv/vault"), (job.Kind, resource.Text("database"), resource.Text("engine"), resource.Text("data"), resource.Text("superuser"), resource.Text("vault")));
+        Assert.Equal(("database", "orders", "postgresql", "/var/lib/postgresql/15/main", "backup", "/srv/vault"), (job.Kind, resource.Text("database"), resource.Text("engine"), resource.Text("data"), resource.Text("superuser"), resource.Text("vault")));
         var (logJob, logResource) = JobReading.Find(log.Role)!.Value;
-        Assert.Equal((JobKind.Database, "log", "/var/spool/wal", "orders"), (logJob.Kind, logResource.Text("type"), logResource.Text("spool"), logResource.Text("database")));
+        Assert.Equal(("database", "log", "/var/spool/wal", "orders"), (logJob.Kind, logResource.Text("type"), logResource.Text("spool"), logResource.Text("database")));
     }
 
     [Fact]

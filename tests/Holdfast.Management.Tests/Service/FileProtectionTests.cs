@@ -32,7 +32,9 @@ public sealed class FileProtectionTests(DevService dev)
         );
         Assert.Equal("edited", await File.ReadAllTextAsync($"{restored}/*"));
 
-        await RestoreAsync(Request(selected, overwrite: true));
+        var operation = await RestoreAsync(Request(selected, overwrite: true));
+        Assert.Equal("restore", Text(operation, "kind"));
+        Assert.Equal(1, operation.GetProperty("figures").GetProperty("overwritten").GetInt64());
         Assert.Equal("saved", await File.ReadAllTextAsync($"{restored}/*"));
         Assert.Equal(
             (HttpStatusCode.NotFound, "restore.no-match"),

@@ -20,7 +20,8 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
         await dev.Admin.PostAsync("vaults/second/create", new { like = "workshop" });
         Assert.Equal((HttpStatusCode.Conflict, "vault.exists"), await dev.Admin.RefusedAsync(HttpMethod.Post, "vaults/second/create", new { }));
         var copied = await EndOfAsync(await dev.Admin.PostAsync("vaults/second/copy", new { from = "workshop" }));
-        Assert.Equal("3 snapshots were copied", copied.GetProperty("reason").GetString()!.Split(". ")[^1]);
+        Assert.Equal("3 snapshots were copied", copied.GetProperty("reason").GetString());
+        Assert.Equal(3, copied.GetProperty("figures").GetProperty("copied").GetInt64());
 
         var preview = await dev.Admin.PostAsync("vaults/second/forget", new { keep = new { last = "1" }, dryRun = true });
         var judged = preview.GetProperty("snapshots").EnumerateArray().ToList();

@@ -47,7 +47,8 @@ public sealed class MariaDbEngine(MariaDbOptions options) : IDatabaseEngine
         if (request.DryRun) return restored;
 
         StoredFiles.MakeFolder(RealPath.Of(folder), owner);
-        await UnpackAsync(request.Vault, stream, folder, owner, cancellationToken);
+        request.Meter?.SetTotal(restored.Bytes);
+        await UnpackAsync(request.Source, stream, folder, owner, cancellationToken);
         var warnings = MariaDbConfiguration.Isolate(folder, chosen.Facts, owner);
         await DatabaseProgram.RunAsync(owner, "mariadb-backup", ["--prepare", "--target-dir=" + folder], "database.prepare-failed", cancellationToken);
         return restored with { Warnings = warnings };

@@ -35,6 +35,7 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
             programs, layout.Owner, request.ReplaceSource);
         if (request.DryRun) return restored;
 
+        request.Meter?.SetTotal(bytes);
         var wal = new WalStaging(request, plan, _folder, layout.Owner);
         var scan = await StageWalAsync(wal, layout, cancellationToken);
         await layout.WriteAsync(cancellationToken);

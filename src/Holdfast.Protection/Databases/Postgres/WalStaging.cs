@@ -16,7 +16,7 @@ internal sealed class WalStaging(
     public async Task<WalScan> WriteAsync(CancellationToken cancellationToken)
     {
         StoredFiles.MakeFolderWithin(PathOf(""), owner);
-        var files = new StoredFiles(request.Vault);
+        var files = new StoredFiles(request.Source);
         var scan = new WalScan(plan.Base, plan.Target);
         var reader = new WalRecordReader(scan.Add);
         foreach (var node in plan.Log.Select(file => file.Node))

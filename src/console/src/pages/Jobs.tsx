@@ -19,7 +19,7 @@ const filters = [
   { name: 'job', label: 'Job' },
   { name: 'state', label: 'State', choices: ['running', 'completed', 'failed', 'missed', 'skipped', 'paused', 'waiting', 'resuming'] },
   { name: 'node', label: 'Node' },
-  { name: 'kind', label: 'Kind', choices: ['backup', 'prune', 'check', 'proof', 'command', 'restore'] },
+  { name: 'kind', label: 'Kind', choices: ['backup', 'image', 'database', 'prune', 'check', 'proof', 'restore', 'copy', 'repair', 'command'] },
 ];
 
 /** What is asked of workers, and what came of it. */

@@ -6,7 +6,7 @@ import { bytes, duration, rate } from './format';
 export function ProgressBar({ of, label }: { of: Progress; label: string }) {
   const share = of.total ? Math.min(100, (100 * of.done) / of.total) : null;
   const told = [
-    of.total ? `${bytes(of.done)} of ${bytes(of.total)}` : bytes(of.done),
+    of.total ? `${bytes(of.done)} of ${bytes(of.total)}` : of.done > 0 && bytes(of.done),
     of.bytesPerSecond ? rate(of.bytesPerSecond) : null,
     of.secondsLeft ? `${duration(of.secondsLeft)} left` : null,
   ].filter(Boolean).join(' · ');

@@ -80,8 +80,8 @@ export function words(name: string): string {
 
 /** A number named like the service names it: …Bytes, …Seconds, …Ms, or a count. */
 export function figure(name: string, value: number): string {
-  if (/bytes$/i.test(name)) return bytes(value);
+  if (/bytes/i.test(name)) return bytes(value);
+  if (/([mM]illiseconds|Ms)$/.test(name)) return milliseconds(value);
   if (/seconds$/i.test(name)) return duration(value);
-  if (/(milliseconds|Ms)$/.test(name)) return milliseconds(value);
   return value.toLocaleString('en');
 }

@@ -14,6 +14,8 @@ it('writes durations as people say them', () => {
 it('writes sizes and figures in their units', () => {
   expect([0, 1023, 1536, 12 * 1024 ** 3].map(bytes)).toEqual(['0 B', '1023 B', '1.50 KiB', '12.0 GiB']);
   expect(figure('addedBytes', 2048)).toBe('2.00 KiB');
+  expect(figure('bytesRead', 2048)).toBe('2.00 KiB');
+  expect(figure('milliseconds', 90_000)).toBe(figure('tookMs', 90_000));
   expect(figure('files', 48213)).toBe('48,213');
   expect(words('worst30dSeconds')).toBe('Worst30d seconds');
 });

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Checking;
 
@@ -12,21 +13,23 @@ namespace Holdfast.Cli.Workers;
 /// Checks a vault, and reads a part of its data: what was not read for longest comes first, so that runs get round to all of it. What was read when is in a file of the node; an attempt
 /// that goes on there does not read again what the run read before it. On another node it reads a part of its own.
 /// </summary>
-internal sealed class CheckWorker(TimeProvider time) : IWorker
+internal sealed class CheckWorker(TimeProvider time) : Worker<CheckJob>(CheckJob.Kind)
 {
     private const int ProblemsTold = 3;
 
-    public async Task<WorkerMessage.Result> RunAsync(WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
+    protected override void Validate(CheckJob job, JobOptionsReader reader) => reader.Parse("read", ReadSubset.Parse);
+
+    protected override async Task<WorkerMessage.Result> RunAsync(CheckJob job, WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
     {
-        var part = assignment.Text("read") is { } read ? ReadSubset.Parse(read) : null;
+        var part = job.Subset is { } read ? ReadSubset.Parse(read) : null;
         var begun = assignment.Checkpoint is { ValueKind: JsonValueKind.String } told && told.TryGetDateTimeOffset(out var at) && at <= time.GetUtcNow() ? at : time.GetUtcNow();
         var started = time.GetTimestamp();
         await talk.CheckpointAsync(JsonSerializer.SerializeToElement(begun, CheckpointJson.Default.DateTimeOffset), stop);
-        await using var opened = await WorkerVault.OpenAsync(assignment, exclusive: false, talk, time, stop, asItIs: true);
+        await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Shared, talk, time, stop, asItIs: true);
         var options = new CheckOptions
         {
             Read = part,
-            History = part is not null && assignment.Text("history") is { } file ? ReadHistory.Open(file, opened.Repository.Config.Id) : null,
+            History = part is not null && job.History is { } file ? ReadHistory.Open(file, opened.Repository.Config.Id) : null,
             Trust = time.GetUtcNow() - begun, // What this run found whole before it was interrupted, and nothing older.
         };
         return await opened.WhileLockedAsync(async () =>

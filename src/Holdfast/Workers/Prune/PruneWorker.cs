@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Keeping;
@@ -14,15 +15,24 @@ namespace Holdfast.Cli.Workers;
 /// Forgets what the keep rules let go, then frees its space. Can be ended anywhere and needs no checkpoint: what is forgotten is forgotten, and the next prune removes what one that was
 /// cut off left.
 /// </summary>
-internal sealed class PruneWorker(TimeProvider time) : IWorker
+internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob.Kind)
 {
-    public async Task<WorkerMessage.Result> RunAsync(WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
+    protected override void Validate(PruneJob job, JobOptionsReader reader)
     {
-        var rules = KeepText.Read(assignment.Map("keep")) with { Zone = time.LocalTimeZone };
-        var (options, grouping, delay) = (OptionsOf(assignment), GroupingOf(assignment), DelayOf(assignment));
-        var filter = new SnapshotFilter { Hosts = assignment.Text("host") is { } host ? [host] : [] };
+        foreach (var (rule, text) in job.Keep) reader.Try($"keep.{rule}", () => KeepText.With(new KeepRules(), rule, text));
+        if (reader.Failure is null && job.Keep.Count > 0) reader.Try("keep", () => KeepText.Read(job.Keep));
+        reader.Try("group-by", () => GroupingOf(job));
+        reader.Try("delay", () => DelayOf(job));
+        reader.Try("max-unused", () => OptionsOf(job));
+    }
+
+    protected override async Task<WorkerMessage.Result> RunAsync(PruneJob job, WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
+    {
+        var rules = KeepText.Read(job.Keep) with { Zone = time.LocalTimeZone };
+        var (options, grouping, delay) = (OptionsOf(job), GroupingOf(job), DelayOf(job));
+        var filter = new SnapshotFilter { Hosts = job.Host is { } host ? [host] : [] };
         var begun = time.GetTimestamp();
-        await using var opened = await WorkerVault.OpenAsync(assignment, exclusive: true, talk, time, stop);
+        await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Exclusive, talk, time, stop);
         return await opened.WhileLockedAsync(async () =>
         {
             var (vault, working) = (opened.Repository, opened.Working);
@@ -61,11 +71,11 @@ internal sealed class PruneWorker(TimeProvider time) : IWorker
         });
     }
 
-    internal static PruneOptions OptionsOf(WorkerAssignment assignment) => assignment.Text("max-unused") is { } most ? new PruneOptions().WithMaxUnused(most) : new();
+    private static PruneOptions OptionsOf(PruneJob job) => job.MaxUnused is { } most ? new PruneOptions().WithMaxUnused(most) : new();
 
-    internal static SnapshotGrouping GroupingOf(WorkerAssignment assignment) => SnapshotGrouping.Parse(assignment.Text("group-by") ?? "host,paths");
+    private static SnapshotGrouping GroupingOf(PruneJob job) => SnapshotGrouping.Parse(job.GroupBy ?? "host,paths");
 
-    internal static TimeSpan DelayOf(WorkerAssignment assignment) => assignment.Text("delay") is not { } text ? TimeSpan.Zero
+    private static TimeSpan DelayOf(PruneJob job) => job.Delay is not { } text ? TimeSpan.Zero
         : Durations.TryParse(text, out var delay) && delay >= TimeSpan.Zero ? delay : throw new HoldfastException(ErrorKind.Invalid, "prune.bad-delay", $"delay: {Durations.Complaint(text)}", "Use a duration such as 7d.");
 
     private sealed class Stages(WorkerTalk talk) : IProgress<PruneProgress>

@@ -7,6 +7,7 @@ using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Logins;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Workers;
@@ -16,7 +17,7 @@ namespace Holdfast.Cli.Workers;
 /// <c>##holdfast progress DONE TOTAL PATH</c> says how it goes. Exit code 0 is success, 75 (EX_TEMPFAIL) and a signal may be gone the next time, anything else will not.
 /// Of the product's own commands more is known: their last lines say what came of it, and their exit codes what may be gone the next time.
 /// </summary>
-internal sealed partial class CommandWorker(TimeProvider time) : IWorker
+internal sealed partial class CommandWorker(TimeProvider time) : Worker<CommandJob>(CommandJob.Kind)
 {
     /// <summary>What says to a program that it is a job's, and which try of the run it is.</summary>
     public const string AttemptVariable = "HOLDFAST_ATTEMPT";
@@ -29,9 +30,9 @@ internal sealed partial class CommandWorker(TimeProvider time) : IWorker
     private const int Terminate = 15;
     private const int LongestSentence = 400;
 
-    public async Task<WorkerMessage.Result> RunAsync(WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
+    protected override async Task<WorkerMessage.Result> RunAsync(CommandJob job, WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
     {
-        var command = assignment.Properties.TryGetValue("command", out var value) && value.Items is { IsEmpty: false } items ? items
+        var command = job.Command.Count > 0 ? job.Command
             : throw new HoldfastException(ErrorKind.Invalid, "worker.no-command", $"Job {assignment.Job} has no command.", "Set command in the job's configuration.");
         using var program = await StartAsync(command[0], [.. command.Skip(1)], assignment, stop);
         var begun = time.GetTimestamp();

@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Patterns;
-using Holdfast.Protection.Volumes;
 using Holdfast.Protection.VolumeSnapshots;
+using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
 using Holdfast.Vault.Snapshots;
@@ -17,47 +18,53 @@ namespace Holdfast.Cli.Workers;
 /// Backs up trees to a vault. Blobs are written as they come: those of a worker that came too late harm nobody. The snapshot is sealed first, its name is claimed in the ledger,
 /// and only then it is written.
 /// </summary>
-internal sealed class BackupWorker(TimeProvider time) : IWorker
+internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(BackupJob.Kind)
 {
     // A MiB below what is promised: what an attempt reads of the vault to go on counts too.
     private const long CheckpointBytes = 63 * 1024 * 1024;
 
-    public async Task<WorkerMessage.Result> RunAsync(WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
+    protected override void Validate(BackupJob job, JobOptionsReader reader)
     {
-        var (wanted, excludes) = Protected(assignment);
+        reader.Try("source", () => SourceOf(job));
+        reader.Try("exclude", () => new PatternList(job.Exclude));
+    }
+
+    protected override async Task<WorkerMessage.Result> RunAsync(BackupJob job, WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
+    {
+        var (wanted, excludes) = Protected(job, assignment.Job);
         // Its snapshot names only what it holds: else rules of how long to keep would count it in place of one that has all.
         var (paths, missing) = (wanted.Where(Path.Exists).ToList(), wanted.Where(path => !Path.Exists(path)).ToList());
         if (paths.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "backup.path-missing", $"{Missing(missing)}: there is nothing to back up.", "Check the job's paths and their mounts.");
-        await using var opened = await WorkerVault.OpenAsync(assignment, exclusive: false, talk, time, stop);
-        return await opened.WhileLockedAsync(() => RunLockedAsync(assignment, opened, paths, excludes, talk, stop));
+        await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Shared, talk, time, stop);
+        return await opened.WhileLockedAsync(() => RunLockedAsync(job, assignment, opened, paths, excludes, talk, stop));
     }
 
-    private async Task<WorkerMessage.Result> RunLockedAsync(WorkerAssignment assignment, WorkerVault opened, IReadOnlyList<string> paths, IReadOnlyList<string> excludes, WorkerTalk talk, CancellationToken stop)
+    private async Task<WorkerMessage.Result> RunLockedAsync(BackupJob job, WorkerAssignment assignment, WorkerVault opened, IReadOnlyList<string> paths, IReadOnlyList<string> excludes, WorkerTalk talk, CancellationToken stop)
     {
         var (vault, working) = (opened.Repository, opened.Working);
         // The index before the snapshots: what a snapshot of the list needs is then in the index.
         await vault.LoadIndexAsync(working);
         return await LateSnapshots.ReplaceAsync(vault, await SnapshotFiles.ListAsync(vault, (_, _) => { }, working), assignment.Late, talk.Log, async snapshots =>
-            assignment.FindWritten(snapshots) ?? await BackupCommands.AroundAsync(assignment, talk, () => BackUpAsync(assignment, opened, snapshots, paths, excludes, talk, stop), working), working);
+            assignment.FindWritten(snapshots) ?? await BackupCommands.AroundAsync(job.Settings, talk, () => BackUpAsync(job, assignment, opened, snapshots, paths, excludes, talk, stop), working), working);
     }
 
     private async Task<WorkerMessage.Result> BackUpAsync(
-        WorkerAssignment assignment, WorkerVault opened, IReadOnlyList<Snapshot> snapshots, IReadOnlyList<string> paths, IReadOnlyList<string> excludes, WorkerTalk talk, CancellationToken stop)
+        BackupJob job, WorkerAssignment assignment, WorkerVault opened, IReadOnlyList<Snapshot> snapshots, IReadOnlyList<string> paths, IReadOnlyList<string> excludes, WorkerTalk talk, CancellationToken stop)
     {
         var (vault, working) = (opened.Repository, opened.Working);
-        var host = assignment.Text("host") ?? assignment.Job;
+        var host = job.Host;
         var chain = snapshots.Where(new SnapshotFilter { Hosts = [host] }.Matches).ToList();
         // Each path since the snapshot that it was in last: a volume that is put in or out is no reason to read the others again.
-        var last = FullBackups.IsDue(assignment, chain.LastOrDefault(snapshot => snapshot.Facts.Type == SnapshotType.Full), talk.Log) ? [] : paths.ToDictionary(path => path, path => chain.LastOrDefault(snapshot => Holds(snapshot, path)));
+        var last = FullBackups.IsDue(job.Settings, assignment.Due, chain.LastOrDefault(snapshot => snapshot.Facts.Type == SnapshotType.Full), talk.Log) ? [] : paths.ToDictionary(path => path, path => chain.LastOrDefault(snapshot => Holds(snapshot, path)));
         var before = chain.LastOrDefault(last.ContainsValue);
         var resume = await CheckpointStore.ReadAsync(vault, assignment.Checkpoint, working);
         talk.Log($"backing up {string.Join(", ", paths)}{(before is null ? "" : $", since snapshot {before.ShortId}")}{(resume is null ? "" : $", from {resume.SavedBytes} bytes on")}");
         var directories = paths.Select(PathParts.Clean).ToList();
         var sources = paths.Select(path => new BackupSource(path).FollowTrailingSlash()).ToList();
-        var others = assignment.Text("one-file-system") == "on" ? OtherVolumes.Below(directories) : [];
+        var others = job.OneFileSystem ? OtherVolumes.Below(directories) : [];
         var begun = time.GetUtcNow(); // Before the state is taken: what was changed later the next backup reads again.
         var readSince = resume?.Began ?? begun;
-        await using var held = await HeldTrees.TakeAsync([.. sources.Select(source => PathParts.Clean(source.ReadFrom))], [.. excludes, .. others], SourceOf(assignment), assignment.Job, $"{assignment.Run}-{assignment.Attempt}", talk.Log, time, working);
+        await using var held = await HeldTrees.TakeAsync([.. sources.Select(source => PathParts.Clean(source.ReadFrom))], [.. excludes, .. others], SourceOf(job), assignment.Job, $"{assignment.Run}-{assignment.Attempt}", talk.Log, time, working);
         // Where the volume goes nobody waits for a backup: the state is gone before its reader is.
         await using var drop = stop.UnsafeRegister(static trees => _ = ((HeldTrees)trees!).DropAsync(), held);
         using var reading = CancellationTokenSource.CreateLinkedTokenSource(working, held.Lost);
@@ -79,12 +86,12 @@ internal sealed class BackupWorker(TimeProvider time) : IWorker
             },
         };
         var result = await talk.WhileTellingAsync(backup.Meter.Read, time, () => backup.RunAsync(request, reading.Token));
-        var missing = Protected(assignment).Paths.Except(paths).ToList();
-        var audited = await SourceAudit.RunAsync(vault, result, chain, assignment.Text("allow-empty") == "on", working);
+        var missing = Protected(job, assignment.Job).Paths.Except(paths).ToList();
+        var audited = await SourceAudit.RunAsync(vault, result, chain, job.AllowEmpty, working);
         List<SourceFinding> findings = [.. missing.Select(PathParts.Clean).Select(SourceFinding.Missing), .. audited];
         foreach (var finding in findings) talk.Log($"warning: {finding}");
-        var marked = SourceAudit.Mark(SnapshotOf(assignment, host, paths, excludes, before, result, begun, readSince), result, findings);
-        var snapshot = await assignment.RecorderTo(talk, HeldVolumes.OfTrees(assignment.Attached, directories, left)).WriteAsync(vault, opened.Lock, marked, working);
+        var marked = SourceAudit.Mark(SnapshotOf(host, paths, excludes, before, result, begun, readSince), result, findings);
+        var snapshot = await assignment.RecorderTo(talk, job.Settings.Tags, HeldVolumes.OfTrees(assignment.Attached, directories, left)).WriteAsync(vault, opened.Lock, marked, working);
         var isMissed = snapshot.Facts.MissedSources.Count > 0;
         var counts = result.Counts;
         return new WorkerMessage.Result(
@@ -103,7 +110,7 @@ internal sealed class BackupWorker(TimeProvider time) : IWorker
         return findings.Count > 0 ? $"{name}, but {findings[0]}" : name;
     }
 
-    private Snapshot SnapshotOf(WorkerAssignment assignment, string host, IReadOnlyList<string> paths, IReadOnlyList<string> excludes, Snapshot? before, BackupResult result, DateTimeOffset begun, DateTimeOffset readSince) => new()
+    private Snapshot SnapshotOf(string host, IReadOnlyList<string> paths, IReadOnlyList<string> excludes, Snapshot? before, BackupResult result, DateTimeOffset begun, DateTimeOffset readSince) => new()
     {
         Time = begun, Tree = result.Tree, Parent = before is not null && BlobId.TryParse(before.Id, out var parent) ? parent : null, Paths = paths, Hostname = host, Username = Environment.UserName,
         Excludes = excludes, Summary = result.Counts.ToSummary(readSince, time.GetUtcNow()),
@@ -113,7 +120,7 @@ internal sealed class BackupWorker(TimeProvider time) : IWorker
     private static string Missing(List<string> paths) => $"{string.Join(" and ", paths)} {(paths.Count == 1 ? "does" : "do")} not exist here";
 
     /// <summary>What is read.</summary>
-    internal static TreeSource SourceOf(WorkerAssignment assignment) => assignment.Text("source") switch
+    private static TreeSource SourceOf(BackupJob job) => job.Source switch
     {
         null or "auto" => TreeSource.Auto,
         "live" => TreeSource.Live,
@@ -126,12 +133,12 @@ internal sealed class BackupWorker(TimeProvider time) : IWorker
         && !snapshot.Facts.MissedSources.Contains(PathParts.Clean(path));
 
     /// <summary>What is backed up, and what of it is not: paths, and volumes that one setting puts in or out.</summary>
-    private static (IReadOnlyList<string> Paths, IReadOnlyList<string> Excludes) Protected(WorkerAssignment assignment)
+    private static (IReadOnlyList<string> Paths, IReadOnlyList<string> Excludes) Protected(BackupJob job, string name)
     {
-        var volumes = assignment.Map("volumes");
+        var volumes = job.Volumes;
         var (wanted, unwanted) = (volumes.Where(volume => volume.Value == "in").Select(volume => volume.Key), volumes.Where(volume => volume.Value == "out").Select(volume => volume.Key).ToList());
-        string[] paths = [.. assignment.List("paths").Concat(wanted).Where(path => !unwanted.Select(PathParts.Clean).Contains(PathParts.Clean(path))).Distinct().Order(StringComparer.Ordinal)];
-        if (paths.Length == 0) throw new HoldfastException(ErrorKind.Invalid, "backup.no-sources", $"Job {assignment.Job} excludes all its volumes.", "Include one: volumes: { /path: in }.");
-        return (paths, [.. assignment.List("exclude"), .. unwanted.Select(OtherVolumes.PatternOf)]);
+        string[] paths = [.. job.Paths.Concat(wanted).Where(path => !unwanted.Select(PathParts.Clean).Contains(PathParts.Clean(path))).Distinct().Order(StringComparer.Ordinal)];
+        if (paths.Length == 0) throw new HoldfastException(ErrorKind.Invalid, "backup.no-sources", $"Job {name} excludes all its volumes.", "Include one: volumes: { /path: in }.");
+        return (paths, [.. job.Exclude, .. unwanted.Select(OtherVolumes.PatternOf)]);
     }
 }

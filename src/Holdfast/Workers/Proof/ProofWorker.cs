@@ -5,6 +5,7 @@ using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Databases;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases;
@@ -17,13 +18,12 @@ namespace Holdfast.Cli.Workers;
 /// Proves that the newest snapshot can be restored: by restoring it to scratch and comparing, or, where it is of a database, by starting the server on it. What it finds is the run's row in
 /// the ledger: the evidence, and by its end the evidence's age.
 /// </summary>
-internal sealed class ProofWorker(TimeProvider time) : IWorker
+internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob.Kind)
 {
-    public async Task<WorkerMessage.Result> RunAsync(WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
+    protected override async Task<WorkerMessage.Result> RunAsync(ProofJob job, WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
     {
-        var scratch = Path.Combine(assignment.Needed("scratch"), $"holdfast-proof-{assignment.Job}");
-        var sample = SampleOf(assignment);
-        await using var opened = await WorkerVault.OpenAsync(assignment, exclusive: false, talk, time, stop, asItIs: true);
+        var scratch = Path.Combine(job.Scratch, $"holdfast-proof-{assignment.Job}");
+        await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Shared, talk, time, stop, asItIs: true);
         return await opened.WhileLockedAsync(async () =>
         {
             await opened.Repository.LoadIndexAsync(opened.Working);
@@ -33,18 +33,14 @@ internal sealed class ProofWorker(TimeProvider time) : IWorker
                 talk.Log($"skipped {file}: {error.Message}");
                 unreadable.Enqueue(DatabaseTexts.Unreadable(file, error));
             }, opened.Working);
-            var filter = new SnapshotFilter { Hosts = assignment.Text("host") is { } host ? [host] : [], TagLists = assignment.List("tags").ToList() is { Count: > 0 } tags ? [tags] : [] };
+            var filter = new SnapshotFilter { Hosts = job.Host is { } host ? [host] : [], TagLists = job.Tags.ToList() is { Count: > 0 } tags ? [tags] : [] };
             var newest = all.LastOrDefault(filter.Matches) ?? throw new HoldfastException(ErrorKind.NotFound, "proof.nothing", "The vault has no snapshot to verify.", "Run a backup first, or check the job's host and tags.");
             talk.Log($"verifying snapshot {newest.ShortId} of {newest.Hostname}, {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
             return DatabaseFacts.Of(newest) is { } database
-                ? await ProveAsync(opened, DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), database.Name, database.Id), unreadable, newest, scratch, assignment, talk)
-                : await ProveAsync(opened, newest, scratch, sample, talk);
+                ? await ProveAsync(opened, DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), database.Name, database.Id), unreadable, newest, scratch, job.Programs, talk)
+                : await ProveAsync(opened, newest, scratch, job.SampleBytes, talk);
         });
     }
-
-    /// <summary>How much is restored; null for all.</summary>
-    internal static long? SampleOf(WorkerAssignment assignment) => assignment.Text("sample") is not { } text || text == "all" ? null
-        : ByteSize.TryParse(text, out var bytes) && bytes > 0 ? bytes : throw new HoldfastException(ErrorKind.Invalid, "proof.bad-sample", $"sample is '{text}'.", "Use a size such as 500M, or all.");
 
     private async Task<WorkerMessage.Result> ProveAsync(WorkerVault opened, Snapshot snapshot, string scratch, long? sample, WorkerTalk talk)
     {
@@ -61,10 +57,10 @@ internal sealed class ProofWorker(TimeProvider time) : IWorker
                 Figures: figures, Proved: snapshot.LastingId);
     }
 
-    private async Task<WorkerMessage.Result> ProveAsync(WorkerVault opened, IReadOnlyList<DatabaseSnapshot> chain, IEnumerable<string> unreadable, Snapshot newest, string scratch, WorkerAssignment assignment, WorkerTalk talk)
+    private async Task<WorkerMessage.Result> ProveAsync(WorkerVault opened, IReadOnlyList<DatabaseSnapshot> chain, IEnumerable<string> unreadable, Snapshot newest, string scratch, string? programs, WorkerTalk talk)
     {
         var (begun, facts) = (time.GetTimestamp(), chain[^1].Facts);
-        var engine = DatabaseEngines.Of(facts, assignment.Text("programs"), time);
+        var engine = DatabaseEngines.Of(facts, programs, time);
         if (Directory.Exists(scratch)) Directory.Delete(scratch, recursive: true); // Of a proof that was killed.
         DatabaseProof proof;
         try

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Volumes;
@@ -14,26 +15,25 @@ namespace Holdfast.Cli.Workers;
 /// Backs up a block device or an image file as an image. The state that is read stays beside an image file for as long as the run lasts, on the same disk: who goes on, on whatever node that
 /// disk is then, goes on in the same state from the last checkpoint.
 /// </summary>
-internal sealed class ImageWorker(TimeProvider time) : IWorker
+internal sealed class ImageWorker(TimeProvider time) : Worker<ImageJob>(ImageJob.Kind)
 {
-    public async Task<WorkerMessage.Result> RunAsync(WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
+    protected override async Task<WorkerMessage.Result> RunAsync(ImageJob job, WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
     {
-        var path = assignment.Needed("path");
-        await using var opened = await WorkerVault.OpenAsync(assignment, exclusive: false, talk, time, stop);
+        await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Shared, talk, time, stop);
         return await opened.WhileLockedAsync(async () =>
         {
             var vault = opened.Repository;
             return await LateSnapshots.ReplaceAsync(vault, await SnapshotFiles.ListAsync(vault, (_, _) => { }, opened.Working), assignment.Late, talk.Log, async snapshots =>
-                assignment.FindWritten(snapshots) ?? await BackupCommands.AroundAsync(assignment, talk, () => BackUpAsync(assignment, opened, snapshots, path, talk), opened.Working), opened.Working);
+                assignment.FindWritten(snapshots) ?? await BackupCommands.AroundAsync(job.Settings, talk, () => BackUpAsync(job, assignment, opened, snapshots, talk), opened.Working), opened.Working);
         });
     }
 
-    private async Task<WorkerMessage.Result> BackUpAsync(WorkerAssignment assignment, WorkerVault opened, IReadOnlyList<Snapshot> snapshots, string path, WorkerTalk talk)
+    private async Task<WorkerMessage.Result> BackUpAsync(ImageJob job, WorkerAssignment assignment, WorkerVault opened, IReadOnlyList<Snapshot> snapshots, WorkerTalk talk)
     {
-        var (begun, meter) = (time.GetTimestamp(), new ImageMeter(path, time));
+        var (path, begun, meter) = (job.Path, time.GetTimestamp(), new ImageMeter(job.Path, time));
         var request = new VolumeSnapshotRequest
         {
-            Path = path, Host = assignment.Text("host") ?? assignment.Job, Job = assignment.Job, Run = assignment.Run, Recorder = assignment.RecorderTo(talk, HeldVolumes.OfImage(assignment.Attached, path)), ReadAll = FullBackups.IsDue(assignment, LastFull(snapshots, assignment, path), talk.Log), Progress = meter, OnWarning = talk.Log,
+            Path = path, Host = job.Host, Job = assignment.Job, Run = assignment.Run, Recorder = assignment.RecorderTo(talk, job.Settings.Tags, HeldVolumes.OfImage(assignment.Attached, path)), ReadAll = FullBackups.IsDue(job.Settings, assignment.Due, LastFull(snapshots, job), talk.Log), Progress = meter, OnWarning = talk.Log,
             Resume = ReadCheckpoint(assignment.Checkpoint),
             OnCheckpoint = (checkpoint, cancellationToken) => talk.CheckpointAsync(JsonSerializer.SerializeToElement(checkpoint, ImageCheckpointJson.Default.ImageCheckpoint), cancellationToken),
         };
@@ -46,8 +46,8 @@ internal sealed class ImageWorker(TimeProvider time) : IWorker
                 .Add("mismatched", result.Mismatches.TotalBytes).Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds));
     }
 
-    private static Snapshot? LastFull(IEnumerable<Snapshot> snapshots, WorkerAssignment assignment, string path) =>
-        snapshots.LastOrDefault(snapshot => snapshot.Facts.Type == SnapshotType.Full && snapshot.Hostname == (assignment.Text("host") ?? assignment.Job) && snapshot.Paths.Contains(path, StringComparer.Ordinal));
+    private static Snapshot? LastFull(IEnumerable<Snapshot> snapshots, ImageJob job) =>
+        snapshots.LastOrDefault(snapshot => snapshot.Facts.Type == SnapshotType.Full && snapshot.Hostname == job.Host && snapshot.Paths.Contains(job.Path, StringComparer.Ordinal));
 
     private static ImageCheckpoint? ReadCheckpoint(JsonElement? told)
     {

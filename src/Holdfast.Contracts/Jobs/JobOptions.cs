@@ -1,0 +1,23 @@
+using Holdfast.Contracts.Nodes;
+
+namespace Holdfast.Contracts.Jobs;
+
+/// <summary>What a job does, typed. Values that only vault code can parse stay text, and the worker validates them.</summary>
+public abstract record JobOptions
+{
+    /// <summary>The vaults that the worker opens.</summary>
+    public virtual IEnumerable<JobVault> Vaults() => [];
+
+    /// <summary>The locations whose stored logins the worker needs.</summary>
+    public virtual IEnumerable<string> Servers() =>
+        Vaults().Select(vault => vault.Location).Where(VaultPlace.IsOnServer).Distinct();
+
+    /// <summary>The host name of the snapshots that the job creates. Null unless it is a backup.</summary>
+    public virtual string? SnapshotHost() => null;
+}
+
+/// <summary>The options of a job that works on a vault.</summary>
+public abstract record VaultJob(JobVault Vault) : JobOptions
+{
+    public override IEnumerable<JobVault> Vaults() => [Vault];
+}

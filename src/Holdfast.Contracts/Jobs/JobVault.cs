@@ -1,0 +1,29 @@
+using Holdfast.Configuration;
+using static Holdfast.Configuration.Jobs.JobProperties;
+
+namespace Holdfast.Contracts.Jobs;
+
+/// <summary>A vault that a job opens.</summary>
+/// <param name="Key">The key that names it, for messages.</param>
+public sealed record JobVault(string Location, string PasswordFile, string? KeyCache = null, string Key = "vault")
+{
+    internal static IReadOnlyList<PropertyRule> Properties { get; } =
+    [
+        Text("vault", "The vault: a directory, rest:URL or s3:URL."),
+        Text("password-file", "The vault's password file, at the same absolute path on every node."),
+        Text(
+            "key-cache",
+            "Temporarily cache the key derived from the password in the account's kernel keyring, so that the next run starts sooner: on (the default) or off."
+        ),
+    ];
+
+    internal static JobVault Read(JobOptionsReader reader) =>
+        new(
+            reader.Required("vault", "the job needs a vault"),
+            reader.RequiredPath("password-file", "the job needs the vault's password file"),
+            reader.Choice("key-cache", "on", "off")
+        );
+
+    internal JobOptionsWriter Write(JobKind kind) =>
+        new JobOptionsWriter(kind).Add("vault", Location).Add("password-file", PasswordFile).Add("key-cache", KeyCache);
+}

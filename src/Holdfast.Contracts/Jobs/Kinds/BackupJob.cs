@@ -1,0 +1,70 @@
+using static Holdfast.Configuration.Jobs.JobProperties;
+
+namespace Holdfast.Contracts.Jobs;
+
+/// <summary><c>run: backup</c> backs up directory trees.</summary>
+/// <param name="Volumes">Mount points, each <c>in</c> or <c>out</c>.</param>
+public sealed record BackupJob(
+    JobVault Vault,
+    BackupSettings Settings,
+    string Host,
+    IReadOnlyList<string> Paths,
+    IReadOnlyDictionary<string, string> Volumes,
+    IReadOnlyList<string> Exclude,
+    string? Source,
+    bool OneFileSystem,
+    bool AllowEmpty
+) : VaultJob(Vault)
+{
+    public static JobKind<BackupJob> Kind { get; } =
+        new(
+            "backup",
+            [
+                .. JobVault.Properties,
+                List("paths", "Absolute paths to back up."),
+                Map(
+                    "volumes",
+                    "Volumes to include (in) or exclude (out), by mount point. For unlisted volumes, paths decides."
+                ),
+                List("exclude", "Patterns to exclude from the backup."),
+                Text(
+                    "source",
+                    "What a backup job reads: auto (a volume snapshot if supported, otherwise live files; the default), live (live files) or snapshot (require a volume snapshot)."
+                ),
+                Text(
+                    "allow-empty",
+                    "Whether a backup job accepts a path that has become empty, is fully excluded or is only a symlink: on or off (the default)."
+                ),
+                Text(
+                    "one-file-system",
+                    "Exclude other file systems mounted below the paths: on or off (the default). Subvolumes of the same btrfs file system are included."
+                ),
+                SharedKeys.Host,
+                .. BackupSettings.Properties,
+            ],
+            Read
+        );
+
+    public override string SnapshotHost() => Host;
+
+    private static BackupJob Read(JobOptionsReader reader)
+    {
+        var (paths, volumes) = (reader.List("paths"), reader.Map("volumes"));
+        reader.Require("paths", "a backup job needs paths to back up");
+        reader.CheckAbsolute("paths", paths);
+        reader.CheckAbsolute("volumes", volumes.Keys);
+        foreach (var (volume, setting) in volumes.Where(volume => volume.Value is not ("in" or "out")))
+            reader.Refuse($"volumes.{volume}", $"is '{setting}'; it must be in or out.");
+        return new(
+            JobVault.Read(reader),
+            BackupSettings.Read(reader, "full", "incremental"),
+            reader.Text("host") ?? reader.Job,
+            paths,
+            volumes,
+            reader.List("exclude"),
+            reader.Text("source"),
+            reader.Switch("one-file-system"),
+            reader.Switch("allow-empty")
+        );
+    }
+}

@@ -1,0 +1,55 @@
+using static Holdfast.Configuration.Jobs.JobProperties;
+
+namespace Holdfast.Contracts.Jobs;
+
+/// <summary><c>run: proof</c> verifies that the newest snapshot can be restored.</summary>
+/// <param name="SampleBytes">How much to restore; null for everything.</param>
+public sealed record ProofJob(
+    JobVault Vault,
+    string Scratch,
+    long? SampleBytes,
+    string? Host,
+    IReadOnlyList<string> Tags,
+    string? Programs
+) : VaultJob(Vault)
+{
+    public static JobKind<ProofJob> Kind { get; } =
+        new(
+            "proof",
+            [
+                .. JobVault.Properties,
+                Text(
+                    "scratch",
+                    "Absolute path of the directory that a verification job restores to. It needs enough free space for the restore."
+                ),
+                Text(
+                    "sample",
+                    "Size of the random sample that a verification job restores, such as 500M. The default is the whole snapshot."
+                ),
+                SharedKeys.Host,
+                SharedKeys.Tags,
+                SharedKeys.Programs,
+            ],
+            Read
+        );
+
+    private static ProofJob Read(JobOptionsReader reader) =>
+        new(
+            JobVault.Read(reader),
+            reader.RequiredPath("scratch", "a verification job needs a directory to restore to"),
+            reader.Parse("sample", ParseSample),
+            reader.Text("host"),
+            reader.List("tags"),
+            reader.Path("programs")
+        );
+
+    private static long? ParseSample(string text) =>
+        text == "all" ? null
+        : ByteSize.TryParse(text, out var bytes) && bytes > 0 ? bytes
+        : throw new HoldfastException(
+            ErrorKind.Invalid,
+            "proof.bad-sample",
+            $"sample is '{text}'.",
+            "Use a size such as 500M, or all."
+        );
+}

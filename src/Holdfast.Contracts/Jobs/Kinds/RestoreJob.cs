@@ -1,0 +1,175 @@
+using System.Globalization;
+using System.Numerics;
+using Holdfast.Cluster.Calendars;
+using Holdfast.Contracts.Nodes;
+using static Holdfast.Configuration.Jobs.JobProperties;
+
+namespace Holdfast.Contracts.Jobs;
+
+/// <summary><c>run: restore</c> restores either a snapshot or a database.</summary>
+/// <param name="Include">Patterns of the paths to restore; empty for all.</param>
+/// <param name="Overwrite">Whether existing files may be overwritten.</param>
+public sealed record RestoreJob(
+    JobVault Vault,
+    string Target,
+    string? Snapshot,
+    IReadOnlyList<string> Include,
+    bool Overwrite,
+    DatabaseWanted? Database = null
+) : VaultJob(Vault), IWritableJob
+{
+    private static readonly string[] RecoveryTargets = ["target-time", "target-lsn", "target-xid", "immediate"];
+
+    public static JobKind<RestoreJob> Kind { get; } =
+        new(
+            "restore",
+            [
+                .. JobVault.Properties,
+                Text(
+                    "target",
+                    "Absolute path to restore to: a directory, the file or device for an image, or a new file for a dump. A database needs a new or empty directory."
+                ),
+                Text(
+                    "snapshot",
+                    "The snapshot to restore: an ID or latest, optionally followed by :DIR. Restored files are read back and compared."
+                ),
+                Phrases("include", "Restore only the paths that match these patterns. Required if the target is /."),
+                Text(
+                    "overwrite",
+                    "Overwrite existing files that differ: on or off (the default). If such a restore is interrupted, it fails instead of resuming."
+                ),
+                SharedKeys.Database,
+                Text("database-id", "The database's system identifier, if several databases share the name."),
+                Text(
+                    "target-time",
+                    "Recover to a time, such as 2026-11-21T13:05:00+01:00. The default zone is UTC. The default target is the latest state."
+                ),
+                Text("target-lsn", "Recover to a WAL position (LSN), such as 16/B374D848."),
+                Text("target-xid", "Recover up to and including a transaction."),
+                Text("immediate", "Recover only to the end of the base backup: on or off (the default)."),
+                Text("timeline", "The timeline to follow. Required when timelines have diverged."),
+                Text("base", "The base backup to start from. The default is the newest before the target."),
+                Text("until-snapshot", "Ignore the database's backups after this one."),
+                Text(
+                    "replace-source",
+                    "The restored server replaces the source and continues its backups: on or off (the default, an isolated copy)."
+                ),
+                Text("dump", "Write this database of the server as SQL, instead of restoring a data directory."),
+                Phrases("tables", "The tables to dump. The default is all."),
+                SharedKeys.Programs,
+            ],
+            Read
+        )
+        {
+            SinceFormat = 2,
+        };
+
+    /// <summary>Gets the directory of the PostgreSQL binaries; null for the distribution's.</summary>
+    public string? Programs { get; init; }
+
+    public JobOptionsWriter Write()
+    {
+        var keys = Vault.Write(Kind).Add("target", Target);
+        return Database is not { } database
+            ? keys.Add("snapshot", Snapshot).Add("include", Include).Add("overwrite", Overwrite)
+            : keys.Add("database", database.Name)
+                .Add("database-id", database.Id)
+                .Add("target-time", database.Time?.ToString("O", CultureInfo.InvariantCulture))
+                .Add("target-lsn", database.Lsn)
+                .Add("target-xid", database.Transaction?.ToString(CultureInfo.InvariantCulture))
+                .Add("immediate", database.Immediate)
+                .Add("timeline", database.Timeline?.ToString(CultureInfo.InvariantCulture))
+                .Add("base", database.Base)
+                .Add("until-snapshot", database.UntilSnapshot)
+                .Add("replace-source", database.ReplaceSource)
+                .Add("dump", database.Only)
+                .Add("tables", database.Tables)
+                .Add("programs", Programs);
+    }
+
+    private static RestoreJob Read(JobOptionsReader reader)
+    {
+        var (vault, target) = (
+            JobVault.Read(reader),
+            reader.RequiredPath("target", "a restore job needs a path to restore to")
+        );
+        var include = reader.List("include");
+        if (target.Contains('\0', StringComparison.Ordinal))
+            reader.Refuse("target", "contains a zero byte.");
+        else if (target.StartsWith('/') && Path.GetFullPath(target) == "/" && include.Count == 0)
+            reader.Refuse("target", "can be / only for files that are selected with include.");
+        if (reader.Has("database"))
+            return new(vault, target, null, [], Overwrite: false, ReadDatabase(reader))
+            {
+                Programs = reader.Path("programs"),
+            };
+
+        reader.RefuseAny(
+            "needs the key database.",
+            [
+                .. RecoveryTargets,
+                "database-id",
+                "timeline",
+                "base",
+                "until-snapshot",
+                "replace-source",
+                "dump",
+                "tables",
+                "programs",
+            ]
+        );
+        // An unset template variable must not turn the restore of one file into that of everything.
+        if (reader.Has("include") && (include.Count == 0 || include.Contains("")))
+            reader.Refuse("include", "cannot be empty. To restore everything, remove it.");
+        return new(
+            vault,
+            target,
+            reader.Required("snapshot", "a restore job needs a snapshot or a database"),
+            include,
+            reader.Switch("overwrite")
+        );
+    }
+
+    private static DatabaseWanted ReadDatabase(JobOptionsReader reader)
+    {
+        reader.RefuseAny("cannot be combined with database.", "snapshot", "include", "overwrite");
+        if (
+            RecoveryTargets.Where(key => reader.Text(key) is not (null or "off")).ToList()
+            is [var first, var second, ..]
+        )
+            reader.Refuse(second, $"cannot be combined with {first}; set only one recovery target.");
+        if (reader.Has("dump"))
+            reader.RefuseAny("does not apply to a dump.", "replace-source");
+        else
+            reader.RefuseAny("needs the key dump.", "tables");
+        return new(
+            reader.Required("database", "name the database in the vault"),
+            reader.Text("database-id"),
+            reader.Parse("target-time", ParseTime),
+            reader.Text("target-lsn"),
+            reader.Parse("target-xid", ParseNumber<ulong>),
+            reader.Switch("immediate"),
+            reader.Parse("timeline", ParseNumber<uint>),
+            reader.Text("base"),
+            reader.Has("dump") ? reader.Required("dump", "name the database to dump") : null,
+            reader.List("tables"),
+            reader.Switch("replace-source"),
+            reader.Text("until-snapshot")
+        );
+    }
+
+    private static DateTimeOffset? ParseTime(string text) =>
+        TimeInput.TryParse(text, TimeZoneInfo.Utc, TimeProvider.System, out var time, out var problem)
+            ? time
+            : throw new HoldfastException(ErrorKind.Invalid, "restore.invalid", $"{problem}.", TimeInput.Hint);
+
+    private static T? ParseNumber<T>(string text)
+        where T : struct, INumber<T> =>
+        T.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw new HoldfastException(
+                ErrorKind.Invalid,
+                "restore.invalid",
+                $"is '{text}'; it must be a whole number."
+            );
+}

@@ -1,0 +1,30 @@
+using Holdfast.Configuration;
+using static Holdfast.Configuration.Jobs.JobProperties;
+
+namespace Holdfast.Contracts.Jobs;
+
+/// <summary>Keys that several kinds have. A key has the same shape and help in all of them.</summary>
+internal static class SharedKeys
+{
+    public static readonly PropertyRule Tags = List("tags", "Snapshot tags.");
+    public static readonly PropertyRule Host = Text(
+        "host",
+        "The host name recorded in snapshots. Backup jobs default to the job name, so that runs on different nodes form one chain. Prune and verification jobs use it as a filter and default to all hosts."
+    );
+    public static readonly PropertyRule Type = Text(
+        "type",
+        "The backup type: full (read everything) or incremental (changes since the last backup; the default). Database jobs also support differential (changes since the last full backup) and log (archived logs in spool)."
+    );
+    public static readonly PropertyRule Database = Text(
+        "database",
+        "The database's name in the vault. Its backup chain continues under this name on any node."
+    );
+    public static readonly PropertyRule Programs = Text(
+        "programs",
+        "The directory of the PostgreSQL binaries, for database and verification jobs. The default is the distribution's location for that version."
+    );
+    public static readonly PropertyRule Snapshots = List(
+        "snapshots",
+        "IDs of the snapshots to copy or repair. The default is all."
+    );
+}

@@ -1,0 +1,72 @@
+using Holdfast.Cli.Output;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Vault.Copying;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Cli.Vaults;
+
+/// <summary>Copies snapshots between vaults, for the CLI and for copy jobs.</summary>
+internal sealed class SnapshotCopy(
+    VaultRepository source,
+    VaultRepository target,
+    VaultLock targetLock,
+    IOperationReport report,
+    TimeProvider time
+)
+{
+    public static async Task<SeedPlan> PlanSeedAsync(
+        VaultRepository source,
+        SeedOptions seed,
+        CancellationToken cancellationToken
+    )
+    {
+        // An unreadable snapshot fails the plan, because the plan must know what is missing.
+        var all = await SnapshotFiles.ListAsync(source, unreadable: null, cancellationToken);
+        return SeedPlanner.Plan(
+            all,
+            seed.Nodes.Count > 0 ? seed.Nodes : SeedPlanner.NodesOf(all),
+            seed.SharedVolumes.Count > 0 ? seed.SharedVolumes : SeedPlanner.SharedVolumesOf(all)
+        );
+    }
+
+    public static string Describe(CopyOutcome outcome) =>
+        outcome.WasThere
+            ? $"{outcome.Source.ShortId} was already copied as {outcome.Copy.ShortId}."
+            : $"{outcome.Source.ShortId} was copied to {outcome.Copy.ShortId}: {SizeText.Format(outcome.AddedBytes)} were added.";
+
+    public static string Summarize(IReadOnlyList<CopyOutcome> copied) =>
+        $"{Phrases.Count(copied.Count, "snapshot was", "snapshots were")} copied.";
+
+    /// <returns>The outcomes of the snapshots that the target did not have yet.</returns>
+    public async Task<IReadOnlyList<CopyOutcome>> RunAsync(
+        IReadOnlyList<Snapshot> snapshots,
+        Action<CopyOutcome> onSnapshot,
+        CancellationToken cancellationToken
+    )
+    {
+        await source.LoadIndexAsync(cancellationToken);
+        await target.LoadIndexAsync(cancellationToken);
+        var meter = new CopyMeter(snapshots.Count, time);
+        var copier = new Copier(source, target, meter);
+        if (!copier.ShareCuts)
+            report.Warn(
+                "The vaults use different chunker parameters, so copies will not deduplicate against new backups. To avoid this, create the vault with: holdfast vault init --copy-chunker-params-from"
+            );
+        return await report.WhileAsync(CopyAsync, meter.Read);
+
+        async Task<List<CopyOutcome>> CopyAsync()
+        {
+            List<CopyOutcome> copied = [];
+            await foreach (var outcome in copier.CopyAsync(snapshots, targetLock, cancellationToken))
+            {
+                if (!outcome.WasThere)
+                    copied.Add(outcome);
+                onSnapshot(outcome);
+            }
+
+            return copied;
+        }
+    }
+}

@@ -1,0 +1,168 @@
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repairing;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Cli.Vaults;
+
+/// <summary>The repair steps, for the CLI and for repair jobs.</summary>
+/// <param name="held">An exclusive lock.</param>
+/// <param name="apply">False for a dry run.</param>
+internal sealed class VaultRepair(
+    VaultRepository vault,
+    VaultLock held,
+    bool apply,
+    Action<string> warn,
+    TimeProvider time
+)
+{
+    public Action<string> OnStage { get; init; } = _ => { };
+
+    public static HashSet<BlobId> ParsePacks(IEnumerable<string> packs) =>
+        [
+            .. packs.Select(text =>
+                BlobId.TryParse(text.Replace("data/", "", StringComparison.Ordinal), out var id)
+                    ? id
+                    : throw new UsageException(
+                        "pack-id",
+                        $"'{text}' is not a pack ID.",
+                        "Give all 64 digits, as reported by 'vault check'."
+                    )
+            ),
+        ];
+
+    public async Task<RepairOutcome> IndexAsync(bool readAllPacks, CancellationToken cancellationToken)
+    {
+        OnStage("comparing the index with the packs");
+        var repair = new IndexRepair(vault);
+        var plan = await repair.PlanAsync(readAllPacks, cancellationToken);
+        List<string> found =
+        [
+            .. plan.Damaged.Select(file => $"{file} is damaged: remove it"),
+            .. plan.Lost.Select(pack => $"data/{pack} is missing: remove it from the index"),
+            .. plan.Read.Select(pack => $"data/{pack} is not indexed correctly: index it from its header"),
+            .. plan.Unreadable.Select(Unreadable),
+        ];
+        if (apply && !plan.IsClean)
+        {
+            OnStage("writing the index");
+            await repair.RunAsync(plan, held, cancellationToken);
+        }
+
+        return new(new(apply, found, []));
+    }
+
+    public async Task<RepairOutcome> PacksAsync(HashSet<BlobId> packs, CancellationToken cancellationToken)
+    {
+        OnStage($"salvaging {Phrases.Count(packs.Count, "pack", "packs")}");
+        await vault.LoadIndexAsync(cancellationToken);
+        var salvage = new PackSalvage(vault, time);
+        var plan = await salvage.PlanAsync(packs, cancellationToken);
+        if (apply)
+            await salvage.RunAsync(plan, held, cancellationToken);
+        return new(
+            new(
+                apply,
+                [
+                    .. plan.Select(pack =>
+                        $"data/{pack.Pack}: {pack.Whole.Count} blobs can be read, {pack.Damaged.Count} are lost"
+                    ),
+                ],
+                []
+            )
+        );
+    }
+
+    public async Task<RepairOutcome> SnapshotsAsync(
+        string[] names,
+        SnapshotFilter filter,
+        bool forget,
+        CancellationToken cancellationToken
+    )
+    {
+        await vault.LoadIndexAsync(cancellationToken);
+        var repair = new SnapshotRepair(vault);
+        var unlisted = await repair.CountUnlistedPacksAsync(cancellationToken); // Before trees are written here.
+        var inventory = await SnapshotInventory.ReadAsync(vault, cancellationToken);
+        var (named, others) = inventory.Split(names);
+        var chosen =
+            named.Count > 0 && others.Length == 0
+                ? []
+                : SnapshotChoiceOptions.Choose(inventory.Readable, others, filter);
+        List<SnapshotChange> changes = [];
+        foreach (var (index, before) in chosen.Index())
+        {
+            OnStage($"snapshot {index + 1} of {chosen.Count}");
+            if (await repair.RepairAsync(before, rehearse: !apply, cancellationToken) is not { } after)
+                continue;
+            if (unlisted > 0 && changes.Count == 0)
+                ReportUnlisted(unlisted, isRefused: apply && forget);
+            var saved = apply
+                ? await repair.SaveAsync(before, after, inventory.Readable, forget, held, cancellationToken)
+                : null;
+            changes.Add(new("repaired", before.Id, saved?.Id));
+        }
+
+        // Only by ID: a damaged file may have been under a legal hold, and a copy of the vault may have it intact.
+        var remove = forget ? named : [];
+        foreach (var file in apply ? remove : [])
+        {
+            await held.EnsureHeldAsync(cancellationToken);
+            await vault.Backend.RemoveAsync(file, cancellationToken);
+        }
+
+        List<string> found =
+        [
+            .. repair.Changes.Select(tree => $"tree {tree.Tree}: {tree.Reason}"),
+            .. inventory.Damaged.Select(file => DamagedSnapshot(file, remove.Contains(file))),
+        ];
+        return new(new(apply, found, changes), DamageRemains: remove.Count < inventory.Damaged.Count);
+    }
+
+    private static string Unreadable(UnreadablePack pack) =>
+        (
+            pack.Kept == 0
+                ? $"data/{pack.Pack} cannot be indexed"
+                : $"data/{pack.Pack} keeps {pack.Kept} of the {pack.Kept + pack.Forgotten} indexed blobs; 'repair packs' verifies them"
+        ) + $": {pack.Reason}";
+
+    private string DamagedSnapshot(VaultFile file, bool remove) =>
+        remove
+            ? $"{file} is damaged and {(apply ? "was" : "would be")} removed"
+            : $"{file} is damaged beyond repair; restore it from a copy, or remove it: holdfast vault forget {file.Name[..8]}";
+
+    // A forgotten snapshot cannot be recovered when its missing data is found again.
+    private void ReportUnlisted(int packs, bool isRefused)
+    {
+        var (message, hint) = (
+            $"{Phrases.Count(packs, "pack is", "packs are")} in no index: the missing data may be in {(packs == 1 ? "it" : "them")}.",
+            "First run: holdfast vault repair index --apply"
+        );
+        if (isRefused)
+            throw new HoldfastException(ErrorKind.Conflict, "repair.index-first", message, hint);
+        warn($"{message} {hint}");
+    }
+}
+
+/// <summary>What a repair step did or would do.</summary>
+internal sealed record RepairOutcome(RepairLine Line, bool DamageRemains = false)
+{
+    public IEnumerable<string> Details =>
+        Line.Found.Concat(
+            Line.Snapshots.Select(change =>
+                change.After is null
+                    ? $"snapshot {change.Before[..8]} would be rewritten"
+                    : $"snapshot {change.Before[..8]} was rewritten as {change.After[..8]}"
+            )
+        );
+
+    public string Summary =>
+        !Details.Any() ? "There is nothing to repair."
+        : !Line.Applied ? "Nothing was changed. Add --apply to repair."
+        : DamageRemains ? "Damaged snapshot files remain."
+        : "Repaired.";
+}

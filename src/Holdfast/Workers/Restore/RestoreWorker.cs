@@ -1,0 +1,121 @@
+using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Cli.Output;
+using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Protection.Patterns;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Cli.Workers;
+
+/// <summary>
+/// Restores files, an image or a database. Permission to overwrite covers one attempt: by the next, an application
+/// may have written newer data to the target.
+/// </summary>
+internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(RestoreJob.Kind)
+{
+    protected override bool ConflictsArePermanent => true;
+
+    protected override void Validate(RestoreJob job, JobOptionsReader reader) =>
+        reader.Try("include", () => new PatternList(job.Include));
+
+    protected override async Task<WorkerMessage.Result> RunAsync(
+        RestoreJob job,
+        WorkerAssignment assignment,
+        WorkerTalk talk,
+        CancellationToken stop
+    )
+    {
+        var report = new WorkerReport(talk, time);
+        await using var vault = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Read, talk, time, stop);
+
+        // As in the CLI, a lost lock does not stop a restore. At worst, a prune makes it fail later.
+        await OpenedVault.LoadIndexAsync(vault.Repository, report.Warn, stop);
+        return job.Database is { } database
+            ? await new DatabaseRestoreRun(job, database, vault.Repository, report, talk, time).RunAsync(
+                assignment.Attempt,
+                stop
+            )
+            : await RestoreSnapshotAsync(job, assignment, vault, report, talk, stop);
+    }
+
+    private async Task<WorkerMessage.Result> RestoreSnapshotAsync(
+        RestoreJob job,
+        WorkerAssignment assignment,
+        WorkerVault vault,
+        WorkerReport report,
+        WorkerTalk talk,
+        CancellationToken stop
+    )
+    {
+        var (request, earlier) = (RestoreCheckpoint.RequestOf(job), RestoreCheckpoint.Read(assignment.Checkpoint));
+        var choice = SnapshotChoice.Parse(job.Snapshot!);
+        if (earlier?.Request == request)
+            choice = choice with { Name = earlier.Snapshot };
+
+        // Only here are the files that differ this run's own, partly written ones.
+        var resumes =
+            earlier is { HadNoConflicts: true } && earlier.Request == request && earlier.Node == assignment.Node;
+        var restore = await SnapshotRestore.FindAsync(
+            vault.Repository,
+            choice,
+            SnapshotChoiceOptions.Any(time),
+            report,
+            time,
+            stop
+        );
+        var outcome = await restore.RunAsync(
+            new()
+            {
+                Target = job.Target,
+                Includes = job.Include,
+                Verify = true,
+                ConfirmOverwrite = ConfirmAsync,
+            },
+            stop
+        );
+
+        var resumed = resumes ? " Resumed after an interruption." : "";
+        var result = report.Completed(
+            NameText.ForPeople(string.Join(' ', outcome.Summary)) + resumed,
+            FiguresOf(outcome)
+        );
+        return outcome.Failure is { } failure ? ResultOf(failure) with { Figures = result.Figures } : result;
+
+        async Task ConfirmAsync(bool inPlace, Func<Task<string?>> findConflict)
+        {
+            if (resumes)
+                return;
+            var overwrites = job.Overwrite && assignment.Checkpoint is null;
+            if (!overwrites && await findConflict() is { } path)
+                throw assignment.Checkpoint is null
+                    ? RestoreGuards.WouldOverwrite(path)
+                    : Interrupted(assignment.Job, path);
+            await talk.CheckpointAsync(
+                new RestoreCheckpoint(request, assignment.Node, restore.Snapshot.Id, !overwrites).ToJson(),
+                stop
+            );
+        }
+    }
+
+    private static (string, long)[] FiguresOf(RestoreOutcome outcome) =>
+        outcome.Files is { } files
+            ?
+            [
+                ("files", files.FilesRestored),
+                ("bytes", files.BytesRestored),
+                ("writtenBytes", files.BytesWritten),
+                ("verified", files.FilesVerified),
+                ("overwritten", files.Overwritten),
+                ("failures", files.Failures),
+            ]
+            : [("bytes", outcome.Image!.Length), ("writtenBytes", outcome.Image.BytesWritten)];
+
+    private static HoldfastException Interrupted(string job, string path) =>
+        new HoldfastException(
+            ErrorKind.Conflict,
+            "restore.interrupted",
+            $"The restore was interrupted and is incomplete. Continuing would overwrite {NameText.ForPeople(path)}, which may have changed since.",
+            $"Check the target. Then restore again with overwrite, or with 'holdfast job run {job}' if it has overwrite: on."
+        );
+}

@@ -1,0 +1,198 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Protection.Tests.Databases;
+
+namespace Holdfast.Cli.Tests.Workers;
+
+/// <summary>Restore, copy and repair jobs on real vaults, with the test as their agent.</summary>
+public sealed class RecoveryWorkerTests : IAsyncLifetime
+{
+    private readonly WorkerFolder _folder = new();
+    private JsonElement? _checkpoint;
+
+    private JobVault Vault => new(_folder.Vault, _folder.PasswordFile);
+    private string Source => _folder.In("data");
+    private string Restored => $"{Restore.Target}{Source}/file";
+    private RestoreJob Restore => new(Vault, _folder.In("restored"), "latest", [], Overwrite: false);
+
+    public async Task InitializeAsync()
+    {
+        await _folder.InitializeAsync();
+        await BackUpAsync("saved");
+    }
+
+    public Task DisposeAsync() => _folder.DisposeAsync();
+
+    [Fact]
+    public async Task A_restore_overwrites_only_with_permission_and_reports_its_figures()
+    {
+        var first = await RunAsync(Restore);
+        File.WriteAllText(Restored, "edited");
+        AssertFails("restore.would-overwrite", await RunAsync(Restore));
+        Assert.Equal("edited", File.ReadAllText(Restored));
+        var permitted = await RunAsync(Restore with { Overwrite = true });
+
+        Assert.Equal(
+            (true, 1, 5, 1),
+            (first.Completed, first.Figures!["files"], first.Figures["bytes"], first.Figures["verified"])
+        );
+        Assert.Equal((true, 1), (permitted.Completed, permitted.Figures!["overwritten"]));
+        Assert.Equal("saved", File.ReadAllText(Restored));
+        AssertFails("restore.no-match", await RunAsync(Restore with { Include = ["/typo"] }));
+    }
+
+    [Fact]
+    public async Task A_restore_resumes_from_the_same_snapshot_on_the_same_node_and_target_only()
+    {
+        await RunAsync(Restore);
+        File.WriteAllText(Restored, "sa");
+        await BackUpAsync("newer");
+
+        AssertFails("restore.interrupted", await RunAsync(Restore, _checkpoint, node: "b"));
+        AssertFails("restore.interrupted", await RunAsync(Restore with { Include = [Source] }, _checkpoint));
+        Assert.Equal("sa", File.ReadAllText(Restored));
+        var resumed = await RunAsync(Restore, _checkpoint);
+
+        Assert.Contains("Resumed", resumed.Reason, StringComparison.Ordinal);
+        Assert.Equal("saved", File.ReadAllText(Restored));
+    }
+
+    [Fact]
+    public async Task An_interrupted_restore_in_place_does_not_overwrite_again()
+    {
+        var inPlace = Restore with { Target = "/", Include = [Source], Overwrite = true };
+        Assert.True((await RunAsync(inPlace)).Completed);
+        File.WriteAllText($"{Source}/file", "written since");
+
+        AssertFails("restore.interrupted", await RunAsync(inPlace, _checkpoint));
+        Assert.Equal("written since", File.ReadAllText($"{Source}/file"));
+    }
+
+    [Fact]
+    public async Task A_superseded_attempt_writes_nothing()
+    {
+        var worker = new WorkerInProcess("restore", Assign(Restore), onCheckpoint: _ => false);
+
+        AssertFails("worker.late", await worker.ResultAsync());
+        Assert.False(Path.Exists(Restored));
+    }
+
+    [Fact]
+    public async Task A_database_is_restored_as_a_copy_or_dumped_and_never_overwritten()
+    {
+        using var server = PostgresServer.Create();
+        server.Ask("create table orders (what text); insert into orders values ('first')");
+        await HoldfastAsync("database", "backup", "orders", "--data", server.Data);
+        var directory = PostgresServer.MakeFolder("holdfast-pg-restored-");
+        try
+        {
+            var job = new RestoreJob(Vault, $"{directory}/data", null, [], false, new("orders", Immediate: true));
+            var restored = await RunAsync(job);
+            var dumped = await RunAsync(
+                job with
+                {
+                    Target = $"{directory}/dump.sql",
+                    Database = job.Database! with { Only = "postgres", Tables = ["orders"] },
+                }
+            );
+
+            Assert.Contains("as an isolated copy", restored.Reason, StringComparison.Ordinal);
+            Assert.True(restored.Figures!["bytes"] > 0);
+            Assert.Contains(
+                "recovery_target = 'immediate'",
+                File.ReadAllText($"{job.Target}/postgresql.auto.conf"),
+                StringComparison.Ordinal
+            );
+            Assert.True(dumped.Completed, dumped.Reason);
+            Assert.Contains("first", File.ReadAllText($"{directory}/dump.sql"), StringComparison.Ordinal);
+            AssertFails("database.folder-not-empty", await RunAsync(job));
+            AssertFails(
+                "restore.interrupted",
+                await new WorkerInProcess("restore", Assign(job) with { Attempt = 2 }).ResultAsync()
+            );
+        }
+        finally
+        {
+            Directory.Delete(directory, recursive: true);
+        }
+    }
+
+    [Fact]
+    public async Task A_copy_skips_what_it_copied_and_an_incomplete_seed_copies_nothing()
+    {
+        var target = Vault with { Location = _folder.In("second") };
+        await CommandLineRun.OfAsync([
+            "vault",
+            "init",
+            "--vault",
+            target.Location,
+            "--password-file",
+            target.PasswordFile,
+        ]);
+        var copy = new CopyJob(target, Vault, []);
+
+        var seed = await RunAsync(copy with { Seed = new(["absent"], []) });
+        Assert.Equal((false, ErrorClass.Permanent), (seed.Completed, seed.Error));
+        Assert.Contains("node absent has no full backup", seed.Reason, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles($"{target.Location}/snapshots"));
+        Assert.Equal(1, (await RunAsync(copy)).Figures!["copied"]);
+        Assert.Equal(0, (await RunAsync(copy)).Figures!["copied"]);
+
+        await RunAsync(Restore with { Vault = target });
+        Assert.Equal("saved", File.ReadAllText(Restored));
+    }
+
+    [Fact]
+    public async Task A_repair_forgets_no_snapshot_before_the_index_is_rebuilt()
+    {
+        foreach (var index in Directory.GetFiles($"{_folder.Vault}/index"))
+            File.Delete(index);
+        var snapshots = new RepairJob(Vault, RepairPart.Snapshots, [], Forget: true);
+
+        AssertFails("repair.index-first", await RunAsync(snapshots));
+        var repaired = await RunAsync(new RepairJob(Vault, RepairPart.Index, []));
+
+        Assert.True(repaired.Figures!["findings"] > 0);
+        Assert.Equal("There is nothing to repair", (await RunAsync(snapshots)).Reason);
+        await _folder.ResticAsync("check");
+    }
+
+    private static void AssertFails(string code, WorkerMessage.Result result)
+    {
+        Assert.EndsWith($"[{code}]", result.Reason, StringComparison.Ordinal);
+        Assert.Equal((false, ErrorClass.Permanent), (result.Completed, result.Error));
+    }
+
+    private static WorkerAssignment Assign(IWritableJob job, JsonElement? checkpoint = null, string node = "a") =>
+        new JobOfTest("j", job.Write().Properties.ToImmutableSortedDictionary()).Begin(node, 1, checkpoint).Assignment;
+
+    private Task<WorkerMessage.Result> RunAsync(IWritableJob job, JsonElement? checkpoint = null, string node = "a") =>
+        new WorkerInProcess(job.Write().Kind.Name, Assign(job, checkpoint, node), onCheckpoint: saved =>
+        {
+            _checkpoint = saved.Data;
+            return true;
+        }).ResultAsync();
+
+    private Task BackUpAsync(string content)
+    {
+        Directory.CreateDirectory(Source);
+        File.WriteAllText($"{Source}/file", content);
+        return HoldfastAsync("backup", Source);
+    }
+
+    private async Task HoldfastAsync(params string[] arguments)
+    {
+        var run = await CommandLineRun.OfAsync([
+            .. arguments,
+            "--vault",
+            Vault.Location,
+            "--password-file",
+            Vault.PasswordFile,
+        ]);
+        Assert.True(run.Exit == 0, run.Error);
+    }
+}
