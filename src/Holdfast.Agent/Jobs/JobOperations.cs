@@ -110,7 +110,7 @@ internal sealed class JobOperations(NodeRuntime runtime, EventJournal journal, T
         else if (owner is null) (state, reason) = (ledger.Open?.State ?? JobState.Waiting, $"{WhyNowhere(view, job.Name)}; {reason}");
         var last = ledger.Runs.FirstOrDefault(run => !run.IsOpen);
         return new JobInfo(
-            job.Name.Value, JobReading.WordOf(job.Kind), resource.Text("schedule") ?? "on-demand", state, reason, owner?.Value, next,
+            job.Name.Value, job.Kind, resource.Text("schedule") ?? "on-demand", state, reason, owner?.Value, next,
             last is null ? null : RunReport.Describe(last), ledger.Open is { } open ? RunReport.Describe(open) : null, ledger.Open is null ? last?.Ended + job.RemoveAfter : null);
     }
 

@@ -15,6 +15,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using YamlDotNet.RepresentationModel;
@@ -55,7 +56,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         if (ClientOwners.Validate(changed.Select(role => role.After), view).ToList() is { Count: > 0 } misplaced) throw DeclarationErrors.Of(misplaced);
         if (judge is not null && changed.SelectMany(role => JobChecks.Problems(role.After, judge)).ToList() is { Count: > 0 } unfit) throw DeclarationErrors.Of(unfit);
         foreach (var role in changed) RecordFormat.Require(role.After, operations.Format, $"Role {role.After.Name}"); // Also when it is only asked what would change; and before nodes of an older build are asked, to whom it would be a mistake.
-        foreach (var role in changed) RecordFormat.Require(EmptySourceSetting.Of(role.After), operations.Format, $"Job {role.After.Name}");
+        foreach (var role in changed) JobKinds.RequireFormat(role.After, operations.Format);
         List<(RoleSpec, long)> writes = [.. changed.Select(role => (role.After, role.Revision))];
         await operations.DeclareAsync(writes, cancellationToken, changedCalendars, dryRun: true); // Refuses what exceeds one transaction, before any node is asked.
         if (changed.Count > 0) await CheckOnNodesAsync(view, [.. changed.Select(role => role.After)], cancellationToken);
