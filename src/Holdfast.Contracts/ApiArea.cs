@@ -49,7 +49,13 @@ public static class ApiArea
     /// <exception cref="HoldfastException">Code <c>access.area-AREA</c>, of the first that is missing.</exception>
     public static void Require(string who, ImmutableArray<string> limits, ImmutableArray<string> needed)
     {
-        if (limits.IsEmpty || needed.FirstOrDefault(area => !limits.Contains(area)) is not { } missing) return;
-        throw new HoldfastException(ErrorKind.Forbidden, CodePrefix + missing, $"This request requires the API area {missing}, but {who} is limited to {string.Join(", ", limits)}.", "Use a token that includes this area.");
+        if (limits.IsEmpty || needed.FirstOrDefault(area => !limits.Contains(area)) is not { } missing)
+            return;
+        throw new HoldfastException(
+            ErrorKind.Forbidden,
+            CodePrefix + missing,
+            $"This request requires the API area {missing}, but {who} is limited to {string.Join(", ", limits)}.",
+            "Use a token that includes this area."
+        );
     }
 }

@@ -19,7 +19,11 @@ internal sealed class AccessFeature(NodeContext node, OperationsFeature operatio
     }
 
     private IReadOnlyList<GrantInfo> List(HttpContext http) =>
-        [.. operations.Cluster.Situation().View.Access.Grants.Select(grant => new GrantInfo(grant.Subject, grant.Level, grant.Label))];
+        [
+            .. operations
+                .Cluster.Situation()
+                .View.Access.Grants.Select(grant => new GrantInfo(grant.Subject, grant.Level, grant.Label)),
+        ];
 
     private async Task<string> GrantAsync(HttpContext http, GrantRequest request)
     {
@@ -36,5 +40,9 @@ internal sealed class AccessFeature(NodeContext node, OperationsFeature operatio
     }
 
     private async Task<IReadOnlyList<AuditEntry>> ListAuditAsync(HttpContext http) =>
-        [.. (await AuditTrail.LastAsync(node.Local, http.Limit(50, AuditTrail.Kept), http.RequestAborted)).Select(record => new AuditEntry(record.At, record.Who, record.From, record.Node, record.What, record.Outcome))];
+        [
+            .. (await AuditTrail.LastAsync(node.Local, http.Limit(50, AuditTrail.Kept), http.RequestAborted)).Select(
+                record => new AuditEntry(record.At, record.Who, record.From, record.Node, record.What, record.Outcome)
+            ),
+        ];
 }

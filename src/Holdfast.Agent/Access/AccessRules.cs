@@ -20,7 +20,8 @@ internal static class AccessRules
     private static bool IsRead(HttpRequest request) => request.Method is "GET" or "HEAD";
 
     // The management service authorizes and audits these itself.
-    private static bool IsForManagement(HttpRequest request) => request.Path.StartsWithSegments(ManagementRole.ProxyPath);
+    private static bool IsForManagement(HttpRequest request) =>
+        request.Path.StartsWithSegments(ManagementRole.ProxyPath);
 
     private static bool IsDryRun(HttpRequest request, Contract contract) =>
         contract.Query.Any(parameter => parameter.Name == "dryRun") && Booleans.Parse(request.Query["dryRun"]) is true;

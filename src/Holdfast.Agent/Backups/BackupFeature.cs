@@ -15,13 +15,24 @@ internal sealed class BackupFeature(NodeContext node, OperationsFeature operatio
     public void AddLoops(NodeLoops loops)
     {
         if (!node.Local.Identity.Client)
-            loops.Add("daily configuration backup", new BackupKeeper(node.Name, node.Registry.Store, node.Options.StateDirectory, node.Journal, node.Time).RunAsync);
+            loops.Add(
+                "daily configuration backup",
+                new BackupKeeper(
+                    node.Name,
+                    node.Registry.Store,
+                    node.Options.StateDirectory,
+                    node.Journal,
+                    node.Time
+                ).RunAsync
+            );
     }
 
     public void MapEndpoints(NodeRoutes routes)
     {
         routes.MapRaw(ClusterApi.Backup, http => BytesAsync(http, () => _backups.TakeAsync(http.RequestAborted)));
-        routes.MapRaw(ClusterApi.Restore, http => AnswerAsync(http, ApiJson.Default.RestoreResponse, () => RestoreAsync(http)));
+        routes.MapRaw(ClusterApi.Restore, http =>
+            AnswerAsync(http, ApiJson.Default.RestoreResponse, () => RestoreAsync(http))
+        );
     }
 
     private async Task<RestoreResponse> RestoreAsync(HttpContext http)

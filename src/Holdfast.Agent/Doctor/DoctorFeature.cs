@@ -12,24 +12,62 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.Agent.Doctor;
 
 /// <summary>Runs the diagnostics of <c>holdfast doctor</c> and <c>holdfast node test</c>.</summary>
-internal sealed class DoctorFeature(NodeContext node, LeaseFeature leases, FailsafeFeature failsafe, PlanningFeature planning, OperationsFeature operations, MembershipFeature membership, FencingFeature fencing, StatusFeature status, PeerFeature peers) : IAgentFeature
+internal sealed class DoctorFeature(
+    NodeContext node,
+    LeaseFeature leases,
+    FailsafeFeature failsafe,
+    PlanningFeature planning,
+    OperationsFeature operations,
+    MembershipFeature membership,
+    FencingFeature fencing,
+    StatusFeature status,
+    PeerFeature peers
+) : IAgentFeature
 {
     public TimingCheck Timing => field ??= new(node.Local, node.Leash, node.Time);
 
-    public Examination Examination => field ??= new(node.Local, leases.Keeper, peers.Client, membership.Certificates, Checks(), new RoleFindings(node.Local, operations.Cluster, status.Report), node.Options.StateDirectory, node.Time);
+    public Examination Examination =>
+        field ??= new(
+            node.Local,
+            leases.Keeper,
+            peers.Client,
+            membership.Certificates,
+            Checks(),
+            new RoleFindings(node.Local, operations.Cluster, status.Report),
+            node.Options.StateDirectory,
+            node.Time
+        );
 
     public void MapEndpoints(NodeRoutes routes)
     {
         var test = new NodeTest(node.Local, operations.Cluster, peers.Client, Examination, node.Time);
         routes.Map(ClusterApi.Doctor, http => Examination.OfClusterAsync(http.RequestAborted));
         routes.Map(NodesApi.Test, http => test.TestAsync(http.Node(), http.RequestAborted));
-        routes.MapPeer("GET /v1/peer/pulse", () => PeerJson.Default.Pulse, http => Examination.PulseAsync(http.RequestAborted));
-        routes.MapPeer("GET /v1/peer/doctor", () => ApiJson.Default.IReadOnlyListFinding, http => Examination.OfNodeAsync(http.RequestAborted));
+        routes.MapPeer(
+            "GET /v1/peer/pulse",
+            () => PeerJson.Default.Pulse,
+            http => Examination.PulseAsync(http.RequestAborted)
+        );
+        routes.MapPeer(
+            "GET /v1/peer/doctor",
+            () => ApiJson.Default.IReadOnlyListFinding,
+            http => Examination.OfNodeAsync(http.RequestAborted)
+        );
     }
 
     private ICheck[] Checks() =>
-    [
-        new NetworkCheck(peers.Client), new MtuCheck(), new DiskCheck(), new StoreCheck(), new RecordsCheck(), Timing, new FailsafeCheck(failsafe.Paths, node.Leash), new ResetCheck(), new CertificateCheck(),
-        new NamesCheck(node.Leash), new PowerCheck(fencing.Switches, planning.Planner), new ReservationCheck(planning.Planner),
-    ];
+        [
+            new NetworkCheck(peers.Client),
+            new MtuCheck(),
+            new DiskCheck(),
+            new StoreCheck(),
+            new RecordsCheck(),
+            Timing,
+            new FailsafeCheck(failsafe.Paths, node.Leash),
+            new ResetCheck(),
+            new CertificateCheck(),
+            new NamesCheck(node.Leash),
+            new PowerCheck(fencing.Switches, planning.Planner),
+            new ReservationCheck(planning.Planner),
+        ];
 }

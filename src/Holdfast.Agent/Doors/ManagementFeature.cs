@@ -18,7 +18,9 @@ internal sealed class ManagementFeature(NodeContext node) : IAgentFeature, IDisp
         routes.Map(DocumentApi.List, http => _documents.ListAsync(http.RequestAborted));
         routes.Map(DocumentApi.Put, PutAsync);
         routes.MapManagementProxy(ForwardAsync);
-        routes.MapPeer(Forwarder.PeerPrefix + "/{**path}", http => _forwarder.Value.FromPeerAsync(http, "/" + Part(http, "path")));
+        routes.MapPeer(Forwarder.PeerPrefix + "/{**path}", http =>
+            _forwarder.Value.FromPeerAsync(http, "/" + Part(http, "path"))
+        );
     }
 
     public void Dispose()
@@ -34,8 +36,19 @@ internal sealed class ManagementFeature(NodeContext node) : IAgentFeature, IDisp
         // The service authenticated the user; this node can only vouch for the service.
         if (put.Audit is { } audit)
         {
-            var entry = new AuditEntry(node.Time.GetUtcNow(), audit.Who, audit.From, node.Journal.Node, audit.What, "done");
-            node.Journal.Add("audit", $"{audit.Who} from {audit.From}: {audit.What}: done.", data: new JournalData(Change: entry));
+            var entry = new AuditEntry(
+                node.Time.GetUtcNow(),
+                audit.Who,
+                audit.From,
+                node.Journal.Node,
+                audit.What,
+                "done"
+            );
+            node.Journal.Add(
+                "audit",
+                $"{audit.Who} from {audit.From}: {audit.What}: done.",
+                data: new JournalData(Change: entry)
+            );
         }
 
         return revision;
@@ -43,7 +56,8 @@ internal sealed class ManagementFeature(NodeContext node) : IAgentFeature, IDisp
 
     private Task ForwardAsync(HttpContext http)
     {
-        var caller = http.Features.Get<Caller>() ?? throw new InvalidOperationException("The request has no authenticated caller.");
+        var caller = http.Features.Get<Caller>()
+            ?? throw new InvalidOperationException("The request has no authenticated caller.");
         var owner = ManagementPlacement.Where(node.Feed.Current?.View, node.Name);
         var origin = new Said(caller.From, CallerText.Write(caller.Level, caller.From, caller.Who));
         return _forwarder.Value.PassAsync(http, owner, "/" + Part(http, "path"), origin);

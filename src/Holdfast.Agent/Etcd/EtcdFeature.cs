@@ -15,7 +15,15 @@ internal sealed class EtcdFeature : IAgentFeature, IDisposable
     {
         _node = node;
         var supervisor = node.Local is { Keys: { } keys, EtcdOptions: not null, Identity: { Voter: true } identity }
-            ? new EtcdSupervisor(identity, keys, node.Options.StateDirectory, node.Local.StoreProfile, node.Leash, node.Time, node.Journal)
+            ? new EtcdSupervisor(
+                identity,
+                keys,
+                node.Options.StateDirectory,
+                node.Local.StoreProfile,
+                node.Leash,
+                node.Time,
+                node.Journal
+            )
             : null;
         var mark = supervisor is null ? null : new CopyMark(supervisor.DataDirectory, node.Options.RunDirectory);
         Member = new LocalMember(node.Local, node.Condition, supervisor, mark, node.Time);
@@ -29,14 +37,22 @@ internal sealed class EtcdFeature : IAgentFeature, IDisposable
             loops.Add("voter list update", FollowVotersAsync);
         if (Member.Mark is not { } mark)
             return;
-        loops.Add("etcd maintenance", new UpkeepKeeper(new EtcdUpkeep(_node.Local.EtcdOptions!), _node.Journal, _node.Time).RunAsync);
+        loops.Add(
+            "etcd maintenance",
+            new UpkeepKeeper(new EtcdUpkeep(_node.Local.EtcdOptions!), _node.Journal, _node.Time).RunAsync
+        );
         loops.Add("store copy tracking", new MarkKeeper(_node.Local, Member, mark, _node.Time).RunAsync);
     }
 
     public void OnLeashEvent(LeashEvent happened)
     {
         if (happened is LeashEvent.UnitExited { Unit: EtcdSupervisor.Unit } exited && Member.Supervisor is { } etcd)
-            _ = etcd.OnExitAsync(exited.ExitCode, Member.Turn, () => _node.Condition.LeftBehind is not null, CancellationToken.None);
+            _ = etcd.OnExitAsync(
+                exited.ExitCode,
+                Member.Turn,
+                () => _node.Condition.LeftBehind is not null,
+                CancellationToken.None
+            );
     }
 
     public void Dispose() => Member.Dispose();
@@ -49,13 +65,25 @@ internal sealed class EtcdFeature : IAgentFeature, IDisposable
             var state = _node.Feed.Current;
             if (state is not null && _node.Condition.LeftBehind is null)
             {
-                var voters = state.View.Nodes.Values.Where(node => node.Value is { Voter: true, Intent: not NodeIntent.Evicted }).Select(node => node.Value.Address).Order(StringComparer.Ordinal).ToArray();
+                var voters = state
+                    .View.Nodes.Values.Where(node => node.Value is { Voter: true, Intent: not NodeIntent.Evicted })
+                    .Select(node => node.Value.Address)
+                    .Order(StringComparer.Ordinal)
+                    .ToArray();
                 var known = _node.Local.Identity;
                 var isSame = voters.Length == 0 || voters.SequenceEqual(known.Voters.Order(StringComparer.Ordinal));
-                if (!isSame) _node.Local.UseVoters(voters);
+                if (!isSame)
+                    _node.Local.UseVoters(voters);
                 var generation = state.View.Settings?.Generation ?? known.Generation;
                 if (!isSame || generation != known.Generation || state.StoreId != known.StoreId)
-                    _node.Local.Keep(before => before with { Voters = isSame ? before.Voters : voters, Generation = generation, StoreId = state.StoreId });
+                    _node.Local.Keep(before =>
+                        before with
+                        {
+                            Voters = isSame ? before.Voters : voters,
+                            Generation = generation,
+                            StoreId = state.StoreId,
+                        }
+                    );
             }
 
             await _node.Feed.WaitForNewsAsync(state, cancellationToken);

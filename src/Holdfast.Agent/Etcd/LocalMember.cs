@@ -6,11 +6,19 @@ using Holdfast.Store.Etcd;
 namespace Holdfast.Agent.Etcd;
 
 /// <summary>This node's part in etcd. Only a voter has a member of its own.</summary>
-internal sealed class LocalMember(LocalNode local, NodeCondition condition, EtcdSupervisor? supervisor, CopyMark? mark, TimeProvider time) : IDisposable
+internal sealed class LocalMember(
+    LocalNode local,
+    NodeCondition condition,
+    EtcdSupervisor? supervisor,
+    CopyMark? mark,
+    TimeProvider time
+) : IDisposable
 {
     private static readonly TimeSpan StoreLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan AskLimit = TimeSpan.FromMilliseconds(500);
-    private readonly EtcdCluster? _cluster = local.EtcdOptions is { } options ? new(options) { Timeout = AskLimit } : null;
+    private readonly EtcdCluster? _cluster = local.EtcdOptions is { } options
+        ? new(options) { Timeout = AskLimit }
+        : null;
 
     public EtcdSupervisor? Supervisor => supervisor;
 
@@ -30,8 +38,14 @@ internal sealed class LocalMember(LocalNode local, NodeCondition condition, Etcd
             return local.Identity.Store == StoreKind.Embedded ? local.Name.Value : null;
         try
         {
-            var status = await _cluster.StatusAsync(local.EtcdOptions!.Endpoints[0], cancellationToken).WaitAsync(TimeSpan.FromMilliseconds(200), time, cancellationToken);
-            return status.LeaderId == 0 ? null : (await _cluster.MembersAsync(cancellationToken)).FirstOrDefault(member => member.Id == status.LeaderId)?.Name;
+            var status = await _cluster
+                .StatusAsync(local.EtcdOptions!.Endpoints[0], cancellationToken)
+                .WaitAsync(TimeSpan.FromMilliseconds(200), time, cancellationToken);
+            return status.LeaderId == 0
+                ? null
+                : (await _cluster.MembersAsync(cancellationToken))
+                    .FirstOrDefault(member => member.Id == status.LeaderId)
+                    ?.Name;
         }
         catch (Exception exception) when (exception is HoldfastException or TimeoutException)
         {
@@ -49,7 +63,11 @@ internal sealed class LocalMember(LocalNode local, NodeCondition condition, Etcd
         supervisor.Profile = profile;
 
         // A stopped member is started again even if the caller has gone.
-        await RestartAsync($"with timing profile {profile.Name}", () => supervisor.EnsureRunningAsync(CancellationToken.None), cancellationToken);
+        await RestartAsync(
+            $"with timing profile {profile.Name}",
+            () => supervisor.EnsureRunningAsync(CancellationToken.None),
+            cancellationToken
+        );
     }
 
     /// <summary>
@@ -63,7 +81,9 @@ internal sealed class LocalMember(LocalNode local, NodeCondition condition, Etcd
         try
         {
             if (!await supervisor!.IsRunningAsync(cancellationToken))
-                throw new StoreUnavailableException($"The etcd member on {local.Name} is not running{(condition.MemberWaits is { } waits ? $": {waits}" : ".")}");
+                throw new StoreUnavailableException(
+                    $"The etcd member on {local.Name} is not running{(condition.MemberWaits is { } waits ? $": {waits}" : ".")}"
+                );
             await restart();
         }
         finally
@@ -95,7 +115,9 @@ internal sealed class LocalMember(LocalNode local, NodeCondition condition, Etcd
             catch (HoldfastException) when (!limit.IsCancellationRequested) { }
 
             if (limit.IsCancellationRequested)
-                throw new StoreUnavailableException($"The etcd member on {local.Name} has not responded since it was restarted {purpose}.");
+                throw new StoreUnavailableException(
+                    $"The etcd member on {local.Name} has not responded since it was restarted {purpose}."
+                );
             await Task.Delay(TimeSpan.FromMilliseconds(50), time, cancellationToken);
         }
     }

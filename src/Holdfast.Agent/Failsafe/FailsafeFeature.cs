@@ -14,8 +14,18 @@ internal sealed class FailsafeFeature : IAgentFeature, IDisposable
         _network = network;
         _promises = new PromiseExchange(node.Name, node.Feed, leases.Keeper, node.Clock, node.Time);
         network.Handler = _promises.Answer;
-        Paths = node.Local.Keys is { } keys ? new FailsafePathMonitor(node.Name, network, node.Feed, keys, node.Time, node.Journal) : null;
-        LeaseMode = new LeaseModeReporter(node.Name, leases.Keeper, _promises, node.Leash, node.Clock, node.Time, node.Journal);
+        Paths = node.Local.Keys is { } keys
+            ? new FailsafePathMonitor(node.Name, network, node.Feed, keys, node.Time, node.Journal)
+            : null;
+        LeaseMode = new LeaseModeReporter(
+            node.Name,
+            leases.Keeper,
+            _promises,
+            node.Leash,
+            node.Clock,
+            node.Time,
+            node.Journal
+        );
     }
 
     /// <summary>Gets what tests the paths to the other nodes; null with the embedded store.</summary>

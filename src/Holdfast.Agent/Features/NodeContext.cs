@@ -9,7 +9,15 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Agent.Features;
 
 /// <summary>What every feature may use. It holds no feature, and only features take it.</summary>
-internal sealed record NodeContext(LocalNode Local, AgentOptions Options, ILeash Leash, EventJournal Journal, INodeClock Clock, TimeProvider Time, ILoggerFactory Loggers)
+internal sealed record NodeContext(
+    LocalNode Local,
+    AgentOptions Options,
+    ILeash Leash,
+    EventJournal Journal,
+    INodeClock Clock,
+    TimeProvider Time,
+    ILoggerFactory Loggers
+)
 {
     public NodeCondition Condition { get; } = new(Local);
 

@@ -11,7 +11,8 @@ internal sealed class NodeLoops(Housekeeping housekeeping)
     public void AddCritical(Func<CancellationToken, Task> loop) => _critical.Add(loop);
 
     /// <summary>Adds a loop that is restarted when it fails. The event that reports the failure uses its name.</summary>
-    public void Add(string name, Func<CancellationToken, Task> loop) => _background.Add(stop => housekeeping.KeepAsync(name, loop, stop));
+    public void Add(string name, Func<CancellationToken, Task> loop) =>
+        _background.Add(stop => housekeeping.KeepAsync(name, loop, stop));
 
     /// <summary>Adds a task that starts after the loops, is not awaited and handles its own errors.</summary>
     public void AddOnce(Func<CancellationToken, Task> task) => _once.Add(task);

@@ -19,8 +19,11 @@ internal sealed class NodeRoutes
     public NodeRoutes(Action requireAvailable)
         : this([], [], requireAvailable) { }
 
-    private NodeRoutes(Dictionary<string, RequestDelegate> handlers, List<(string?, string, RequestDelegate)> peer, Action requireAvailable) =>
-        (_handlers, _peer, _requireAvailable) = (handlers, peer, requireAvailable);
+    private NodeRoutes(
+        Dictionary<string, RequestDelegate> handlers,
+        List<(string?, string, RequestDelegate)> peer,
+        Action requireAvailable
+    ) => (_handlers, _peer, _requireAvailable) = (handlers, peer, requireAvailable);
 
     /// <summary>Gets the same routes, for endpoints that also answer while the node is unavailable.</summary>
     public NodeRoutes Always => new(_handlers, _peer, () => { });
@@ -32,16 +35,20 @@ internal sealed class NodeRoutes
 
     public RequestDelegate? FindManagementProxy() => _handlers.GetValueOrDefault(ManagementRole.ProxyPath);
 
-    public void Map<T>(Contract<T> contract, Func<HttpContext, T> handle) => Map(contract, http => Task.FromResult(handle(http)));
+    public void Map<T>(Contract<T> contract, Func<HttpContext, T> handle) =>
+        Map(contract, http => Task.FromResult(handle(http)));
 
     public void Map<T>(Contract<T> contract, Func<HttpContext, Task<T>> handle) =>
         MapRaw(contract, http => AnswerAsync(http, ContractJson.Of<T>(), () => handle(http)));
 
     public void Map<TRequest, T>(Contract<TRequest, T> contract, Func<HttpContext, TRequest, Task<T>> handle) =>
-        MapRaw(contract, http => AnswerAsync(http, ContractJson.Of<T>(), async () => await handle(http, await ReadAsync<TRequest>(http))));
+        MapRaw(contract, http =>
+            AnswerAsync(http, ContractJson.Of<T>(), async () => await handle(http, await ReadAsync<TRequest>(http)))
+        );
 
     /// <summary>Maps an operation whose handler returns the message for the user.</summary>
-    public void Map(Contract<Done> contract, Func<HttpContext, Task<string>> handle) => MapRaw(contract, http => DoneAsync(http, () => handle(http)));
+    public void Map(Contract<Done> contract, Func<HttpContext, Task<string>> handle) =>
+        MapRaw(contract, http => DoneAsync(http, () => handle(http)));
 
     /// <inheritdoc cref="Map(Contract{Done}, Func{HttpContext, Task{string}})"/>
     public void Map<TRequest>(Contract<TRequest, Done> contract, Func<HttpContext, TRequest, Task<string>> handle) =>
@@ -52,22 +59,35 @@ internal sealed class NodeRoutes
         MapRaw(contract, http => ProgressAsync(http, report => handle(http, report)));
 
     /// <inheritdoc cref="MapProgress(Contract{Progress}, Func{HttpContext, Func{string, Task}, Task{string}})"/>
-    public void MapProgress<TRequest>(Contract<TRequest, Progress> contract, Func<HttpContext, TRequest, Func<string, Task>, Task<string>> handle) =>
-        MapRaw(contract, http => ProgressAsync(http, async report => await handle(http, await ReadAsync<TRequest>(http), report)));
+    public void MapProgress<TRequest>(
+        Contract<TRequest, Progress> contract,
+        Func<HttpContext, TRequest, Func<string, Task>, Task<string>> handle
+    ) =>
+        MapRaw(contract, http =>
+            ProgressAsync(http, async report => await handle(http, await ReadAsync<TRequest>(http), report))
+        );
 
     /// <summary>Maps an operation that returns a small file.</summary>
-    public void MapFile<TRequest>(Contract<TRequest, Stream> contract, Func<HttpContext, TRequest, Task<byte[]>> handle) =>
-        MapRaw(contract, http => BytesAsync(http, async () => await handle(http, await ReadAsync<TRequest>(http))));
+    public void MapFile<TRequest>(
+        Contract<TRequest, Stream> contract,
+        Func<HttpContext, TRequest, Task<byte[]>> handle
+    ) => MapRaw(contract, http => BytesAsync(http, async () => await handle(http, await ReadAsync<TRequest>(http))));
 
     /// <summary>Maps a handler that reads the body and writes the response itself.</summary>
-    public void MapRaw(Contract contract, RequestDelegate handle) => _handlers.Add(contract.ToString(), Guard(contract, handle));
+    public void MapRaw(Contract contract, RequestDelegate handle) =>
+        _handlers.Add(contract.ToString(), Guard(contract, handle));
 
-    public void MapManagementProxy(RequestDelegate handle) => _handlers.Add(ManagementRole.ProxyPath, Guard(null, handle));
+    public void MapManagementProxy(RequestDelegate handle) =>
+        _handlers.Add(ManagementRole.ProxyPath, Guard(null, handle));
 
     /// <param name="route">Such as <c>GET /v1/peer/pulse</c>; without a method for all.</param>
     /// <param name="handle">Writes the response.</param>
     public void MapPeer(string route, RequestDelegate handle) =>
-        _peer.Add(route.Split(' ') is [var method, var pattern] ? (method, pattern, Guard(null, handle)) : (null, route, Guard(null, handle)));
+        _peer.Add(
+            route.Split(' ') is [var method, var pattern]
+                ? (method, pattern, Guard(null, handle))
+                : (null, route, Guard(null, handle))
+        );
 
     public void MapPeer<T>(string route, Func<JsonTypeInfo<T>> response, Func<HttpContext, Task<T>> handle) =>
         MapPeer(route, http => AnswerAsync(http, response(), () => handle(http)));

@@ -9,7 +9,18 @@ internal sealed class HealthFeature(NodeContext node, LeaseFeature leases) : IAg
 {
     public void AddLoops(NodeLoops loops)
     {
-        loops.Add("health monitoring", new HealthMonitor(node.Name, node.Registry, node.Feed, leases.Keeper, Sample, node.Time, node.Journal).RunAsync);
+        loops.Add(
+            "health monitoring",
+            new HealthMonitor(
+                node.Name,
+                node.Registry,
+                node.Feed,
+                leases.Keeper,
+                Sample,
+                node.Time,
+                node.Journal
+            ).RunAsync
+        );
         loops.Add("unreadable record check", new RecordWatch(node.Feed, node.Journal).RunAsync);
     }
 

@@ -19,7 +19,9 @@ internal sealed class NodeDispatcher(NodeRoutes machine, Func<NodeRoutes?> clust
     public void MapSocket(IEndpointRouteBuilder app)
     {
         MapContracts(app, ApiServers.NodeSocket);
-        app.Map(ManagementRole.ProxyPath + "/{**path}", http => cluster()?.FindManagementProxy()?.Invoke(http) ?? NodeApi.ProblemAsync(http, Unconfigured()));
+        app.Map(ManagementRole.ProxyPath + "/{**path}", http =>
+            cluster()?.FindManagementProxy()?.Invoke(http) ?? NodeApi.ProblemAsync(http, Unconfigured())
+        );
     }
 
     public void MapPort(IEndpointRouteBuilder app)
@@ -30,7 +32,12 @@ internal sealed class NodeDispatcher(NodeRoutes machine, Func<NodeRoutes?> clust
     }
 
     private static HoldfastException Unconfigured() =>
-        new(ErrorKind.Conflict, "node.unconfigured", "This machine does not belong to a cluster yet.", "Create one with 'holdfast cluster create', or join one with 'holdfast node join'.");
+        new(
+            ErrorKind.Conflict,
+            "node.unconfigured",
+            "This machine does not belong to a cluster yet.",
+            "Create one with 'holdfast cluster create', or join one with 'holdfast node join'."
+        );
 
     /// <summary>A change with a parameter or a body that its contract does not name is refused, not ignored.</summary>
     private static async Task ValidateAsync(HttpContext http, Contract contract)
@@ -50,7 +57,8 @@ internal sealed class NodeDispatcher(NodeRoutes machine, Func<NodeRoutes?> clust
     private void MapContracts(IEndpointRouteBuilder app, ApiServers server)
     {
         foreach (var contract in ContractCatalog.All.Where(contract => contract.Servers.HasFlag(server)))
-            app.MapMethods("/v1" + contract.Path, [contract.Method], http => ServeAsync(http, contract)).WithMetadata(contract);
+            app.MapMethods("/v1" + contract.Path, [contract.Method], http => ServeAsync(http, contract))
+                .WithMetadata(contract);
     }
 
     private async Task ServeAsync(HttpContext http, Contract contract)

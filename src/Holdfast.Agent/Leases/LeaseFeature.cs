@@ -18,7 +18,22 @@ internal sealed partial class LeaseFeature : IAgentFeature
         _node = node;
         var profile = node.Local.Identity.Client ? TimingProfile.Client : node.Local.StoreProfile;
         Progress = new ProgressMonitor(node.Clock);
-        Keeper = new LeaseKeeper(node.Name, node.Registry, node.Feed, node.Leash, profile, node.Clock, node.Time, Progress, node.Journal, node.Logger<LeaseKeeper>(), etcd.Member.ProvenMark) { Network = network };
+        Keeper = new LeaseKeeper(
+            node.Name,
+            node.Registry,
+            node.Feed,
+            node.Leash,
+            profile,
+            node.Clock,
+            node.Time,
+            Progress,
+            node.Journal,
+            node.Logger<LeaseKeeper>(),
+            etcd.Member.ProvenMark
+        )
+        {
+            Network = network,
+        };
         _secondKiller = new SecondKiller(Keeper, node.Leash, node.Clock, node.Time, node.Journal, SweepWithoutLeash)
         {
             WasSuspendedAt = deadline => SuspensionMarker.Confirms(node.Options.RunDirectory, deadline.ToLeash()),
@@ -55,7 +70,10 @@ internal sealed partial class LeaseFeature : IAgentFeature
         else if (happened is LeashEvent.Clean clean)
         {
             _secondKiller.OnClean(clean.Incarnation);
-            _node.Journal.Add("lease.clean", $"All resources of incarnation {clean.Incarnation} were confirmed stopped {clean.Took.TotalMilliseconds:0} ms after its lease ended.");
+            _node.Journal.Add(
+                "lease.clean",
+                $"All resources of incarnation {clean.Incarnation} were confirmed stopped {clean.Took.TotalMilliseconds:0} ms after its lease ended."
+            );
         }
     }
 
@@ -65,9 +83,16 @@ internal sealed partial class LeaseFeature : IAgentFeature
         while (true)
         {
             var state = _node.Feed.Current;
-            if (state?.View.Settings is { } settings && settings.Profile != Keeper.Profile.Name && TimingProfile.All.FirstOrDefault(profile => profile.Name == settings.Profile) is { } profile)
+            if (
+                state?.View.Settings is { } settings
+                && settings.Profile != Keeper.Profile.Name
+                && TimingProfile.All.FirstOrDefault(profile => profile.Name == settings.Profile) is { } profile
+            )
             {
-                _node.Journal.Add("profile.changed", $"Leases of node {_node.Name} now use timing profile {profile.Name} instead of {Keeper.Profile.Name}.");
+                _node.Journal.Add(
+                    "profile.changed",
+                    $"Leases of node {_node.Name} now use timing profile {profile.Name} instead of {Keeper.Profile.Name}."
+                );
                 Keeper.Profile = profile;
             }
 
@@ -76,13 +101,19 @@ internal sealed partial class LeaseFeature : IAgentFeature
     }
 
     /// <summary>Ends every role without the leash, on a thread of its own because it blocks.</summary>
-    private void SweepWithoutLeash() => new Thread(() =>
-    {
-        // A hung leash holds its mounts open. Detached, their file systems would write old blocks under the next
-        // owner when it continues, so it is killed within K. This agent ends with it, and its successor follows.
-        if (LeashBackstop.Sweep(_node.Options.RunDirectory, Keeper.KillTime / 2).Count > 0 && LeashBackstop.KillLeash()) return;
-        foreach (var left in LeashBackstop.Sweep(_node.Options.RunDirectory, SweepLimit)) LogLeft(_node.Logger<LeaseFeature>(), left);
-    }).Start();
+    private void SweepWithoutLeash() =>
+        new Thread(() =>
+        {
+            // A hung leash holds its mounts open. Detached, their file systems would write old blocks under the next
+            // owner when it continues, so it is killed within K. This agent ends with it, and its successor follows.
+            if (
+                LeashBackstop.Sweep(_node.Options.RunDirectory, Keeper.KillTime / 2).Count > 0
+                && LeashBackstop.KillLeash()
+            )
+                return;
+            foreach (var left in LeashBackstop.Sweep(_node.Options.RunDirectory, SweepLimit))
+                LogLeft(_node.Logger<LeaseFeature>(), left);
+        }).Start();
 
     [LoggerMessage(2402, LogLevel.Critical, "{Left} could not be stopped after the lease ended")]
     private static partial void LogLeft(ILogger logger, string left);

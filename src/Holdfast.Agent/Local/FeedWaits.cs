@@ -8,6 +8,10 @@ internal static class FeedWaits
     /// Waits in a loop that needs the lease. Without one it wakes at every change, because the node's own first
     /// renewal is what grants it.
     /// </summary>
-    public static Task WaitForTurnAsync(this ClusterFeed feed, FeedState? seen, bool holdsLease, CancellationToken cancellationToken) =>
-        holdsLease ? feed.WaitForNewsAsync(seen, cancellationToken) : feed.WaitForChangeAsync(seen, cancellationToken);
+    public static Task WaitForTurnAsync(
+        this ClusterFeed feed,
+        FeedState? seen,
+        bool holdsLease,
+        CancellationToken cancellationToken
+    ) => holdsLease ? feed.WaitForNewsAsync(seen, cancellationToken) : feed.WaitForChangeAsync(seen, cancellationToken);
 }

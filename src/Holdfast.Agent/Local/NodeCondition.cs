@@ -31,9 +31,19 @@ internal sealed class NodeCondition(LocalNode local)
     public void RequireAvailable(bool holdsLease)
     {
         if (_suspended is { } reason)
-            throw new HoldfastException(ErrorKind.Unavailable, "node.suspended", $"Node {local.Name} is not accepting requests: {reason}.", "Try again later.");
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "node.suspended",
+                $"Node {local.Name} is not accepting requests: {reason}.",
+                "Try again later."
+            );
         if (LeftBehind is { } left)
-            throw new HoldfastException(ErrorKind.Conflict, "node.left-behind", left, "Clear this machine's state directory and join it again: 'holdfast cluster token' on a node of the cluster, then 'holdfast node join' here.");
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "node.left-behind",
+                left,
+                "Clear this machine's state directory and join it again: 'holdfast cluster token' on a node of the cluster, then 'holdfast node join' here."
+            );
         if ((local.Feed.Outgrown ?? (holdsLease ? null : AddressProblem)) is { } problem)
             throw new HoldfastException(problem.Kind, problem.Code, problem.Message, problem.Hint);
     }

@@ -15,8 +15,12 @@ internal sealed class JoinEndpoints(ClusterFeed feed, Admission admission, Event
 {
     public void Map(NodeRoutes routes)
     {
-        routes.Map(ClusterApi.CreateJoinToken, (http, request) => admission.IssueTokenAsync(TimeSpan.FromSeconds(request.LifetimeSeconds), http.RequestAborted));
-        routes.MapPeer("GET /v1/peer/authority", http => http.Response.WriteAsync(admission.AuthorityPem(http.Request.Query["fingerprint"]), http.RequestAborted));
+        routes.Map(ClusterApi.CreateJoinToken, (http, request) =>
+            admission.IssueTokenAsync(TimeSpan.FromSeconds(request.LifetimeSeconds), http.RequestAborted)
+        );
+        routes.MapPeer("GET /v1/peer/authority", http =>
+            http.Response.WriteAsync(admission.AuthorityPem(http.Request.Query["fingerprint"]), http.RequestAborted)
+        );
         routes.MapPeer("POST /v1/peer/join", () => PeerJson.Default.PeerJoinResponse, JoinAsync);
         routes.MapPeer("POST /v1/peer/promote", http => DoneAsync(http, () => PromoteAsync(http)));
         routes.MapPeer("POST /v1/peer/rejoin", () => PeerJson.Default.PeerRejoinResponse, RejoinAsync);
@@ -43,9 +47,16 @@ internal sealed class JoinEndpoints(ClusterFeed feed, Admission admission, Event
 
         // A node may reset only its own member: another's copy may be the one that the quorum needs.
         if (Gate.NodeOf(feed.Current?.View, http.Connection.ClientCertificate) is not { } node || node.Value != named)
-            throw new HoldfastException(ErrorKind.Forbidden, "node.not-itself", $"Only node {named} itself can reset its etcd member.");
+            throw new HoldfastException(
+                ErrorKind.Forbidden,
+                "node.not-itself",
+                $"Only node {named} itself can reset its etcd member."
+            );
         var response = await admission.RejoinAsync(node, http.RequestAborted);
-        journal.Add("node.rejoined", $"The etcd member of node {node} is being reinitialized because its data was lost or stale.");
+        journal.Add(
+            "node.rejoined",
+            $"The etcd member of node {node} is being reinitialized because its data was lost or stale."
+        );
         return response;
     }
 }

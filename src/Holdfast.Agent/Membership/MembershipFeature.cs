@@ -17,14 +17,25 @@ internal sealed class MembershipFeature : IAgentFeature
     private readonly ClusterOperations _operations;
     private readonly PeerFeature _peers;
 
-    public MembershipFeature(NodeContext node, EtcdFeature etcd, LeaseFeature leases, OperationsFeature operations, PeerFeature peers)
+    public MembershipFeature(
+        NodeContext node,
+        EtcdFeature etcd,
+        LeaseFeature leases,
+        OperationsFeature operations,
+        PeerFeature peers
+    )
     {
         (_node, _member, _keeper, _operations, _peers) = (node, etcd.Member, leases.Keeper, operations.Cluster, peers);
         ClusterKeys = new ClusterKeyKeeper(node.Local, _operations, node.Time);
         Admission = new Admission(node.Local, _member, _operations, ClusterKeys, node.Journal, node.Time);
         Certificates = new CertificateKeeper(node.Local, _keeper, Admission, node.Journal, node.Time);
         MemberTrust = new MemberTrust(node.Local, _member, _operations);
-        NodeSettings = new NodeSettingsOperations(_operations, node.Registry, node.Journal, node.Local.Keys is null ? null : ClusterKeys.CurrentAsync);
+        NodeSettings = new NodeSettingsOperations(
+            _operations,
+            node.Registry,
+            node.Journal,
+            node.Local.Keys is null ? null : ClusterKeys.CurrentAsync
+        );
     }
 
     public ClusterKeyKeeper ClusterKeys { get; }
@@ -44,13 +55,18 @@ internal sealed class MembershipFeature : IAgentFeature
         loops.Add("evicted node cleanup", new EvictionKeeper(local, _member, journal, time).RunAsync);
         loops.Add("cluster key update", ClusterKeys.RunAsync);
         loops.Add("certificate renewal", Certificates.RunAsync);
-        loops.Add("certificate authority update", new AuthorityKeeper(local, _keeper, Certificates, MemberTrust, journal, time).RunAsync);
+        loops.Add(
+            "certificate authority update",
+            new AuthorityKeeper(local, _keeper, Certificates, MemberTrust, journal, time).RunAsync
+        );
         loops.AddOnce(Admission.VoteAsync);
     }
 
     public void MapEndpoints(NodeRoutes routes)
     {
-        new NodeEndpoints(_operations, Admission, Certificates, NodeSettings, _peers.ClientFor, _node.Journal).Map(routes);
+        new NodeEndpoints(_operations, Admission, Certificates, NodeSettings, _peers.ClientFor, _node.Journal).Map(
+            routes
+        );
         new JoinEndpoints(_node.Feed, Admission, _node.Journal).Map(routes);
     }
 
@@ -62,8 +78,19 @@ internal sealed class MembershipFeature : IAgentFeature
             var (state, holds) = (_node.Feed.Current, _keeper.Holds);
             if (holds && state is not null && state.View.Nodes.TryGetValue(_node.Name, out var record))
             {
-                if (record.Value is { ShuttingDown: false, StoppingSince: null }) break;
-                await _operations.UpdateNodeAsync(_node.Name, node => node with { ShuttingDown = false, StoppingSince = null, Intent = node.ShuttingDown ? NodeIntent.Active : node.Intent }, cancellationToken);
+                if (record.Value is { ShuttingDown: false, StoppingSince: null })
+                    break;
+                await _operations.UpdateNodeAsync(
+                    _node.Name,
+                    node =>
+                        node with
+                        {
+                            ShuttingDown = false,
+                            StoppingSince = null,
+                            Intent = node.ShuttingDown ? NodeIntent.Active : node.Intent,
+                        },
+                    cancellationToken
+                );
             }
 
             await _node.Feed.WaitForTurnAsync(state, holds, cancellationToken);

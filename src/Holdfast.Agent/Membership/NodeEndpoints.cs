@@ -10,11 +10,20 @@ using static Holdfast.Contracts.Http.NodeApi;
 namespace Holdfast.Agent.Membership;
 
 /// <summary>The operations that change a node.</summary>
-internal sealed class NodeEndpoints(ClusterOperations operations, Admission admission, CertificateKeeper certificates, NodeSettingsOperations settings, Func<NodeRecord, PeerClient?> clientFor, EventJournal journal)
+internal sealed class NodeEndpoints(
+    ClusterOperations operations,
+    Admission admission,
+    CertificateKeeper certificates,
+    NodeSettingsOperations settings,
+    Func<NodeRecord, PeerClient?> clientFor,
+    EventJournal journal
+)
 {
     public void Map(NodeRoutes routes)
     {
-        routes.Map(NodesApi.Pause, http => SetIntentAsync(http, NodeIntent.Paused, "is paused: it keeps its roles and accepts no new ones"));
+        routes.Map(NodesApi.Pause, http =>
+            SetIntentAsync(http, NodeIntent.Paused, "is paused: it keeps its roles and accepts no new ones")
+        );
         routes.Map(NodesApi.Resume, http => SetIntentAsync(http, NodeIntent.Active, "accepts roles again"));
         routes.Map(NodesApi.Drain, http => SetIntentAsync(http, NodeIntent.Draining, "is being drained"));
         routes.Map(NodesApi.Evict, http => admission.EvictAsync(http.Node(), http.RequestAborted));
@@ -23,13 +32,26 @@ internal sealed class NodeEndpoints(ClusterOperations operations, Admission admi
         routes.Map(NodesApi.RenewCertificate, RenewAsync);
         routes.Map(NodesApi.GetSettings, http => settings.Show(http.Node()));
         routes.MapRaw(NodesApi.PutSettings, http => DoneAsync(http, () => PutSettingsAsync(http)));
-        routes.MapPeer("POST /v1/peer/renew", http => DoneAsync(http, () => certificates.RenewAsync(http.RequestAborted)));
+        routes.MapPeer("POST /v1/peer/renew", http =>
+            DoneAsync(http, () => certificates.RenewAsync(http.RequestAborted))
+        );
     }
 
     private async Task<string> SetIntentAsync(HttpContext http, NodeIntent intent, string outcome)
     {
         var node = http.Node();
-        await operations.UpdateNodeAsync(node, record => record with { Intent = intent, ShuttingDown = false, Quarantine = intent == NodeIntent.Active ? null : record.Quarantine, Losses = intent == NodeIntent.Active ? [] : record.Losses }, http.RequestAborted);
+        await operations.UpdateNodeAsync(
+            node,
+            record =>
+                record with
+                {
+                    Intent = intent,
+                    ShuttingDown = false,
+                    Quarantine = intent == NodeIntent.Active ? null : record.Quarantine,
+                    Losses = intent == NodeIntent.Active ? [] : record.Losses,
+                },
+            http.RequestAborted
+        );
         journal.Add($"node.{intent.ToString().ToLowerInvariant()}", $"Node {node} {outcome}.");
         return $"Node {node} {outcome}.";
     }
@@ -48,5 +70,9 @@ internal sealed class NodeEndpoints(ClusterOperations operations, Admission admi
 
     // The settings have a reader of their own, which accepts sizes as text and reports every mistake.
     private async Task<string> PutSettingsAsync(HttpContext http) =>
-        await settings.PutAsync(http.Node(), await NodeRoutes.ReadAsync<System.Text.Json.JsonElement>(http), http.RequestAborted);
+        await settings.PutAsync(
+            http.Node(),
+            await NodeRoutes.ReadAsync<System.Text.Json.JsonElement>(http),
+            http.RequestAborted
+        );
 }

@@ -13,39 +13,76 @@ namespace Holdfast.Agent.Operations;
 /// <summary>Changes the cluster's configuration and the desired state of its roles.</summary>
 internal sealed class OperationsFeature(NodeContext node, PlanningFeature planning, PeerFeature peers) : IAgentFeature
 {
-    public ClusterOperations Cluster { get; } = new(node.Name, node.Registry, node.Feed, planning.Planner, node.Journal, node.Time);
+    public ClusterOperations Cluster { get; } =
+        new(node.Name, node.Registry, node.Feed, planning.Planner, node.Journal, node.Time);
 
     public void MapEndpoints(NodeRoutes routes)
     {
-        var declaring = new Declaring(node.Name, Cluster, node.Leash, peers.Client ?? (IPeers)LonelyPeers.Instance, peers.Client, node.Options.JudgeJob);
-        routes.Map(ClusterApi.Apply, (http, yaml) => declaring.ApplyAsync(yaml, Booleans.Parse(http.Query("dryRun")) is true, http.RequestAborted));
+        var declaring = new Declaring(
+            node.Name,
+            Cluster,
+            node.Leash,
+            peers.Client ?? (IPeers)LonelyPeers.Instance,
+            peers.Client,
+            node.Options.JudgeJob
+        );
+        routes.Map(ClusterApi.Apply, (http, yaml) =>
+            declaring.ApplyAsync(yaml, Booleans.Parse(http.Query("dryRun")) is true, http.RequestAborted)
+        );
         routes.Map(ClusterApi.Stop, http => Cluster.SetStoppedAsync(true, http.RequestAborted));
         routes.Map(ClusterApi.Start, http => Cluster.SetStoppedAsync(false, http.RequestAborted));
         routes.Map(ClusterApi.StartMaintenance, (http, request) => MaintainAsync(null, request, http.RequestAborted));
         routes.Map(ClusterApi.EndMaintenance, http => Cluster.EndMaintenanceAsync(null, http.RequestAborted));
 
         routes.Map(RoleApi.Delete, http => Cluster.DeleteRoleAsync(http.Role(), http.RequestAborted));
-        routes.Map(RoleApi.Move, (http, move) => Cluster.MoveAsync(http.Role(), move.To is null ? null : new NodeName(move.To), http.RequestAborted));
+        routes.Map(RoleApi.Move, (http, move) =>
+            Cluster.MoveAsync(http.Role(), move.To is null ? null : new NodeName(move.To), http.RequestAborted)
+        );
         routes.Map(RoleApi.Failback, http => Cluster.FailbackAsync(http.Role(), stay: false, http.RequestAborted));
         routes.Map(RoleApi.Stay, http => Cluster.FailbackAsync(http.Role(), stay: true, http.RequestAborted));
         routes.Map(RoleApi.Start, http => Cluster.StartAsync(http.Role(), http.RequestAborted));
         routes.Map(RoleApi.Stop, http => Cluster.StopAsync(http.Role(), http.RequestAborted));
-        routes.Map(RoleApi.StartMaintenance, (http, request) => MaintainAsync(http.Role(), request, http.RequestAborted));
+        routes.Map(RoleApi.StartMaintenance, (http, request) =>
+            MaintainAsync(http.Role(), request, http.RequestAborted)
+        );
         routes.Map(RoleApi.EndMaintenance, http => Cluster.EndMaintenanceAsync(http.Role(), http.RequestAborted));
 
-        routes.Map(RoleApi.AddResource, (http, yaml) => declaring.AddResourceAsync(http.Role(), yaml, http.RequestAborted));
-        routes.Map(RoleApi.UseNetworkName, http => declaring.UseNetworkNameAsync(http.Role(), Resource(http), http.RequestAborted));
-        routes.Map(RoleApi.OnlineResource, http => ChangeAsync(http, r => r with { Desired = DesiredState.Online }, "is set to online"));
-        routes.Map(RoleApi.OfflineResource, http => ChangeAsync(http, r => r with { Desired = DesiredState.Offline }, "is set to offline"));
-        routes.Map(RoleApi.RestartResource, http => ChangeAsync(http, r => r with { RestartRequests = r.RestartRequests + 1 }, "will restart"));
+        routes.Map(RoleApi.AddResource, (http, yaml) =>
+            declaring.AddResourceAsync(http.Role(), yaml, http.RequestAborted)
+        );
+        routes.Map(RoleApi.UseNetworkName, http =>
+            declaring.UseNetworkNameAsync(http.Role(), Resource(http), http.RequestAborted)
+        );
+        routes.Map(RoleApi.OnlineResource, http =>
+            ChangeAsync(http, r => r with { Desired = DesiredState.Online }, "is set to online")
+        );
+        routes.Map(RoleApi.OfflineResource, http =>
+            ChangeAsync(http, r => r with { Desired = DesiredState.Offline }, "is set to offline")
+        );
+        routes.Map(RoleApi.RestartResource, http =>
+            ChangeAsync(http, r => r with { RestartRequests = r.RestartRequests + 1 }, "will restart")
+        );
 
-        routes.MapPeer("POST /v1/peer/check", () => PeerJson.Default.IReadOnlyListSpecProblem, async http => await declaring.CheckHereAsync(await TextAsync(http), http.RequestAborted));
+        routes.MapPeer(
+            "POST /v1/peer/check",
+            () => PeerJson.Default.IReadOnlyListSpecProblem,
+            async http => await declaring.CheckHereAsync(await TextAsync(http), http.RequestAborted)
+        );
     }
 
     private static ResourceName Resource(HttpContext http) => new(Part(http, "resource"));
 
-    private Task<string> MaintainAsync(RoleName? role, MaintenanceRequest request, CancellationToken cancellationToken) =>
-        Cluster.MaintainAsync(role, TimeSpan.FromSeconds(Math.Clamp(request.Seconds, 0, 1e9)), request.Reason, cancellationToken);
+    private Task<string> MaintainAsync(
+        RoleName? role,
+        MaintenanceRequest request,
+        CancellationToken cancellationToken
+    ) =>
+        Cluster.MaintainAsync(
+            role,
+            TimeSpan.FromSeconds(Math.Clamp(request.Seconds, 0, 1e9)),
+            request.Reason,
+            cancellationToken
+        );
 
     private async Task<string> ChangeAsync(HttpContext http, Func<ResourceSpec, ResourceSpec> change, string outcome)
     {

@@ -21,5 +21,7 @@ internal sealed class PeerFeature(NodeContext node) : IAgentFeature, IDisposable
     }
 
     private static PeerClient? Connect(NodeContext node, TimeSpan limit) =>
-        node.Local.Keys is { } keys ? new PeerClient(node.Name, keys, () => node.Feed.Current, node.Clock, limit) : null;
+        node.Local.Keys is { } keys
+            ? new PeerClient(node.Name, keys, () => node.Feed.Current, node.Clock, limit)
+            : null;
 }

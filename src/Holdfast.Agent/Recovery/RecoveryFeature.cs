@@ -24,35 +24,87 @@ internal sealed class RecoveryFeature : IAgentFeature, IDisposable
     private readonly ClusterRecovery _recovery;
     private readonly StoreMove _move;
 
-    public RecoveryFeature(NodeContext node, EtcdFeature etcd, LeaseFeature leases, MembershipFeature membership, Action endAgent)
+    public RecoveryFeature(
+        NodeContext node,
+        EtcdFeature etcd,
+        LeaseFeature leases,
+        MembershipFeature membership,
+        Action endAgent
+    )
     {
         (_node, _keeper, _endAgent) = (node, leases.Keeper, endAgent);
         var (local, condition, journal, time) = (node.Local, node.Condition, node.Journal, node.Time);
-        _leftBehind = new LeftBehind(local, condition, etcd.Member, node.Leash, journal, time, node.Logger<LeftBehind>());
-        _recovery = new ClusterRecovery(local, etcd.Member, leases.Keeper, _leftBehind, node.Options, node.Leash, journal, node.Clock, time);
+        _leftBehind = new LeftBehind(
+            local,
+            condition,
+            etcd.Member,
+            node.Leash,
+            journal,
+            time,
+            node.Logger<LeftBehind>()
+        );
+        _recovery = new ClusterRecovery(
+            local,
+            etcd.Member,
+            leases.Keeper,
+            _leftBehind,
+            node.Options,
+            node.Leash,
+            journal,
+            node.Clock,
+            time
+        );
         _move = new StoreMove(local, condition, leases.Keeper, node.Options, node.Leash, journal, node.Clock, time);
         if (etcd.Member.Mark is { } mark)
-            _memberStart = new MemberStart(local, condition, etcd.Member, membership.Admission, _leftBehind, mark, journal, time);
+            _memberStart = new MemberStart(
+                local,
+                condition,
+                etcd.Member,
+                membership.Admission,
+                _leftBehind,
+                mark,
+                journal,
+                time
+            );
     }
 
     /// <summary>Starts this voter's etcd member, now or as soon as its copy of the store is proven current.</summary>
-    public Task StartMemberAsync(CancellationToken cancellationToken) => _memberStart?.BeginAsync(cancellationToken) ?? Task.CompletedTask;
+    public Task StartMemberAsync(CancellationToken cancellationToken) =>
+        _memberStart?.BeginAsync(cancellationToken) ?? Task.CompletedTask;
 
     public void AddLoops(NodeLoops loops)
     {
         loops.Add("membership check", _leftBehind.RunAsync);
-        if (_node.Local is { Identity.Client: false, Store: PostgresClusterStore store, Keys: { } keys } && PostgresAddress.Parse(keys.LoadStoreAddress()) is { IsFenced: true } address)
+        if (
+            _node.Local is { Identity.Client: false, Store: PostgresClusterStore store, Keys: { } keys }
+            && PostgresAddress.Parse(keys.LoadStoreAddress()) is { IsFenced: true } address
+        )
         {
-            var promoted = new PromotedDatabase(store, new PostgresOptions { Address = address }, () => _node.Feed.Current is null ? null : _node.Feed.Position, stop => _recovery.RecoverAsync(_ => Task.CompletedTask, stop), _node.Journal, _node.Time);
+            var promoted = new PromotedDatabase(
+                store,
+                new PostgresOptions { Address = address },
+                () => _node.Feed.Current is null ? null : _node.Feed.Position,
+                stop => _recovery.RecoverAsync(_ => Task.CompletedTask, stop),
+                _node.Journal,
+                _node.Time
+            );
             loops.Add("store database monitoring", promoted.RunAsync);
         }
     }
 
     public void MapEndpoints(NodeRoutes routes)
     {
-        routes.MapProgress(AgentApi.Recover, async (http, report) => await ExclusiveAsync(() => RecoverAsync(http, report), http.RequestAborted));
-        routes.MapProgress(AgentApi.MoveStore, (http, request, report) => ExclusiveAsync(() => MoveAsync(http, request, report), http.RequestAborted));
-        routes.MapPeer("GET /v1/peer/standing", () => PeerJson.Default.PeerStanding, http => Task.FromResult(_leftBehind.StandingOf(http.Query("node") ?? "")));
+        routes.MapProgress(AgentApi.Recover, async (http, report) =>
+            await ExclusiveAsync(() => RecoverAsync(http, report), http.RequestAborted)
+        );
+        routes.MapProgress(AgentApi.MoveStore, (http, request, report) =>
+            ExclusiveAsync(() => MoveAsync(http, request, report), http.RequestAborted)
+        );
+        routes.MapPeer(
+            "GET /v1/peer/standing",
+            () => PeerJson.Default.PeerStanding,
+            http => Task.FromResult(_leftBehind.StandingOf(http.Query("node") ?? ""))
+        );
     }
 
     public void Dispose() => _exclusive.Dispose();
@@ -71,11 +123,12 @@ internal sealed class RecoveryFeature : IAgentFeature, IDisposable
         return _move.MoveAsync(request, report, http.RequestAborted);
     }
 
-    private void EndAfterResponse(HttpContext http) => http.Response.OnCompleted(() =>
-    {
-        _endAgent();
-        return Task.CompletedTask;
-    });
+    private void EndAfterResponse(HttpContext http) =>
+        http.Response.OnCompleted(() =>
+        {
+            _endAgent();
+            return Task.CompletedTask;
+        });
 
     private async Task<string> ExclusiveAsync(Func<Task<string>> change, CancellationToken cancellationToken)
     {
@@ -87,7 +140,13 @@ internal sealed class RecoveryFeature : IAgentFeature, IDisposable
         }
         catch (LeashRefusedException refused)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "store.not-started", $"etcd could not be started: {refused.Message}", "Install the package etcd-server and disable its own service; etcd's log is STATE/log/etcd.log.", refused);
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "store.not-started",
+                $"etcd could not be started: {refused.Message}",
+                "Install the package etcd-server and disable its own service; etcd's log is STATE/log/etcd.log.",
+                refused
+            );
         }
         finally
         {

@@ -12,28 +12,50 @@ using static Holdfast.Contracts.Http.NodeApi;
 namespace Holdfast.Agent.Rehearsals;
 
 /// <summary>Starts a role in isolation on a standby node, and freezes the owner's disks for it.</summary>
-internal sealed class RehearsalFeature(NodeContext node, OperationsFeature operations, PeerFeature peers) : IAgentFeature
+internal sealed class RehearsalFeature(NodeContext node, OperationsFeature operations, PeerFeature peers)
+    : IAgentFeature
 {
-    private readonly RehearsalStage _stage = new(node.Local, operations.Cluster, peers.Client, node.Leash, node.Options);
+    private readonly RehearsalStage _stage = new(
+        node.Local,
+        operations.Cluster,
+        peers.Client,
+        node.Leash,
+        node.Options
+    );
 
     public DiskFreezes Freezes { get; } = new(node.Name, node.Feed, node.Leash, node.Journal, node.Time);
 
-    public Task AdoptAsync(LeashState held, CancellationToken cancellationToken) => RehearsalStage.ClearAsync(node.Leash, held.Units, cancellationToken);
+    public Task AdoptAsync(LeashState held, CancellationToken cancellationToken) =>
+        RehearsalStage.ClearAsync(node.Leash, held.Units, cancellationToken);
 
     public void MapEndpoints(NodeRoutes routes)
     {
         routes.Map(RoleApi.Rehearse, RehearseAsync);
-        routes.MapPeer("POST /v1/peer/rehearse/{role}", () => ApiJson.Default.RehearsalAnswer, http => _stage.RunAsync(http.Role(), FreezeOf(http), http.RequestAborted));
+        routes.MapPeer(
+            "POST /v1/peer/rehearse/{role}",
+            () => ApiJson.Default.RehearsalAnswer,
+            http => _stage.RunAsync(http.Role(), FreezeOf(http), http.RequestAborted)
+        );
         routes.MapPeer("POST /v1/peer/freeze/{role}", http => DoneAsync(http, () => FreezeAsync(http)));
         routes.MapPeer("POST /v1/peer/freeze/{role}/keep", http => DoneAsync(http, () => KeepFrozenAsync(http)));
-        routes.MapPeer("POST /v1/peer/thaw/{role}", () => PeerJson.Default.PeerThawAnswer, http => Freezes.ThawAsync(http.Role()));
+        routes.MapPeer(
+            "POST /v1/peer/thaw/{role}",
+            () => PeerJson.Default.PeerThawAnswer,
+            http => Freezes.ThawAsync(http.Role())
+        );
     }
 
     /// <summary>How long the owner's writes may block; null when not at all.</summary>
     private static TimeSpan? FreezeOf(HttpContext http) =>
         http.Query("freeze") is not { } text ? null
-        : Durations.TryParse(text, out var limit) && limit > TimeSpan.Zero && limit <= RehearsalStage.LongestFreeze ? limit
-        : throw new HoldfastException(ErrorKind.Invalid, "rehearsal.freeze", $"'{text}' is not a valid freeze duration.", $"Give a duration up to {Durations.Format(RehearsalStage.LongestFreeze)}, such as 5s.");
+        : Durations.TryParse(text, out var limit) && limit > TimeSpan.Zero && limit <= RehearsalStage.LongestFreeze
+            ? limit
+        : throw new HoldfastException(
+            ErrorKind.Invalid,
+            "rehearsal.freeze",
+            $"'{text}' is not a valid freeze duration.",
+            $"Give a duration up to {Durations.Format(RehearsalStage.LongestFreeze)}, such as 5s."
+        );
 
     private async Task<RehearsalAnswer> RehearseAsync(HttpContext http)
     {
@@ -42,18 +64,37 @@ internal sealed class RehearsalFeature(NodeContext node, OperationsFeature opera
         if (!view.Roles.ContainsKey(role))
             throw NearestName.NotFound("role", role.Value, view.Roles.Keys.Select(known => known.Value));
         if ((http.Query("on") is { } on ? new NodeName(on) : WhatIf.NextOwner(view, seen, role)) is not { } standby)
-            throw new HoldfastException(ErrorKind.Conflict, "rehearsal.nowhere", $"Role {role} has no standby node.", $"'holdfast role standby {role}' shows why; choose a node with --on.");
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "rehearsal.nowhere",
+                $"Role {role} has no standby node.",
+                $"'holdfast role standby {role}' shows why; choose a node with --on."
+            );
 
         var record = operations.Cluster.FindNode(standby).Value;
-        var answer = await (peers.ClientFor(record)?.RehearseAsync(record, role, freeze, http.RequestAborted) ?? _stage.RunAsync(role, freeze, http.RequestAborted));
-        var online = !answer.Passed ? "not all resources" : answer.Whole ? "everything" : "all tested resources";
-        node.Journal.Add("role.rehearsed", $"Role {role} was rehearsed on {standby}: {online} came online, in {answer.StartMs:0} ms.", role.Value);
+        var answer = await (
+            peers.ClientFor(record)?.RehearseAsync(record, role, freeze, http.RequestAborted)
+            ?? _stage.RunAsync(role, freeze, http.RequestAborted)
+        );
+        var online =
+            !answer.Passed ? "not all resources"
+            : answer.Whole ? "everything"
+            : "all tested resources";
+        node.Journal.Add(
+            "role.rehearsed",
+            $"Role {role} was rehearsed on {standby}: {online} came online, in {answer.StartMs:0} ms.",
+            role.Value
+        );
         return answer;
     }
 
     private async Task<string> FreezeAsync(HttpContext http)
     {
-        await Freezes.FreezeAsync(http.Role(), await BodyAsync(http, PeerJson.Default.PeerFreezeRequest), http.RequestAborted);
+        await Freezes.FreezeAsync(
+            http.Role(),
+            await BodyAsync(http, PeerJson.Default.PeerFreezeRequest),
+            http.RequestAborted
+        );
         return "The disks are frozen.";
     }
 

@@ -26,13 +26,53 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     private readonly NodeShutdown _shutdown;
     private bool _adoptedAny;
 
-    public RoleFeature(NodeContext node, LeaseFeature leases, PlanningFeature planning, OperationsFeature operations, JobFeature jobs, RehearsalFeature rehearsals, PeerFeature peers)
+    public RoleFeature(
+        NodeContext node,
+        LeaseFeature leases,
+        PlanningFeature planning,
+        OperationsFeature operations,
+        JobFeature jobs,
+        RehearsalFeature rehearsals,
+        PeerFeature peers
+    )
     {
         _node = node;
         _probes = new ProbeRunner(node.Time);
-        var context = new RoleRunContext(node.Name, node.Leash, peers.TakeoverClient ?? (IPeers)LonelyPeers.Instance, _probes, node.LogDirectory, node.Clock, node.Time, node.Journal, node.Logger<RoleRun>(), jobs.Desk, node.Options.RunDirectory, rehearsals.Freezes) { WasSuspendedSince = leases.Keeper.WasSuspendedSince };
-        _runner = new RoleRunner(node.Registry, node.Feed, leases.Keeper, planning.Planner, context, leases.Progress, node.Logger<RoleRunner>());
-        _shutdown = new NodeShutdown(node.Name, operations.Cluster, node.Feed, leases.Keeper, _runner, node.Time, node.Logger<NodeShutdown>());
+        var context = new RoleRunContext(
+            node.Name,
+            node.Leash,
+            peers.TakeoverClient ?? (IPeers)LonelyPeers.Instance,
+            _probes,
+            node.LogDirectory,
+            node.Clock,
+            node.Time,
+            node.Journal,
+            node.Logger<RoleRun>(),
+            jobs.Desk,
+            node.Options.RunDirectory,
+            rehearsals.Freezes
+        )
+        {
+            WasSuspendedSince = leases.Keeper.WasSuspendedSince,
+        };
+        _runner = new RoleRunner(
+            node.Registry,
+            node.Feed,
+            leases.Keeper,
+            planning.Planner,
+            context,
+            leases.Progress,
+            node.Logger<RoleRunner>()
+        );
+        _shutdown = new NodeShutdown(
+            node.Name,
+            operations.Cluster,
+            node.Feed,
+            leases.Keeper,
+            _runner,
+            node.Time,
+            node.Logger<NodeShutdown>()
+        );
     }
 
     public Task AdoptAsync(LeashState held, CancellationToken cancellationToken)
@@ -61,8 +101,19 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
 
     public void MapEndpoints(NodeRoutes routes)
     {
-        routes.Always.MapPeer("GET /v1/peer/mounts/{uuid}", () => PeerJson.Default.MountAnswer, http => Task.FromResult(new MountAnswer(BlockDevices.WhereIsMounted(Part(http, "uuid")))));
-        routes.Always.MapPeer("GET /v1/peer/link", () => PeerJson.Default.LinkAnswer, http => Task.FromResult(new LinkAnswer(InterfaceTable.HasLink(http.Query("address") ?? "", http.Query("interface") ?? ""))));
+        routes.Always.MapPeer(
+            "GET /v1/peer/mounts/{uuid}",
+            () => PeerJson.Default.MountAnswer,
+            http => Task.FromResult(new MountAnswer(BlockDevices.WhereIsMounted(Part(http, "uuid"))))
+        );
+        routes.Always.MapPeer(
+            "GET /v1/peer/link",
+            () => PeerJson.Default.LinkAnswer,
+            http =>
+                Task.FromResult(
+                    new LinkAnswer(InterfaceTable.HasLink(http.Query("address") ?? "", http.Query("interface") ?? ""))
+                )
+        );
     }
 
     /// <summary>Hands the roles over or stops them, and ends the lease. The loops must still be running.</summary>

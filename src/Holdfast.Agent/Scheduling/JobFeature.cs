@@ -28,7 +28,20 @@ internal sealed class JobFeature : IAgentFeature
         var ledgers = new JobRegistry(node.Registry);
         var files = new JobFiles(node.Options.StateDirectory, node.Options.RunDirectory);
         _spool = new JobSpool(files.Spool, ledgers, node.Journal, node.Time);
-        Desk = new JobDesk(new JobDeskContext(ledgers, node.Feed, node.Leash, _spool, files, node.LogDirectory, Environment.ProcessPath!, node.Journal, node.Time, vaults.Logins.FindAsync));
+        Desk = new JobDesk(
+            new JobDeskContext(
+                ledgers,
+                node.Feed,
+                node.Leash,
+                _spool,
+                files,
+                node.LogDirectory,
+                Environment.ProcessPath!,
+                node.Journal,
+                node.Time,
+                vaults.Logins.FindAsync
+            )
+        );
     }
 
     public JobDesk Desk { get; }
@@ -51,15 +64,37 @@ internal sealed class JobFeature : IAgentFeature
         routes.Map(JobApi.Get, http => jobs.ShowAsync(Job(http), http.RequestAborted));
         routes.Map(JobApi.GetCalendar, http => jobs.Calendar(Job(http), Time(http, "from"), Time(http, "to")));
         routes.Map(JobApi.Run, http => jobs.RunAsync(Job(http), http.RequestAborted));
-        routes.Map(JobApi.Pause, (http, pause) => jobs.WantAsync(Job(http), ledger => ledger.Keep(new JobHold(time.GetUtcNow(), pause.Reason)), "is paused", http.RequestAborted));
-        routes.Map(JobApi.Resume, http => jobs.WantAsync(Job(http), ledger => ledger.Keep(null), "is resumed", http.RequestAborted));
-        routes.Map(JobApi.Cancel, http => jobs.WantAsync(Job(http), ledger => ledger.Cancel(), "is cancelling its current and queued runs", http.RequestAborted));
-        routes.MapPeer("GET /v1/peer/jobs/{job}/progress", () => PeerJson.Default.ProgressAnswer, http => Task.FromResult(new ProgressAnswer(Desk.ProgressOf(Job(http)))));
+        routes.Map(JobApi.Pause, (http, pause) =>
+            jobs.WantAsync(
+                Job(http),
+                ledger => ledger.Keep(new JobHold(time.GetUtcNow(), pause.Reason)),
+                "is paused",
+                http.RequestAborted
+            )
+        );
+        routes.Map(JobApi.Resume, http =>
+            jobs.WantAsync(Job(http), ledger => ledger.Keep(null), "is resumed", http.RequestAborted)
+        );
+        routes.Map(JobApi.Cancel, http =>
+            jobs.WantAsync(
+                Job(http),
+                ledger => ledger.Cancel(),
+                "is cancelling its current and queued runs",
+                http.RequestAborted
+            )
+        );
+        routes.MapPeer(
+            "GET /v1/peer/jobs/{job}/progress",
+            () => PeerJson.Default.ProgressAnswer,
+            http => Task.FromResult(new ProgressAnswer(Desk.ProgressOf(Job(http))))
+        );
 
         var schedulers = new SchedulerOperations(local, _operations, jobs, journal, time);
         routes.Map(JobApi.ListSchedulers, _ => schedulers.List());
         routes.Map(JobApi.StartScheduler, http => schedulers.StartAsync(http.Node(), http.RequestAborted));
-        routes.Map(JobApi.StopScheduler, (http, stop) => schedulers.StopAsync(http.Node(), stop.Reason, http.RequestAborted));
+        routes.Map(JobApi.StopScheduler, (http, stop) =>
+            schedulers.StopAsync(http.Node(), stop.Reason, http.RequestAborted)
+        );
 
         var calendars = new CalendarOperations(local, _operations, journal);
         routes.Map(JobApi.ListCalendars, _ => calendars.List());

@@ -21,16 +21,28 @@ internal sealed class EventQueries(EventJournal journal, PeerClient? peers)
 
     public void MapJournals(NodeRoutes routes, NodeName self, ClusterOperations operations)
     {
-        routes.Map(EventApi.ReadJournal, http => http.Query("node") is { } name && new NodeName(name) is var node && node != self ? ReadRemoteAsync(http, operations.FindNode(node).Value) : ReadAsync(http));
+        routes.Map(EventApi.ReadJournal, http =>
+            http.Query("node") is { } name && new NodeName(name) is var node && node != self
+                ? ReadRemoteAsync(http, operations.FindNode(node).Value)
+                : ReadAsync(http)
+        );
         routes.Always.MapPeer("GET /v1/peer/journal", () => ApiJson.Default.JournalPage, ReadAsync);
-        routes.Always.MapPeer("GET /v1/peer/events", () => ApiJson.Default.IReadOnlyListClusterEvent, http => Task.FromResult(journal.Last(http.Limit(100, MostEvents))));
+        routes.Always.MapPeer(
+            "GET /v1/peer/events",
+            () => ApiJson.Default.IReadOnlyListClusterEvent,
+            http => Task.FromResult(journal.Last(http.Limit(100, MostEvents)))
+        );
     }
 
     private Task ListAsync(HttpContext http)
     {
         var (role, node) = ((string?)http.Request.Query["role"], NodeName.Normalize(http.Request.Query["node"]));
         if (Booleans.Parse(http.Query("follow")) is true)
-            return StreamAsync(http, ApiJson.Default.ClusterEvent, journal.FollowAsync(http.RequestAborted).Where(Matches));
+            return StreamAsync(
+                http,
+                ApiJson.Default.ClusterEvent,
+                journal.FollowAsync(http.RequestAborted).Where(Matches)
+            );
 
         return AnswerAsync(http, ApiJson.Default.IReadOnlyListClusterEvent, async () =>
         {
@@ -41,7 +53,9 @@ internal sealed class EventQueries(EventJournal journal, PeerClient? peers)
             return [.. journal.Last(read).Concat(others).Where(Matches).OrderBy(item => item.At).TakeLast(limit)];
         });
 
-        bool Matches(ClusterEvent item) => (role is null || item.Role == role || item.Role?.StartsWith($"{role}@", StringComparison.Ordinal) == true) && (node is null || item.Node == node);
+        bool Matches(ClusterEvent item) =>
+            (role is null || item.Role == role || item.Role?.StartsWith($"{role}@", StringComparison.Ordinal) == true)
+            && (node is null || item.Node == node);
     }
 
     private Task<JournalPage> ReadAsync(HttpContext http)
@@ -49,11 +63,30 @@ internal sealed class EventQueries(EventJournal journal, PeerClient? peers)
         var text = http.Query("after");
         var after = JournalPosition.TryParse(text);
         if (after is null && text is not null)
-            throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"after: '{text}' is not a journal position (ID.NUMBER).", "Omit it to read from the beginning.");
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "request.invalid",
+                $"after: '{text}' is not a journal position (ID.NUMBER).",
+                "Omit it to read from the beginning."
+            );
         return journal.ReadAsync(after, http.Limit(500, 1000), http.RequestAborted);
     }
 
     private async Task<JournalPage> ReadRemoteAsync(HttpContext http, NodeRecord node) =>
-        peers is not null && await peers.TryAskAsync(node, $"v1/peer/journal{http.Request.QueryString}", ApiJson.Default.JournalPage, PeerLimit, http.RequestAborted) is { } page ? page
-            : throw new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"Node {node.Name} is not responding.", "Its events remain in its journal and can be read when it returns.");
+        peers is not null
+        && await peers.TryAskAsync(
+            node,
+            $"v1/peer/journal{http.Request.QueryString}",
+            ApiJson.Default.JournalPage,
+            PeerLimit,
+            http.RequestAborted
+        )
+            is { } page
+            ? page
+            : throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "node.unreachable",
+                $"Node {node.Name} is not responding.",
+                "Its events remain in its journal and can be read when it returns."
+            );
 }

@@ -19,7 +19,10 @@ internal sealed class ForecastQueries(ClusterOperations operations, SingleFailur
     private WhatIfAnswer WhatIf(HttpContext http)
     {
         var (view, seen) = operations.Situation();
-        var down = (http.Query("down") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var down = (http.Query("down") ?? "").Split(
+            ',',
+            StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries
+        );
         return Outlooks.Lost(view, seen, down);
     }
 

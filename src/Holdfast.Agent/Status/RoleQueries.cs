@@ -31,8 +31,20 @@ internal sealed class RoleQueries(ClusterOperations operations, StatusReport rep
         var (view, seen) = operations.Situation();
         var summary = report.Role(view, seen, role);
         var placement = view.Placements.TryGetValue(role, out var placed) ? placed.Value : null;
-        var measured = view.Statuses.TryGetValue(role, out var status) && status.Value.Epoch == placement?.Epoch && status.Value.Takeovers is [var last, ..] && last.To == placement.Owner ? last.Whole : null;
-        return new RoleDetail(summary, DeclarationWriter.Write(view.Roles[role].Value), placement?.History ?? [], measured?.TotalSeconds, view.Roles[role].Value.Deleting);
+        var measured =
+            view.Statuses.TryGetValue(role, out var status)
+            && status.Value.Epoch == placement?.Epoch
+            && status.Value.Takeovers is [var last, ..]
+            && last.To == placement.Owner
+                ? last.Whole
+                : null;
+        return new RoleDetail(
+            summary,
+            DeclarationWriter.Write(view.Roles[role].Value),
+            placement?.History ?? [],
+            measured?.TotalSeconds,
+            view.Roles[role].Value.Deleting
+        );
     }
 
     private RoleExplain Explain(RoleName role)
@@ -40,8 +52,25 @@ internal sealed class RoleQueries(ClusterOperations operations, StatusReport rep
         var (view, seen) = operations.Situation();
         var summary = report.Role(view, seen, role);
         var explained = Planner.Explain(view, seen, role);
-        ImmutableArray<string> evidence = [.. (explained.WhyHere?.Evidence ?? []).Concat(explained.Waiting?.Evidence ?? []).Concat(explained.Next?.Evidence ?? []).Distinct()];
-        var why = string.Join(' ', new[] { explained.Summary, explained.WhyHere?.Sentence, explained.Waiting?.Sentence, explained.Next?.Sentence }.OfType<string>().Distinct());
+        ImmutableArray<string> evidence =
+        [
+            .. (explained.WhyHere?.Evidence ?? [])
+                .Concat(explained.Waiting?.Evidence ?? [])
+                .Concat(explained.Next?.Evidence ?? [])
+                .Distinct(),
+        ];
+        var why = string.Join(
+            ' ',
+            new[]
+            {
+                explained.Summary,
+                explained.WhyHere?.Sentence,
+                explained.Waiting?.Sentence,
+                explained.Next?.Sentence,
+            }
+                .OfType<string>()
+                .Distinct()
+        );
         return new RoleExplain(summary, why, evidence, explained.Candidates, explained.WouldChange, explained.History);
     }
 
@@ -49,14 +78,26 @@ internal sealed class RoleQueries(ClusterOperations operations, StatusReport rep
     {
         var (view, seen) = operations.Situation();
         _ = report.Role(view, seen, role);
-        if (view.Roles[role].Value.Mode == RoleMode.Everywhere) return []; // It runs on the others already.
-        var owner = view.Placements.TryGetValue(role, out var placement) && !placement.Value.IsFree ? placement.Value.Owner : null;
+        if (view.Roles[role].Value.Mode == RoleMode.Everywhere)
+            return []; // It runs on the others already.
+        var owner =
+            view.Placements.TryGetValue(role, out var placement) && !placement.Value.IsFree
+                ? placement.Value.Owner
+                : null;
         var next = WhatIf.NextOwner(view, seen, role);
         return
         [
-            .. Planner.Candidates(view, seen, role).Where(candidate => candidate.Node != owner)
+            .. Planner
+                .Candidates(view, seen, role)
+                .Where(candidate => candidate.Node != owner)
                 .Select(candidate => (candidate, told: TakeoverForecast.OfLoss(view, role, candidate.Node).Expected))
-                .Select(c => new Standby(c.candidate.Node.Value, owner?.Value, c.candidate.Node == next, c.candidate.Eligible ? c.told?.TotalMilliseconds : null, c.candidate.Reason)),
+                .Select(c => new Standby(
+                    c.candidate.Node.Value,
+                    owner?.Value,
+                    c.candidate.Node == next,
+                    c.candidate.Eligible ? c.told?.TotalMilliseconds : null,
+                    c.candidate.Reason
+                )),
         ];
     }
 }

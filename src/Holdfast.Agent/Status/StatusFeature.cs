@@ -3,19 +3,27 @@ using System.Text.Json;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Features;
+using Holdfast.Agent.Jobs.Volumes;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;
-using Holdfast.Agent.Volumes;
 using Holdfast.Contracts.Nodes;
 using static Holdfast.Contracts.Http.NodeApi;
 
 namespace Holdfast.Agent.Status;
 
 /// <summary>Reports the state of this node and of the cluster.</summary>
-internal sealed class StatusFeature(NodeContext node, EtcdFeature etcd, LeaseFeature leases, FailsafeFeature failsafe, PlanningFeature planning, OperationsFeature operations, PeerFeature peers) : IAgentFeature, IDisposable
+internal sealed class StatusFeature(
+    NodeContext node,
+    EtcdFeature etcd,
+    LeaseFeature leases,
+    FailsafeFeature failsafe,
+    PlanningFeature planning,
+    OperationsFeature operations,
+    PeerFeature peers
+) : IAgentFeature, IDisposable
 {
     // A report on thousands of roles is slow, and with hundreds of nodes there is always a renewal. A watch therefore
     // rests for a multiple of the time that its last report took.
@@ -23,13 +31,24 @@ internal sealed class StatusFeature(NodeContext node, EtcdFeature etcd, LeaseFea
     private static readonly TimeSpan LongestWatchRest = TimeSpan.FromSeconds(1);
     private readonly SingleFailures _singleFailures = new(node.Time);
 
-    public StatusReport Report { get; } = new(node.Local, node.Condition, leases.Keeper, failsafe.LeaseMode, failsafe.Paths, planning.Planner, operations.Cluster);
+    public StatusReport Report { get; } =
+        new(
+            node.Local,
+            node.Condition,
+            leases.Keeper,
+            failsafe.LeaseMode,
+            failsafe.Paths,
+            planning.Planner,
+            operations.Cluster
+        );
 
     public void MapEndpoints(NodeRoutes routes)
     {
         routes.Always.Map(AgentApi.Get, _ => Describe());
         routes.Map(ClusterApi.Get, http => ClusterAsync(http.RequestAborted));
-        routes.MapRaw(ClusterApi.Watch, http => StreamAsync(http, ApiJson.Default.ClusterStatus, WatchAsync(http.RequestAborted)));
+        routes.MapRaw(ClusterApi.Watch, http =>
+            StreamAsync(http, ApiJson.Default.ClusterStatus, WatchAsync(http.RequestAborted))
+        );
         routes.Map(NodesApi.List, async http => (await ClusterAsync(http.RequestAborted)).Nodes);
         routes.Map(AgentApi.ListSharedVolumes, _ => ListSharedVolumes());
         new RoleQueries(operations.Cluster, Report).Map(routes);
@@ -48,11 +67,14 @@ internal sealed class StatusFeature(NodeContext node, EtcdFeature etcd, LeaseFea
             return Info("left-behind", left);
         if (node.Feed.Outgrown is { } outgrown)
             return Info("outdated", outgrown.Message);
-        var (state, reason) = node.Feed.Trouble is { } trouble ? ("no-quorum", condition.MemberWaits ?? trouble)
-            : leases.Keeper.Holds ? ("member", $"incarnation {standing.Incarnation}") : ("fenced", standing.Reason);
+        var (state, reason) =
+            node.Feed.Trouble is { } trouble ? ("no-quorum", condition.MemberWaits ?? trouble)
+            : leases.Keeper.Holds ? ("member", $"incarnation {standing.Incarnation}")
+            : ("fenced", standing.Reason);
         return Info(state, condition.AddressProblem?.Message ?? reason);
 
-        AgentInfo Info(string state, string reason) => new(InstalledBuild.Own, node.Name.Value, node.Local.Identity.ClusterName, state, reason);
+        AgentInfo Info(string state, string reason) =>
+            new(InstalledBuild.Own, node.Name.Value, node.Local.Identity.ClusterName, state, reason);
     }
 
     private IReadOnlyList<SharedVolumeInfo> ListSharedVolumes()
@@ -69,7 +91,9 @@ internal sealed class StatusFeature(NodeContext node, EtcdFeature etcd, LeaseFea
         return Report.Cluster(await etcd.Member.LeaderAsync(cancellationToken));
     }
 
-    private async IAsyncEnumerable<ClusterStatus> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<ClusterStatus> WatchAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         string? last = null;
         while (true)
@@ -79,9 +103,17 @@ internal sealed class StatusFeature(NodeContext node, EtcdFeature etcd, LeaseFea
             var status = await ClusterAsync(cancellationToken);
 
             // Renewals change the revision several times a second; only what a user would see counts as a change.
-            var shown = JsonSerializer.Serialize(status with { Revision = 0, Nodes = [.. status.Nodes.Select(n => n with { LeaseAgeMs = null })] }, ApiJson.Default.ClusterStatus);
+            var shown = JsonSerializer.Serialize(
+                status with
+                {
+                    Revision = 0,
+                    Nodes = [.. status.Nodes.Select(n => n with { LeaseAgeMs = null })],
+                },
+                ApiJson.Default.ClusterStatus
+            );
             var rest = WatchRest * node.Time.GetElapsedTime(begun);
-            if (shown != last) yield return status;
+            if (shown != last)
+                yield return status;
             last = shown;
             await Task.Delay(rest < LongestWatchRest ? rest : LongestWatchRest, node.Time, cancellationToken);
             await node.Feed.WaitForChangeAsync(state, TimeSpan.FromMilliseconds(500), cancellationToken);

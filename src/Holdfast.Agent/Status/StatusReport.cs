@@ -1,9 +1,9 @@
 using Holdfast.Agent.Failsafe;
+using Holdfast.Agent.Jobs.Volumes;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Planning;
-using Holdfast.Agent.Volumes;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Leases;

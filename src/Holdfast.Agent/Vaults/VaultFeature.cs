@@ -13,26 +13,52 @@ using static Holdfast.Contracts.Http.NodeApi;
 namespace Holdfast.Agent.Vaults;
 
 /// <summary>Keeps the credentials of vault servers, and runs vault commands on a node for the management service.</summary>
-internal sealed class VaultFeature(NodeContext node, OperationsFeature operations, MembershipFeature membership, PeerFeature peers) : IAgentFeature
+internal sealed class VaultFeature(
+    NodeContext node,
+    OperationsFeature operations,
+    MembershipFeature membership,
+    PeerFeature peers
+) : IAgentFeature
 {
-    public VaultLogins Logins { get; } = new(node.Registry, stop => node.Local.Keys is null ? Task.FromResult((node.Local.SealingKey, 0L)) : membership.ClusterKeys.CurrentAsync(stop));
+    public VaultLogins Logins { get; } =
+        new(node.Registry, stop =>
+            node.Local.Keys is null
+                ? Task.FromResult((node.Local.SealingKey, 0L))
+                : membership.ClusterKeys.CurrentAsync(stop)
+        );
 
     public void MapEndpoints(NodeRoutes routes)
     {
         routes.Map(NodeVaultApi.PutLogin, PutLoginAsync);
-        routes.MapFile(NodeVaultApi.Look, (http, request) => Remote(http) is var (peer, at) ? peer.LookAsync(at, request, http.RequestAborted) : LookAsync(http, request));
-        routes.MapFile(NodeVaultApi.ChangeVault, (http, request) => Remote(http) is var (peer, at) ? peer.ActOnVaultAsync(at, request, http.RequestAborted) : ChangeVaultAsync(http, request));
-        routes.MapFile(NodeVaultApi.ChangeSnapshot, (http, request) => Remote(http) is var (peer, at) ? peer.ActOnSnapshotAsync(at, Part(http, "snapshot"), request, http.RequestAborted) : ChangeSnapshotAsync(http, request));
-        routes.MapRaw(NodeVaultApi.Dump, async http => await DumpAsync(http, await NodeRoutes.ReadAsync<DumpRequest>(http), Remote(http)));
+        routes.MapFile(NodeVaultApi.Look, (http, request) =>
+            Remote(http) is var (peer, at) ? peer.LookAsync(at, request, http.RequestAborted) : LookAsync(http, request)
+        );
+        routes.MapFile(NodeVaultApi.ChangeVault, (http, request) =>
+            Remote(http) is var (peer, at)
+                ? peer.ActOnVaultAsync(at, request, http.RequestAborted)
+                : ChangeVaultAsync(http, request)
+        );
+        routes.MapFile(NodeVaultApi.ChangeSnapshot, (http, request) =>
+            Remote(http) is var (peer, at)
+                ? peer.ActOnSnapshotAsync(at, Part(http, "snapshot"), request, http.RequestAborted)
+                : ChangeSnapshotAsync(http, request)
+        );
+        routes.MapRaw(NodeVaultApi.Dump, async http =>
+            await DumpAsync(http, await NodeRoutes.ReadAsync<DumpRequest>(http), Remote(http))
+        );
 
         MapPeer<LookRequest>(routes, "POST /v1/peer/look", LookAsync);
         MapPeer<VaultActRequest>(routes, "POST /v1/peer/vault", ChangeVaultAsync);
         MapPeer<SnapshotActRequest>(routes, "POST /v1/peer/snapshots/{snapshot}", ChangeSnapshotAsync);
-        routes.MapPeer("POST /v1/peer/dump", async http => await DumpAsync(http, await BodyAsync(http, ApiJson.Default.DumpRequest), null));
+        routes.MapPeer("POST /v1/peer/dump", async http =>
+            await DumpAsync(http, await BodyAsync(http, ApiJson.Default.DumpRequest), null)
+        );
     }
 
     private static void MapPeer<T>(NodeRoutes routes, string route, Func<HttpContext, T, Task<byte[]>> handle) =>
-        routes.MapPeer(route, http => BytesAsync(http, async () => await handle(http, await BodyAsync(http, ContractJson.Of<T>()))));
+        routes.MapPeer(route, http =>
+            BytesAsync(http, async () => await handle(http, await BodyAsync(http, ContractJson.Of<T>())))
+        );
 
     /// <summary>The node in the path; null when it is this one.</summary>
     private (PeerClient Peer, NodeRecord Node)? Remote(HttpContext http)
@@ -47,12 +73,19 @@ internal sealed class VaultFeature(NodeContext node, OperationsFeature operation
         return $"The credentials for {put.Vault} were {(put.Login is null ? "removed" : "encrypted and saved")}.";
     }
 
-    private Task<byte[]> LookAsync(HttpContext http, LookRequest request) => NodeLook.HereAsync(request, node.Options.RunDirectory, Logins, node.Time, http.RequestAborted);
+    private Task<byte[]> LookAsync(HttpContext http, LookRequest request) =>
+        NodeLook.HereAsync(request, node.Options.RunDirectory, Logins, node.Time, http.RequestAborted);
 
-    private Task<byte[]> ChangeVaultAsync(HttpContext http, VaultActRequest request) => VaultActs.HereAsync(request, Logins, node.Time, http.RequestAborted);
+    private Task<byte[]> ChangeVaultAsync(HttpContext http, VaultActRequest request) =>
+        VaultActs.HereAsync(request, Logins, node.Time, http.RequestAborted);
 
-    private Task<byte[]> ChangeSnapshotAsync(HttpContext http, SnapshotActRequest request) => SnapshotActs.HereAsync(Part(http, "snapshot"), request, Logins, node.Time, http.RequestAborted);
+    private Task<byte[]> ChangeSnapshotAsync(HttpContext http, SnapshotActRequest request) =>
+        SnapshotActs.HereAsync(Part(http, "snapshot"), request, Logins, node.Time, http.RequestAborted);
 
     private Task DumpAsync(HttpContext http, DumpRequest request, (PeerClient, NodeRecord)? remote) =>
-        FileAsync(http, begin => remote is var (peer, at) ? peer.DumpAsync(at, request, begin, http.RequestAborted) : OwnCommand.PassAsync(VaultActs.ArgumentsOf(request), Logins, begin, http.RequestAborted));
+        FileAsync(http, begin =>
+            remote is var (peer, at)
+                ? peer.DumpAsync(at, request, begin, http.RequestAborted)
+                : OwnCommand.PassAsync(VaultActs.ArgumentsOf(request), Logins, begin, http.RequestAborted)
+        );
 }

@@ -14,7 +14,10 @@ public static class AgentApi
         };
 
     public static Contract<CreateClusterRequest, IAsyncEnumerable<ProgressLine>> CreateCluster =>
-        new(Group, "POST /cluster", Admin, [], "Creates a cluster with this machine as its first node.") { HidesBody = true };
+        new(Group, "POST /cluster", Admin, [], "Creates a cluster with this machine as its first node.")
+        {
+            HidesBody = true,
+        };
 
     public static Contract<JoinRequest, IAsyncEnumerable<ProgressLine>> Join =>
         new(Group, "POST /join", Admin, [], "Joins this machine to a cluster.") { HidesBody = true };
@@ -23,7 +26,10 @@ public static class AgentApi
         new(Group, "POST /recover", Admin, [], "Restores quorum without the lost voters.");
 
     public static Contract<MoveStoreRequest, IAsyncEnumerable<ProgressLine>> MoveStore =>
-        new(Group, "POST /move-store", Admin, [], "Moves a single-node cluster to a shared store.") { HidesBody = true };
+        new(Group, "POST /move-store", Admin, [], "Moves a single-node cluster to a shared store.")
+        {
+            HidesBody = true,
+        };
 
     public static Contract<IReadOnlyList<SharedVolumeInfo>> ListSharedVolumes =>
         new(Group, "/volumes/shared", "Lists the shared volumes as this node sees them.");

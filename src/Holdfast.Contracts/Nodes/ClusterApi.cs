@@ -71,6 +71,7 @@ public static class ClusterApi
             "Restores the cluster configuration from a backup. Supports a dry run."
         )
         {
-            Areas = ApiArea.Unlimited(ApiArea.Cluster), HidesBody = true,
+            Areas = ApiArea.Unlimited(ApiArea.Cluster),
+            HidesBody = true,
         };
 }

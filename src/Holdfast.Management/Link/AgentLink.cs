@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
@@ -12,11 +11,10 @@ namespace Holdfast.Management.Link;
 /// <summary>The node API of this node's agent, over its socket.</summary>
 internal sealed class AgentLink : IDisposable
 {
-    private static readonly Uri Base = new("http://agent/");
     private readonly HttpClient _http;
 
     public AgentLink(string socket) =>
-        _http = new HttpClient(new TracedHandler(UnixHttp.HandlerFor(socket), "ask agent")) { BaseAddress = Base, Timeout = Timeout.InfiniteTimeSpan };
+        _http = new HttpClient(new TracedHandler(UnixHttp.HandlerFor(socket), "ask agent")) { Timeout = Timeout.InfiniteTimeSpan };
 
     /// <summary>Calls an operation without a body.</summary>
     /// <param name="caller">For whom, as <see cref="CallerText"/>; null for the service itself.</param>
@@ -34,65 +32,6 @@ internal sealed class AgentLink : IDisposable
     {
         using var answer = await OpenAsync(call, body, cancellationToken, caller);
         return await answer.Content.ReadAsByteArrayAsync(cancellationToken);
-    }
-
-    /// <summary>Asks.</summary>
-    /// <exception cref="HoldfastException">The agent's problem, or <c>agent.not-running</c>.</exception>
-    public async Task<T> GetAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellationToken)
-    {
-        using var answer = await SendAsync(new HttpRequestMessage(HttpMethod.Get, path), cancellationToken);
-        return (await answer.Content.ReadFromJsonAsync(type, cancellationToken))!;
-    }
-
-    /// <summary>Sends a change.</summary>
-    /// <param name="caller">For whom, as <see cref="CallerText"/>; null for the service itself.</param>
-    /// <exception cref="HoldfastException">The agent's problem, or <c>agent.not-running</c>.</exception>
-    public async Task<TAnswer> SendAsync<TBody, TAnswer>(HttpMethod method, string path, TBody body, JsonTypeInfo<TBody> bodyType, JsonTypeInfo<TAnswer> answerType, string? caller, CancellationToken cancellationToken)
-    {
-        var request = new HttpRequestMessage(method, path) { Content = JsonContent.Create(body, bodyType) };
-        if (caller is not null) request.Headers.TryAddWithoutValidation(CallerText.Header, caller);
-        using var answer = await SendAsync(request, cancellationToken);
-        return (await answer.Content.ReadFromJsonAsync(answerType, cancellationToken))!;
-    }
-
-    /// <summary>Sends something whose answer is a file.</summary>
-    /// <param name="caller">For whom, as <see cref="CallerText"/>; null for the service itself.</param>
-    /// <exception cref="HoldfastException">The agent's problem, or <c>agent.not-running</c>.</exception>
-    public async Task<byte[]> SendForBytesAsync<TBody>(string path, TBody body, JsonTypeInfo<TBody> bodyType, string? caller, CancellationToken cancellationToken)
-    {
-        var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = JsonContent.Create(body, bodyType) };
-        if (caller is not null) request.Headers.TryAddWithoutValidation(CallerText.Header, caller);
-        using var answer = await SendAsync(request, cancellationToken);
-        return await answer.Content.ReadAsByteArrayAsync(cancellationToken);
-    }
-
-    /// <summary>Sends something whose answer is passed on as it comes.</summary>
-    /// <param name="caller">For whom, as <see cref="CallerText"/>.</param>
-    /// <exception cref="HoldfastException">The agent's problem, or <c>agent.not-running</c>.</exception>
-    public Task<HttpResponseMessage> SendForStreamAsync<TBody>(string path, TBody body, JsonTypeInfo<TBody> bodyType, string caller, CancellationToken cancellationToken)
-    {
-        var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = JsonContent.Create(body, bodyType) };
-        request.Headers.TryAddWithoutValidation(CallerText.Header, caller);
-        return SendAsync(request, cancellationToken);
-    }
-
-    /// <summary>Sends a text, such as a declaration.</summary>
-    /// <exception cref="HoldfastException">The agent's problem, or <c>agent.not-running</c>.</exception>
-    public async Task<TAnswer> SendTextAsync<TAnswer>(string path, string text, JsonTypeInfo<TAnswer> answerType, string? caller, CancellationToken cancellationToken)
-    {
-        var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent(text) };
-        if (caller is not null) request.Headers.TryAddWithoutValidation(CallerText.Header, caller);
-        using var answer = await SendAsync(request, cancellationToken);
-        return (await answer.Content.ReadFromJsonAsync(answerType, cancellationToken))!;
-    }
-
-    /// <summary>Asks for an act without a body.</summary>
-    /// <exception cref="HoldfastException">The agent's problem, or <c>agent.not-running</c>.</exception>
-    public async Task ActAsync(HttpMethod method, string path, string? caller, CancellationToken cancellationToken)
-    {
-        var request = new HttpRequestMessage(method, path);
-        if (caller is not null) request.Headers.TryAddWithoutValidation(CallerText.Header, caller);
-        using var answer = await SendAsync(request, cancellationToken);
     }
 
     /// <summary>Lines that go on until the agent ends or this is cancelled.</summary>

@@ -29,8 +29,11 @@ public sealed class AccessRulesTests
     [InlineData("POST", "/v1/management/service-other", AccessLevel.Admin)]
     [InlineData("GET", "/v1/backup", AccessLevel.Admin)]
     [InlineData("DELETE", "/v1/cluster/maintenance", AccessLevel.Operator)]
-    public void A_change_needs_an_administrator_unless_its_contract_allows_operators(string method, string path, AccessLevel needed) =>
-        Assert.Equal(needed, AccessRules.Needed(Request(method, path), ContractOf(method, path)));
+    public void A_change_needs_an_administrator_unless_its_contract_allows_operators(
+        string method,
+        string path,
+        AccessLevel needed
+    ) => Assert.Equal(needed, AccessRules.Needed(Request(method, path), ContractOf(method, path)));
 
     [Theory]
     [InlineData("POST", "/v1/nodes/{node}/evict", false, true)]
@@ -58,9 +61,12 @@ public sealed class AccessRulesTests
     public void No_viewer_can_change_anything_through_the_node_api() =>
         Assert.DoesNotContain(NodeContracts, contract => contract is { Changes: true, Level: < AccessLevel.Operator });
 
-    private static IEnumerable<Contract> NodeContracts => ContractCatalog.All.Where(contract => contract.Servers.HasFlag(ApiServers.NodeSocket));
+    private static IEnumerable<Contract> NodeContracts =>
+        ContractCatalog.All.Where(contract => contract.Servers.HasFlag(ApiServers.NodeSocket));
 
-    private static Contract? ContractOf(string method, string path) => NodeContracts.SingleOrDefault(contract => contract.Method == method && "/v1" + contract.Path == path);
+    private static Contract? ContractOf(string method, string path) =>
+        NodeContracts.SingleOrDefault(contract => contract.Method == method && "/v1" + contract.Path == path);
 
-    private static HttpRequest Request(string method, string path) => new DefaultHttpContext { Request = { Method = method, Path = path } }.Request;
+    private static HttpRequest Request(string method, string path) =>
+        new DefaultHttpContext { Request = { Method = method, Path = path } }.Request;
 }

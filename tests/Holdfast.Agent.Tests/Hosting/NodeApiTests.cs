@@ -27,9 +27,32 @@ public sealed class NodeApiTests : IAsyncLifetime, IDisposable
     public NodeApiTests()
     {
         var options = new AgentOptions { StateDirectory = _folder, RunDirectory = _folder };
-        var identity = new NodeIdentity { ClusterId = "1", ClusterName = "shop", Node = "a", Address = "127.0.0.1", Store = StoreKind.Embedded, Voter = true, Voters = [], Profile = "standard" };
-        _journal = new(Path.Combine(_folder, "events.jsonl"), NodeClock.Instance, TimeProvider.System, NullLogger<EventJournal>.Instance);
-        var node = new NodeContext(new LocalNode(identity, options), options, new FakeLeash(), _journal, NodeClock.Instance, TimeProvider.System, NullLoggerFactory.Instance);
+        var identity = new NodeIdentity
+        {
+            ClusterId = "1",
+            ClusterName = "shop",
+            Node = "a",
+            Address = "127.0.0.1",
+            Store = StoreKind.Embedded,
+            Voter = true,
+            Voters = [],
+            Profile = "standard",
+        };
+        _journal = new(
+            Path.Combine(_folder, "events.jsonl"),
+            NodeClock.Instance,
+            TimeProvider.System,
+            NullLogger<EventJournal>.Instance
+        );
+        var node = new NodeContext(
+            new LocalNode(identity, options),
+            options,
+            new FakeLeash(),
+            _journal,
+            NodeClock.Instance,
+            TimeProvider.System,
+            NullLoggerFactory.Instance
+        );
         _runtime = new NodeRuntime(node, endAgent: () => { });
 
         var builder = AgentHost.Builder(NullLoggerFactory.Instance);
@@ -58,7 +81,9 @@ public sealed class NodeApiTests : IAsyncLifetime, IDisposable
     [Fact]
     public void A_feature_handles_every_contract_except_those_that_create_or_join_a_cluster()
     {
-        var unhandled = ContractCatalog.All.Where(contract => (contract.Servers & ApiServers.Node) != 0 && _runtime.Routes.Find(contract) is null);
+        var unhandled = ContractCatalog.All.Where(contract =>
+            (contract.Servers & ApiServers.Node) != 0 && _runtime.Routes.Find(contract) is null
+        );
 
         Assert.Equal(["POST /cluster", "POST /join"], unhandled.Select(contract => contract.ToString()).Order());
     }
@@ -87,11 +112,22 @@ public sealed class NodeApiTests : IAsyncLifetime, IDisposable
     [InlineData("roles/web/stop", """{"force":true}""", "force")]
     [InlineData("roles/web/move", """{"too":"b"}""", "too")]
     [InlineData("restore", """{"dry":true}""", "dry")]
-    public async Task A_change_with_a_parameter_or_field_that_its_contract_lacks_is_refused(string target, string body, string named)
+    public async Task A_change_with_a_parameter_or_field_that_its_contract_lacks_is_refused(
+        string target,
+        string body,
+        string named
+    )
     {
-        var request = new HttpRequestMessage(HttpMethod.Post, $"http://agent/v1/{target}") { Content = new StringContent(body, Encoding.UTF8, "application/json") };
+        var request = new HttpRequestMessage(HttpMethod.Post, $"http://agent/v1/{target}")
+        {
+            Content = new StringContent(body, Encoding.UTF8, "application/json"),
+        };
 
-        Assert.Contains(named, await AssertAsync(request, HttpStatusCode.BadRequest, "request.invalid"), StringComparison.Ordinal);
+        Assert.Contains(
+            named,
+            await AssertAsync(request, HttpStatusCode.BadRequest, "request.invalid"),
+            StringComparison.Ordinal
+        );
     }
 
     private async Task<string> AssertAsync(HttpRequestMessage request, HttpStatusCode status, string text)

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Volumes;
+using Holdfast.Agent.Jobs.Volumes;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;

@@ -6,7 +6,7 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Nodes;
 
-namespace Holdfast.Agent.Volumes;
+namespace Holdfast.Agent.Jobs.Volumes;
 
 /// <summary>The shared volumes of a cluster, told from its records: the disks of its roles. Pure; what a machine sees of their devices is for the machine to say.</summary>
 internal static class SharedVolumes

@@ -1,4 +1,3 @@
-using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
@@ -7,7 +6,7 @@ using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Jobs;
 
-namespace Holdfast.Agent.Volumes;
+namespace Holdfast.Agent.Jobs.Volumes;
 
 /// <summary>
 /// What became of the jobs that back shared volumes up, by the ledgers. A job counts when it goes with the volume's role: the same folder on another node is another one, and a backup of that is none of
