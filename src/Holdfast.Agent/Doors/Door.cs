@@ -60,7 +60,7 @@ internal sealed class Door(LocalNode local, AgentOptions options, Func<WebApplic
         {
             "/health" => HealthAsync(http, local.Feed.Trouble is null, local.Feed.Trouble ?? "This node is connected to the cluster store."),
             "/health/leader" => HealthAsync(http, Where() is ManagementPlace.Here, Where() is ManagementPlace.Here ? "This node owns the management service." : "This node does not own the management service."),
-            _ => forwarder.PassAsync(http, Where(), http.Request.Path.Value ?? "/", new Said(AddressOf(http.Connection.RemoteIpAddress), null, http.Request.IsHttps)),
+            _ => forwarder.PassAsync(http, Where(), http.Request.Path.HasValue ? http.Request.Path.Value : "/", new Said(AddressOf(http.Connection.RemoteIpAddress), null, http.Request.IsHttps)),
         });
         return app;
     }

@@ -61,9 +61,10 @@ internal sealed class Forwarder : IDisposable
     /// <summary>
     /// Appends a decoded path, escaping it again. Otherwise '#' would cut a name short, and "%2e%2e" or a backslash would leave the root, to which this node connects with its own certificate.
     /// </summary>
-    /// <remarks>The server has removed dot segments, and has left encoded slashes encoded.</remarks>
-    internal static Uri Below(string root, string path, QueryString query) =>
-        new(root + string.Join('/', path.Split('/').Select(Uri.EscapeDataString)).Replace("%252F", "%2F", StringComparison.OrdinalIgnoreCase) + query);
+    /// <returns>Null for a path with dot segments. The server removes them, except where the request line has an absolute URL and they are separated by encoded slashes.</returns>
+    internal static Uri? Below(string root, string path, QueryString query) =>
+        !path.StartsWith('/') || path.Split('/').Any(segment => segment is "." or "..") ? null
+        : new(root + string.Join('/', path.Split('/').Select(Uri.EscapeDataString)).Replace("%252F", "%2F", StringComparison.OrdinalIgnoreCase) + query);
 
     private static SocketsHttpHandler Plain(SocketsHttpHandler handler)
     {
@@ -72,10 +73,16 @@ internal sealed class Forwarder : IDisposable
         return handler;
     }
 
-    private static Uri Here(HttpContext http, string path) => Below("http://management", path, http.Request.QueryString);
+    private static Uri? Here(HttpContext http, string path) => Below("http://management", path, http.Request.QueryString);
 
-    private static async Task PassAsync(HttpContext http, HttpMessageInvoker client, Uri target, Said? said)
+    private static async Task PassAsync(HttpContext http, HttpMessageInvoker client, Uri? target, Said? said)
     {
+        if (target is null)
+        {
+            await NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.Invalid, "request.invalid", "The request path must start with '/' and have no '.' or '..' segments.", "Nothing was changed."));
+            return;
+        }
+
         using var request = new HttpRequestMessage(new HttpMethod(http.Request.Method), target);
         if (http.Request.ContentLength is > 0 || http.Request.Headers.ContainsKey("Transfer-Encoding")) request.Content = new StreamContent(http.Request.Body);
         foreach (var (name, values) in http.Request.Headers)

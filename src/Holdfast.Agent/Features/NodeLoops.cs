@@ -1,28 +1,19 @@
 namespace Holdfast.Agent.Features;
 
 /// <summary>The loops that the features register. When any of them returns, the agent ends and the next one starts.</summary>
-internal sealed class NodeLoops(Housekeeping housekeeping)
+internal sealed class NodeLoops(Housekeeping housekeeping, CancellationToken ending)
 {
-    private readonly List<Func<CancellationToken, Task>> _critical = [];
-    private readonly List<Func<CancellationToken, Task>> _background = [];
-    private readonly List<Func<CancellationToken, Task>> _once = [];
+    private readonly List<Task> _running = [];
 
-    /// <summary>Adds a loop that the lease or the roles depend on. It starts first, and its failure ends the agent.</summary>
-    public void AddCritical(Func<CancellationToken, Task> loop) => _critical.Add(loop);
+    public IReadOnlyList<Task> Running => _running;
 
-    /// <summary>Adds a loop that is restarted when it fails. The event that reports the failure uses its name.</summary>
+    /// <summary>Starts a loop that the lease or the roles depend on. Its failure ends the agent.</summary>
+    public void AddCritical(Func<CancellationToken, Task> loop) => _running.Add(loop(ending));
+
+    /// <summary>Starts a loop that is restarted when it fails. The event that reports the failure uses its name.</summary>
     public void Add(string name, Func<CancellationToken, Task> loop) =>
-        _background.Add(stop => housekeeping.KeepAsync(name, loop, stop));
+        _running.Add(housekeeping.KeepAsync(name, loop, ending));
 
-    /// <summary>Adds a task that starts after the loops, is not awaited and handles its own errors.</summary>
-    public void AddOnce(Func<CancellationToken, Task> task) => _once.Add(task);
-
-    /// <summary>Starts everything, and returns the loops.</summary>
-    public List<Task> Start(CancellationToken cancellationToken)
-    {
-        List<Task> running = [.. _critical.Concat(_background).Select(loop => loop(cancellationToken))];
-        foreach (var task in _once)
-            _ = task(cancellationToken);
-        return running;
-    }
+    /// <summary>Starts a task that is not awaited and handles its own errors.</summary>
+    public void AddOnce(Func<CancellationToken, Task> task) => _ = task(ending);
 }

@@ -27,7 +27,7 @@ namespace Holdfast.Agent.Hosting;
 /// <summary>Creates the features of a cluster node and runs them. No feature knows this class.</summary>
 internal sealed class NodeRuntime : IAsyncDisposable
 {
-    private readonly List<IAgentFeature> _features = [];
+    private readonly List<IAgentFeature> _features;
     private readonly LeaseFeature _leases;
     private readonly RoleFeature _roles;
     private readonly RecoveryFeature _recovery;
@@ -40,30 +40,28 @@ internal sealed class NodeRuntime : IAsyncDisposable
         Node = node;
         node.Journal.Node = node.Name.Value;
         var network = new UdpFailsafeNetwork(node.Name, name => node.Feed.Current?.View.Nodes.GetValueOrDefault(name).Value, node.Time);
-        var peers = Add(new PeerFeature(node));
-        var etcd = Add(new EtcdFeature(node));
-        var leases = _leases = Add(new LeaseFeature(node, etcd, network));
-        var failsafe = Add(new FailsafeFeature(node, leases, network));
-        var planning = Add(new PlanningFeature(node, leases));
-        var operations = Add(new OperationsFeature(node, planning, peers));
-        var membership = Add(new MembershipFeature(node, etcd, leases, operations, peers));
-        var vaults = Add(new VaultFeature(node, operations, membership, peers));
+        var peers = new PeerFeature(node);
+        var etcd = new EtcdFeature(node);
+        var leases = _leases = new LeaseFeature(node, etcd, network);
+        var failsafe = new FailsafeFeature(node, leases, network);
+        var planning = new PlanningFeature(node, leases);
+        var operations = new OperationsFeature(node, planning, peers);
+        var membership = new MembershipFeature(node, etcd, leases, operations, peers);
+        var vaults = new VaultFeature(node, operations, membership, peers);
         var jobs = new JobFeature(node, operations, vaults, peers);
         var rehearsals = new RehearsalFeature(node, operations, peers);
+        _roles = new RoleFeature(node, leases, planning, operations, jobs, rehearsals, peers);
+        var fencing = new FencingFeature(node, leases, planning, operations, membership);
+        var status = new StatusFeature(node, etcd, leases, failsafe, planning, operations, peers);
+        var doctor = new DoctorFeature(node, leases, failsafe, planning, operations, membership, fencing, status, peers);
+        _recovery = new RecoveryFeature(node, etcd, leases, membership, endAgent);
 
-        // Roles adopt their units first, before anything can take time, and hear of an exit first.
-        _roles = Add(new RoleFeature(node, leases, planning, operations, jobs, rehearsals, peers));
-        Add(jobs);
-        Add(rehearsals);
-        var fencing = Add(new FencingFeature(node, leases, planning, operations, membership));
-        var status = Add(new StatusFeature(node, etcd, leases, failsafe, planning, operations, peers));
-        var doctor = Add(new DoctorFeature(node, leases, failsafe, planning, operations, membership, fencing, status, peers));
-        _recovery = Add(new RecoveryFeature(node, etcd, leases, membership, endAgent));
-        Add(new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers));
-        Add(new HealthFeature(node, leases));
-        Add(new BackupFeature(node, operations));
-        Add(new AccessFeature(node, operations));
-        Add(new ManagementFeature(node));
+        // Features start in this order. The lease is first, because a new agent has only what is left of it.
+        _features =
+        [
+            leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, fencing, status, doctor, _recovery,
+            new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases), new BackupFeature(node, operations), new AccessFeature(node, operations), new ManagementFeature(node),
+        ];
         _routes = new(MapEndpoints);
     }
 
@@ -82,16 +80,15 @@ internal sealed class NodeRuntime : IAsyncDisposable
             await feature.AdoptAsync(held, stopping);
         await _leases.WatchStoreAsync(held.Incarnation, stopping);
 
-        var loops = new NodeLoops(new Housekeeping(Node.Journal, Node.Time));
-        _features.ForEach(feature => feature.AddLoops(loops));
         using var ending = new CancellationTokenSource();
-        var running = loops.Start(ending.Token);
-        var first = await Task.WhenAny([.. running, Node.Local.Following, Task.Delay(Timeout.InfiniteTimeSpan, Node.Time, stopping)]);
+        var loops = new NodeLoops(new Housekeeping(Node.Journal, Node.Time), ending.Token);
+        _features.ForEach(feature => feature.AddLoops(loops));
+        var first = await Task.WhenAny([.. loops.Running, Node.Local.Following, Task.Delay(Timeout.InfiniteTimeSpan, Node.Time, stopping)]);
         if (stopping.IsCancellationRequested)
             await _roles.ShutDownAsync();
 
         await ending.CancelAsync();
-        foreach (var loop in running)
+        foreach (var loop in loops.Running)
         {
             try
             {
@@ -104,20 +101,20 @@ internal sealed class NodeRuntime : IAsyncDisposable
             await first;
     }
 
-    public void OnLeashEvent(LeashEvent happened) => _features.ForEach(feature => feature.OnLeashEvent(happened));
+    public void OnLeashEvent(LeashEvent happened)
+    {
+        _features.ForEach(feature => feature.OnLeashEvent(happened));
+
+        // Last, so that the next incarnation begins only after every feature has abandoned the old one.
+        if (happened is LeashEvent.Expired expired)
+            _leases.Keeper.OnExpired(expired.Incarnation, expired.Reason);
+    }
 
     public async ValueTask DisposeAsync()
     {
         foreach (var feature in _features.OfType<IDisposable>().Reverse())
             feature.Dispose();
         await Node.Local.DisposeAsync();
-    }
-
-    private T Add<T>(T feature)
-        where T : IAgentFeature
-    {
-        _features.Add(feature);
-        return feature;
     }
 
     private NodeRoutes MapEndpoints()

@@ -32,12 +32,14 @@ internal static class DisksOfJob
         return found.DrainToImmutable();
     }
 
-    /// <summary>What is read where it is: a command is asked by nobody what it reads.</summary>
+    /// <summary>What is read or restored where it is: a command is asked by nobody what it reads.</summary>
     private static IEnumerable<string> ReadBy(ResourceSpec job)
     {
         var volumes = job.Map("volumes");
         var trees = job.List("paths").Concat(volumes.Where(volume => volume.Value == "in").Select(volume => volume.Key)).Except(volumes.Where(volume => volume.Value == "out").Select(volume => volume.Key));
-        return trees.Concat(new[] { job.Text("path"), job.Text("data"), job.Text("spool") }.OfType<string>());
+        // A restore to a bare mount point would be hidden by the next mount.
+        var restored = job.Text("target") is { } target ? job.Phrases("include").Select(path => Path.Join(target.TrimEnd('/'), path)).Append(target) : [];
+        return trees.Concat(restored).Concat(new[] { job.Text("path"), job.Text("data"), job.Text("spool") }.OfType<string>());
     }
 
     // On a client machine, or where the role never is, the folder is one like any other.

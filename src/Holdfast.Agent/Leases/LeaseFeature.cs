@@ -65,7 +65,6 @@ internal sealed partial class LeaseFeature : IAgentFeature
         if (happened is LeashEvent.Expired expired)
         {
             _secondKiller.OnExpired(expired.Incarnation);
-            Keeper.OnExpired(expired.Incarnation, expired.Reason);
         }
         else if (happened is LeashEvent.Clean clean)
         {

@@ -30,6 +30,15 @@ public sealed class JobOptionsReader(string job, IReadOnlyDictionary<string, Pro
     public IReadOnlyList<string> List(string key) =>
         properties.GetValueOrDefault(key)?.Items ?? (Text(key) is { } single ? [single] : []);
 
+    /// <summary>A list that selects everything when it is left out. An unset template variable must not do the same.</summary>
+    public IReadOnlyList<string> Selection(string key)
+    {
+        var items = List(key);
+        if (Has(key) && (items.Count == 0 || items.Contains("")))
+            Refuse(key, "cannot be empty. To select everything, remove it.");
+        return items;
+    }
+
     public IReadOnlyDictionary<string, string> Map(string key) =>
         properties.GetValueOrDefault(key)?.Entries ?? ImmutableSortedDictionary<string, string>.Empty;
 

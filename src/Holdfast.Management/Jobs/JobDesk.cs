@@ -26,7 +26,7 @@ internal sealed class JobDesk(AgentLink agent, ClusterFollower follower)
         node = NodeName.Normalize(node);
         if (follower.Status?.Nodes.All(known => known.Name != node) != false) throw new HoldfastException(ErrorKind.NotFound, "node.not-found", $"Node '{node}' does not exist.", "List nodes with GET /api/v1/nodes.");
         var job = $"{what}-{Convert.ToHexStringLower(Guid.NewGuid().ToByteArray())[..10]}";
-        var format = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
+        var format = options.Write().Kind.SinceFormat == 1 ? 1 : (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format; // Asking waits for nodes that are down.
         await agent.CallAsync(ClusterApi.Apply, Declare(job, node, options.ForFormat(format)), cancellationToken, by.Caller);
         var run = await agent.CallAsync(JobApi.Run.At(job), cancellationToken, by.Caller);
         return ($"{job}:{run.Run}", job);

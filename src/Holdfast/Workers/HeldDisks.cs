@@ -44,6 +44,6 @@ internal sealed class HeldDisks : IDisposable
     }
 
     private HoldfastException Missing(NeededDisk disk) => new(
-        ErrorKind.Unavailable, "worker.disk-missing", $"The disk of {disk.Role} is not mounted on {disk.Folder} of {_node}, so it cannot be backed up.",
+        ErrorKind.Unavailable, "worker.disk-missing", $"The disk of {disk.Role} is not mounted on {disk.Folder} of {_node}, so the job cannot use it.",
         $"Run the job on the role's owner with placement: {{ with: {disk.Role} }}. See 'holdfast role explain {disk.Role}'.");
 }

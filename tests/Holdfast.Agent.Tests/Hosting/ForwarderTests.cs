@@ -16,6 +16,14 @@ public sealed class ForwarderTests
     {
         var target = Forwarder.Below("https://b" + Forwarder.PeerPrefix, decoded, new QueryString("?limit=1"));
 
-        Assert.Equal($"{Forwarder.PeerPrefix}{sent}?limit=1", target.PathAndQuery);
+        Assert.Equal($"{Forwarder.PeerPrefix}{sent}?limit=1", target?.PathAndQuery);
     }
+
+    [Theory]
+    [InlineData("/../../backup")]
+    [InlineData("/api/..")]
+    [InlineData("/./api")]
+    [InlineData("-other/api")]
+    public void A_path_that_could_leave_the_peer_prefix_is_not_forwarded(string decoded) =>
+        Assert.Null(Forwarder.Below("https://b" + Forwarder.PeerPrefix, decoded, QueryString.Empty));
 }

@@ -29,6 +29,19 @@ public sealed class DisksOfJobTests
         Assert.Equal(needs ? ["films /srv/films "] : [], disks.Select(disk => $"{disk.Role} {disk.Folder} {disk.Device}"));
     }
 
+    [Theory]
+    [InlineData("target: /srv/films/old", true)]
+    [InlineData("target: /, include: [/srv/films/new]", true)]
+    [InlineData("target: /tmp/restored, include: [/srv/films/new]", false)]
+    public async Task A_restore_needs_the_disk_that_it_writes_to(string job, bool needs)
+    {
+        var role = JobWorld.Declared($"{{ kind: Job, name: back, run: restore, vault: /v, password-file: /p, snapshot: latest, {job} }}");
+
+        var disks = await DisksOfJob.FindAsync(View(NodeKind.Member, Films), role, role.Resources[0], new("a"), CancellationToken.None);
+
+        Assert.Equal(needs ? ["/srv/films"] : [], disks.Select(disk => disk.Folder));
+    }
+
     [Fact]
     public async Task On_a_node_that_never_has_the_role_its_folder_is_one_like_any_other()
     {

@@ -37,7 +37,11 @@ internal static partial class ErrorReference
                             MarkdownPage.Escape(
                                 group
                                     .Select(error => error.Message)
-                                    .FirstOrDefault(message => message.Any(char.IsLetter))
+                                    .Where(message => message.Any(char.IsLetter))
+                                    .OrderByDescending(message => char.IsUpper(message[0]))
+                                    .ThenBy(message => message.Length)
+                                    .ThenBy(message => message, StringComparer.Ordinal)
+                                    .FirstOrDefault()
                                     ?? "…"
                             ),
                         }

@@ -60,6 +60,13 @@ public sealed class JobKindsTests
     [Theory]
     [InlineData("run: restor", "run", "did you mean 'restore'?")]
     [InlineData($"{Files}, scratch: /s", "scratch", "it is for proof jobs")]
+    [InlineData($"{Vault}, run: repair, part: snapshots, forget: on, snapshots: ''", "snapshots", "cannot be empty")]
+    [InlineData(
+        $"{Vault}, run: copy, from-vault: /w, from-password-file: /p, snapshots: []",
+        "snapshots",
+        "cannot be empty"
+    )]
+    [InlineData($"{Database}, target-time: '13:05'", "target-time", "has no date")]
     [InlineData($"{Files}, include: []", "include", "cannot be empty")]
     [InlineData($"{Files}, include: ['']", "include", "cannot be empty")]
     [InlineData($"{Files}, include: ['[a']", "include", "not a valid pattern")]

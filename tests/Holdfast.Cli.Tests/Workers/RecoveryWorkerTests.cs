@@ -46,15 +46,16 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_restore_resumes_from_the_same_snapshot_on_the_same_node_and_target_only()
+    public async Task A_restore_resumes_from_the_same_snapshot_but_replaces_no_file_that_differs()
     {
         await RunAsync(Restore);
-        File.WriteAllText(Restored, "sa");
         await BackUpAsync("newer");
+        File.WriteAllText(Restored, "written since");
 
-        AssertFails("restore.interrupted", await RunAsync(Restore, _checkpoint, node: "b"));
-        AssertFails("restore.interrupted", await RunAsync(Restore with { Include = [Source] }, _checkpoint));
-        Assert.Equal("sa", File.ReadAllText(Restored));
+        AssertFails("restore.interrupted", await RunAsync(Restore, _checkpoint));
+        Assert.Equal("written since", File.ReadAllText(Restored));
+
+        File.Delete(Restored);
         var resumed = await RunAsync(Restore, _checkpoint);
 
         Assert.Contains("Resumed", resumed.Reason, StringComparison.Ordinal);
@@ -111,7 +112,7 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
             Assert.Contains("first", File.ReadAllText($"{directory}/dump.sql"), StringComparison.Ordinal);
             AssertFails("database.folder-not-empty", await RunAsync(job));
             AssertFails(
-                "restore.interrupted",
+                "database.folder-not-empty",
                 await new WorkerInProcess("restore", Assign(job) with { Attempt = 2 }).ResultAsync()
             );
         }
@@ -167,11 +168,11 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
         Assert.Equal((false, ErrorClass.Permanent), (result.Completed, result.Error));
     }
 
-    private static WorkerAssignment Assign(IWritableJob job, JsonElement? checkpoint = null, string node = "a") =>
-        new JobOfTest("j", job.Write().Properties.ToImmutableSortedDictionary()).Begin(node, 1, checkpoint).Assignment;
+    private static WorkerAssignment Assign(IWritableJob job, JsonElement? checkpoint = null) =>
+        new JobOfTest("j", job.Write().Properties.ToImmutableSortedDictionary()).Begin("a", 1, checkpoint).Assignment;
 
-    private Task<WorkerMessage.Result> RunAsync(IWritableJob job, JsonElement? checkpoint = null, string node = "a") =>
-        new WorkerInProcess(job.Write().Kind.Name, Assign(job, checkpoint, node), onCheckpoint: saved =>
+    private Task<WorkerMessage.Result> RunAsync(IWritableJob job, JsonElement? checkpoint = null) =>
+        new WorkerInProcess(job.Write().Kind.Name, Assign(job, checkpoint), onCheckpoint: saved =>
         {
             _checkpoint = saved.Data;
             return true;

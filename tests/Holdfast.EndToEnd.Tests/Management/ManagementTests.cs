@@ -110,6 +110,17 @@ public sealed class ManagementTests(ThreeManagedNodes lab) : IAsyncLifetime
         Assert.Equal(epoch, (await Cluster.QueryAsync(owner, "role", "explain", "management")).GetProperty("summary").Text("epoch"));
     }
 
+    [ClusterFact]
+    public async Task A_path_with_encoded_dot_segments_does_not_reach_the_node_api()
+    {
+        var owner = await lab.ServingAsync();
+        var door = $"https://{lab.Cluster.Hosts.First(host => host != owner).Address}:7400";
+
+        foreach (var target in (string[])["/%252e%252e/%252e%252e/nodes", "/..%5C..%5Cnodes", $"{door}/..%2F..%2Fnodes"])
+            Assert.DoesNotContain("incarnation", await lab.Lab.Client.ShellAsync($"curl -sk --http1.1 -m 20 --request-target '{target}' {door}"), StringComparison.Ordinal);
+        Assert.Contains("incarnation", await GetAsync(lab.Lab.Client, owner.Address, await lab.TokenAsync(owner), "nodes"), StringComparison.Ordinal);
+    }
+
     private static Task<string> GetAsync(LabHost from, string address, string token, string path) => from.ShellAsync($"curl -sk -m 20 -H 'Authorization: Bearer {token}' https://{address}:7400/api/v1/{path}");
 
     private static Task<string> PostAsync(LabHost from, string address, string token, string path, string key) =>

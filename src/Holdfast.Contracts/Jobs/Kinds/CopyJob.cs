@@ -67,7 +67,7 @@ public sealed record CopyJob(JobVault Vault, JobVault Source, IReadOnlyList<stri
         }
 
         reader.RefuseAny("needs seed: on.", "seed-nodes", "seed-volumes");
-        return new(vault, source, reader.List("snapshots"));
+        return new(vault, source, reader.Selection("snapshots"));
     }
 }
 

@@ -70,11 +70,9 @@ public sealed record RepairJob(
             case "snapshots":
                 reader.RefuseAny(otherPart, "read-all-packs", "packs");
                 // In a later attempt, "latest" would be another snapshot.
-                foreach (
-                    var id in reader.List("snapshots").Where(id => id.Length == 0 || !id.All(char.IsAsciiHexDigit))
-                )
+                foreach (var id in reader.List("snapshots").Where(id => !id.All(char.IsAsciiHexDigit)))
                     reader.Refuse("snapshots", $"has '{id}', which is not a snapshot ID.");
-                return new(vault, RepairPart.Snapshots, reader.List("snapshots"), Forget: reader.Switch("forget"));
+                return new(vault, RepairPart.Snapshots, reader.Selection("snapshots"), Forget: reader.Switch("forget"));
             case not "":
                 reader.Refuse("part", $"is '{part}'; it must be index, packs or snapshots.");
                 break;

@@ -36,7 +36,7 @@ public sealed record RestoreJob(
                 Phrases("include", "Restore only the paths that match these patterns. Required if the target is /."),
                 Text(
                     "overwrite",
-                    "Overwrite existing files that differ: on or off (the default). If such a restore is interrupted, it fails instead of resuming."
+                    "Overwrite existing files that differ: on or off (the default). It applies only to the first attempt of a run."
                 ),
                 SharedKeys.Database,
                 Text("database-id", "The database's system identifier, if several databases share the name."),
@@ -93,7 +93,7 @@ public sealed record RestoreJob(
             JobVault.Read(reader),
             reader.RequiredPath("target", "a restore job needs a path to restore to")
         );
-        var include = reader.List("include");
+        var include = reader.Selection("include");
         if (target.Contains('\0', StringComparison.Ordinal))
             reader.Refuse("target", "contains a zero byte.");
         else if (target.StartsWith('/') && Path.GetFullPath(target) == "/" && include.Count == 0)
@@ -118,9 +118,6 @@ public sealed record RestoreJob(
                 "programs",
             ]
         );
-        // An unset template variable must not turn the restore of one file into that of everything.
-        if (reader.Has("include") && (include.Count == 0 || include.Contains("")))
-            reader.Refuse("include", "cannot be empty. To restore everything, remove it.");
         return new(
             vault,
             target,
@@ -152,16 +149,23 @@ public sealed record RestoreJob(
             reader.Parse("timeline", ParseNumber<uint>),
             reader.Text("base"),
             reader.Has("dump") ? reader.Required("dump", "name the database to dump") : null,
-            reader.List("tables"),
+            reader.Selection("tables"),
             reader.Switch("replace-source"),
             reader.Text("until-snapshot")
         );
     }
 
+    // A time without a date would mean another day in a later attempt.
     private static DateTimeOffset? ParseTime(string text) =>
-        TimeInput.TryParse(text, TimeZoneInfo.Utc, TimeProvider.System, out var time, out var problem)
-            ? time
-            : throw new HoldfastException(ErrorKind.Invalid, "restore.invalid", $"{problem}.", TimeInput.Hint);
+        text.TrimStart().IndexOf(':', StringComparison.Ordinal) is 1 or 2
+            ? throw new HoldfastException(
+                ErrorKind.Invalid,
+                "restore.invalid",
+                $"'{text}' has no date.",
+                TimeInput.Hint
+            )
+        : TimeInput.TryParse(text, TimeZoneInfo.Utc, TimeProvider.System, out var time, out var problem) ? time
+        : throw new HoldfastException(ErrorKind.Invalid, "restore.invalid", $"{problem}.", TimeInput.Hint);
 
     private static T? ParseNumber<T>(string text)
         where T : struct, INumber<T> =>

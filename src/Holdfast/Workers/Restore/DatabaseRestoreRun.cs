@@ -19,54 +19,40 @@ internal sealed class DatabaseRestoreRun(
 {
     private readonly DatabaseRestoreMeter _meter = new(time);
 
-    public async Task<WorkerMessage.Result> RunAsync(int attempt, CancellationToken stop)
+    public async Task<WorkerMessage.Result> RunAsync(CancellationToken stop)
     {
         var target = DatabaseRecovery.TargetOf(database);
         var (chain, _) = await DatabaseRecovery.ChainAsync(vault, database, report.Warn, stop);
         var engine = DatabaseEngines.Of(chain[0].Facts, job.Programs, time);
-        try
-        {
-            var restored = await report.WhileAsync(
-                () =>
-                    database.Only is { } only
-                        ? new DatabaseRehearsal(engine, vault, time) { Meter = _meter }.DumpAsync(
-                            chain,
-                            target,
-                            database.Base,
-                            new(only, job.Target) { Tables = [.. database.Tables ?? []], AsText = true },
-                            DatabaseDumpCommand.DefaultScratch,
-                            stop
-                        )
-                        : engine.RestoreAsync(
-                            new()
-                            {
-                                Vault = vault,
-                                Chain = chain,
-                                Folder = job.Target,
-                                Target = target,
-                                Base = database.Base,
-                                ReplaceSource = database.ReplaceSource,
-                                Meter = _meter,
-                            },
-                            stop
-                        ),
-                _meter.Read
-            );
-            foreach (var warning in restored.Warnings)
-                report.Warn(warning);
-            return database.Only is null ? Restored(restored) : Dumped(restored);
-        }
-        catch (HoldfastException occupied)
-            when (attempt > 1 && occupied.Code is "database.folder-not-empty" or "file.exists")
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "restore.interrupted",
-                $"The restore was interrupted, and {job.Target} may be incomplete.",
-                "Remove it or choose another target, then restore again.",
-                occupied
-            );
-        }
+        var restored = await report.WhileAsync(
+            () =>
+                database.Only is { } only
+                    ? new DatabaseRehearsal(engine, vault, time) { Meter = _meter }.DumpAsync(
+                        chain,
+                        target,
+                        database.Base,
+                        new(only, job.Target) { Tables = [.. database.Tables ?? []], AsText = true },
+                        DatabaseDumpCommand.DefaultScratch,
+                        stop
+                    )
+                    : engine.RestoreAsync(
+                        new()
+                        {
+                            Vault = vault,
+                            Chain = chain,
+                            Folder = job.Target,
+                            Target = target,
+                            Base = database.Base,
+                            ReplaceSource = database.ReplaceSource,
+                            Meter = _meter,
+                        },
+                        stop
+                    ),
+            _meter.Read
+        );
+        foreach (var warning in restored.Warnings)
+            report.Warn(warning);
+        return database.Only is null ? Restored(restored) : Dumped(restored);
     }
 
     private WorkerMessage.Result Restored(RestoredDatabase restored)

@@ -6,11 +6,10 @@ using Holdfast.Contracts.Jobs;
 
 namespace Holdfast.Cli.Workers;
 
-/// <summary>Recorded before a restore writes anything, so that a later attempt knows what it may overwrite.</summary>
+/// <summary>Recorded before a restore writes anything, so that a later attempt knows that it is not the first.</summary>
 /// <param name="Request">Identifies what was requested, because a job can be changed between attempts.</param>
 /// <param name="Snapshot">The snapshot's ID, so that <c>latest</c> stays the same one.</param>
-/// <param name="HadNoConflicts">Whether the target was checked and held nothing that the restore would overwrite.</param>
-internal sealed record RestoreCheckpoint(string Request, string Node, string Snapshot, bool HadNoConflicts)
+internal sealed record RestoreCheckpoint(string Request, string Snapshot)
 {
     public static string RequestOf(RestoreJob job) =>
         Convert.ToHexStringLower(

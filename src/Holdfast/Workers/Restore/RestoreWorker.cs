@@ -9,8 +9,8 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.Cli.Workers;
 
 /// <summary>
-/// Restores files, an image or a database. Permission to overwrite covers one attempt: by the next, an application
-/// may have written newer data to the target.
+/// Restores files, an image or a database. Only a first attempt may overwrite: by the next, an application may have
+/// written newer data to the target, or another disk may be mounted there.
 /// </summary>
 internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(RestoreJob.Kind)
 {
@@ -32,10 +32,7 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
         // As in the CLI, a lost lock does not stop a restore. At worst, a prune makes it fail later.
         await OpenedVault.LoadIndexAsync(vault.Repository, report.Warn, stop);
         return job.Database is { } database
-            ? await new DatabaseRestoreRun(job, database, vault.Repository, report, talk, time).RunAsync(
-                assignment.Attempt,
-                stop
-            )
+            ? await new DatabaseRestoreRun(job, database, vault.Repository, report, talk, time).RunAsync(stop)
             : await RestoreSnapshotAsync(job, assignment, vault, report, talk, stop);
     }
 
@@ -52,10 +49,6 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
         var choice = SnapshotChoice.Parse(job.Snapshot!);
         if (earlier?.Request == request)
             choice = choice with { Name = earlier.Snapshot };
-
-        // Only here are the files that differ this run's own, partly written ones.
-        var resumes =
-            earlier is { HadNoConflicts: true } && earlier.Request == request && earlier.Node == assignment.Node;
         var restore = await SnapshotRestore.FindAsync(
             vault.Repository,
             choice,
@@ -75,7 +68,7 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
             stop
         );
 
-        var resumed = resumes ? " Resumed after an interruption." : "";
+        var resumed = earlier?.Request == request ? " Resumed after an interruption." : "";
         var result = report.Completed(
             NameText.ForPeople(string.Join(' ', outcome.Summary)) + resumed,
             FiguresOf(outcome)
@@ -84,17 +77,12 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
 
         async Task ConfirmAsync(bool inPlace, Func<Task<string?>> findConflict)
         {
-            if (resumes)
-                return;
             var overwrites = job.Overwrite && assignment.Checkpoint is null;
             if (!overwrites && await findConflict() is { } path)
                 throw assignment.Checkpoint is null
                     ? RestoreGuards.WouldOverwrite(path)
                     : Interrupted(assignment.Job, path);
-            await talk.CheckpointAsync(
-                new RestoreCheckpoint(request, assignment.Node, restore.Snapshot.Id, !overwrites).ToJson(),
-                stop
-            );
+            await talk.CheckpointAsync(new RestoreCheckpoint(request, restore.Snapshot.Id).ToJson(), stop);
         }
     }
 
