@@ -21,7 +21,7 @@ internal static class SharedKeys
     );
     public static readonly PropertyRule Programs = Text(
         "programs",
-        "The directory of the PostgreSQL binaries, for database and verification jobs. The default is the distribution's location for that version."
+        "The directory of the PostgreSQL binaries. The default is the distribution's location for that version."
     );
     public static readonly PropertyRule Snapshots = List(
         "snapshots",

@@ -30,7 +30,7 @@ internal sealed class RestoreBatch(VaultRepository vault, TargetRoot target, Res
     }
 
     /// <summary>Restores the files' contents and metadata.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(bool isLast, CancellationToken cancellationToken)
     {
         var workers = request.Workers ?? Math.Min(vault.Backend.IsNear ? Environment.ProcessorCount + 1 : 2 * Environment.ProcessorCount, MaxWorkers);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = workers, CancellationToken = cancellationToken };
@@ -41,6 +41,7 @@ internal sealed class RestoreBatch(VaultRepository vault, TargetRoot target, Res
             wanted[at] = Plan(_files[at], token);
             return ValueTask.CompletedTask;
         });
+        if (isLast) log.KnowTotals();
         if (request.DryRun) return;
 
         foreach (var places in wanted)
@@ -68,7 +69,7 @@ internal sealed class RestoreBatch(VaultRepository vault, TargetRoot target, Res
             file.Remaining = places.Count;
             foreach (var place in places) file.BytesToWrite += place.Blob.ContentLength;
             log.Tell(file.SnapshotPath, kind, file.BytesToWrite);
-            log.AddFile((long)file.Node.Size);
+            log.AddFile((long)file.Node.Size, request.DryRun ? 0 : file.BytesToWrite);
             if (request.DryRun || file.Found == FoundFile.Shared) return null;
             if (file.Existed || places.Count != 1)
             {
@@ -193,6 +194,7 @@ internal sealed class RestoreBatch(VaultRepository vault, TargetRoot target, Res
             using var open = target.Open(file.Path, isFirst ? LibC.WriteOnly | LibC.Create | LibC.Exclusive : LibC.ReadWrite, isFirst ? 0x180u : 0);
             log.AddWritten(!request.Sparse ? WriteAll(open, content, place.Offset) : file.Existed ? Overwrite(open, content, place.Offset) : WriteData(open, content, place.Offset));
             if (isFirst && request.Sparse && content is [.., 0] && LibC.ftruncate(open.Number, content.Length) != 0) throw LinuxError.Last("truncate");
+            log.AddProgress(content.Length);
             if (file.Written()) Finish(file, open);
         }
         catch (LinuxError error)

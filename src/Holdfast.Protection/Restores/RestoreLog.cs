@@ -24,13 +24,20 @@ internal sealed class RestoreLog(RestoreRequest request, BackupMeter meter)
 
     public void AddPreserved() => Interlocked.Increment(ref _preserved);
 
-    public void AddFile(long bytes)
+    /// <param name="bytes">Its size.</param>
+    /// <param name="pending">How much of it is still to be written; see <see cref="AddProgress"/>.</param>
+    public void AddFile(long bytes, long pending = 0)
     {
         Interlocked.Increment(ref _files);
         Interlocked.Add(ref _bytes, bytes);
         meter.AddFile();
-        meter.AddBytes(bytes);
+        meter.AddToTotal(bytes);
+        meter.AddBytes(bytes - pending);
     }
+
+    public void AddProgress(long bytes) => meter.AddBytes(bytes);
+
+    public void KnowTotals() => meter.KnowTotals();
 
     public void AddWritten(long bytes) => Interlocked.Add(ref _written, bytes);
 

@@ -21,7 +21,7 @@ internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, Res
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await WalkAsync(Held(new(LinuxPath.Of(""), "/", null, null, IsMade: true)), request.Tree, isWhole: false, cancellationToken);
-        await EndBatchAsync(cancellationToken);
+        await EndBatchAsync(isLast: true, cancellationToken);
         foreach (var (directory, snapshotPath, node) in _laterLinks) Try(snapshotPath, () => Link(directory, snapshotPath, node));
         for (var at = _directories.Count - 1; at >= 0; at--) Finish(_directories[at]);
         if (!request.DryRun && request.Sync && target!.Sync() is { } wrong) log.Report("/", FileIssueKind.Unreadable, $"Could not flush the restored data to disk: {wrong}");
@@ -105,14 +105,14 @@ internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, Res
 
         _batch ??= new(vault, target!, request, log);
         _batch.Add(name.File = new(frame.Path, snapshotPath, node, found, getsAccessList));
-        if (_batch.Pieces >= RestoreBatch.MaxPieces) await EndBatchAsync(cancellationToken);
+        if (_batch.Pieces >= RestoreBatch.MaxPieces) await EndBatchAsync(isLast: false, cancellationToken);
     }
 
-    private async ValueTask EndBatchAsync(CancellationToken cancellationToken)
+    private async ValueTask EndBatchAsync(bool isLast, CancellationToken cancellationToken)
     {
         if (_batch is not { } batch) return;
         _batch = null;
-        await batch.RunAsync(cancellationToken);
+        await batch.RunAsync(isLast, cancellationToken);
     }
 
     // While a backup runs the inode of a file that is removed may become another file's: only names of one content are names of one file.

@@ -59,7 +59,8 @@ public sealed class SnapshotRepair(VaultRepository vault)
         {
             foreach (var subtree in tree.Nodes.Where(node => node.Type == NodeType.Directory)) await RepairAsync(subtree.Subtree ?? default, rehearse, cancellationToken);
             if (TreeRepair.Rewrite(tree, LengthOf, subtree => _repaired[subtree ?? default]) is not { } rest) return _repaired[id] = id;
-            _changes.Add(new(id, "files or subdirectories are missing data"));
+            var files = tree.Nodes.Where(node => node.Content?.Any(blob => LengthOf(blob) is null) == true).Select(node => $"'{ByteText.ToPrintable(node.Name)}'").ToList();
+            _changes.Add(new(id, files.Count == 0 ? "files or subdirectories are missing data" : $"data is missing from {string.Join(", ", files)}"));
             after = rest;
         }
         else

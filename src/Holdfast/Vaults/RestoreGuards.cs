@@ -32,9 +32,13 @@ internal sealed class RestoreGuards
         ];
     }
 
-    /// <summary>Warns of an incomplete snapshot. One that missed all its data must be named by its ID.</summary>
+    /// <summary>Warns of a repaired or incomplete snapshot. One that missed all its data must be named by its ID.</summary>
     public static void CheckCompleteness(Action<string> warn, SnapshotChoice choice, Snapshot snapshot)
     {
+        if (snapshot.HasTag(ReservedTags.Repaired))
+            warn(
+                $"Snapshot {snapshot.ShortId} was repaired: files whose data was lost are missing or corrupt. Use an older snapshot or a copy of the vault for them."
+            );
         if (!snapshot.Facts.IsIncomplete)
             return;
 

@@ -46,6 +46,16 @@ internal sealed class SnapshotCopy(
         CancellationToken cancellationToken
     )
     {
+        if (source.Backend.Location.TrimEnd('/') == target.Backend.Location.TrimEnd('/'))
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "copy.same-vault",
+                $"{target.Backend.Location} is both the source and the target.",
+                "Name two different vaults. Nothing was copied."
+            );
+        if (snapshots.Count == 0)
+            report.Warn($"There is no snapshot to copy in {source.Backend.Location}.");
+
         await source.LoadIndexAsync(cancellationToken);
         await target.LoadIndexAsync(cancellationToken);
         var meter = new CopyMeter(snapshots.Count, time);

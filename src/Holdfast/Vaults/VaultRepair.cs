@@ -61,15 +61,32 @@ internal sealed class VaultRepair(
         OnStage($"salvaging {Phrases.Count(packs.Count, "pack", "packs")}");
         await vault.LoadIndexAsync(cancellationToken);
         var salvage = new PackSalvage(vault, time);
-        var plan = await salvage.PlanAsync(packs, cancellationToken);
-        if (apply)
+        List<SalvagedPack> plan = [];
+        foreach (var pack in await salvage.PlanAsync(packs, cancellationToken))
+        {
+            // Not an error, because a repeated repair finds its packs gone.
+            if (
+                pack is { Whole: [], Damaged: [] }
+                && await vault.Backend.LengthAsync(new(VaultFileKind.Pack, pack.Pack.ToString()), cancellationToken)
+                    is null
+            )
+                warn($"The vault has no pack {pack.Pack}. Check the ID with 'holdfast vault check'.");
+            else
+                plan.Add(pack);
+        }
+
+        if (apply && plan.Count > 0)
             await salvage.RunAsync(plan, held, cancellationToken);
+        if (apply && plan.Sum(pack => pack.Damaged.Count) is > 0 and var lost)
+            warn(
+                $"Data was lost: {Phrases.Count(lost, "blob", "blobs")} could not be read. Repair the snapshots next, which names the affected files."
+            );
         return new(
             new(
                 apply,
                 [
                     .. plan.Select(pack =>
-                        $"data/{pack.Pack}: {pack.Whole.Count} blobs can be read, {pack.Damaged.Count} are lost"
+                        $"data/{pack.Pack}: {pack.Whole.Count} blobs can be read, {pack.Damaged.Count} cannot"
                     ),
                 ],
                 []
@@ -106,6 +123,11 @@ internal sealed class VaultRepair(
                 : null;
             changes.Add(new("repaired", before.Id, saved?.Id));
         }
+
+        if (apply && changes.Count > 0)
+            warn(
+                $"{Phrases.Count(changes.Count, "snapshot was", "snapshots were")} rewritten without the lost data. The affected files are missing or corrupt there."
+            );
 
         // Only by ID: a damaged file may have been under a legal hold, and a copy of the vault may have it intact.
         var remove = forget ? named : [];

@@ -162,6 +162,33 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
         await _folder.ResticAsync("check");
     }
 
+    [Fact]
+    public async Task A_repair_that_loses_data_says_so_and_so_does_a_restore_of_its_result()
+    {
+        var dataPack = new DirectoryInfo($"{_folder.Vault}/data")
+            .GetFiles("*", SearchOption.AllDirectories)
+            .MinBy(pack => pack.Length)!;
+        dataPack.UnixFileMode |= UnixFileMode.UserWrite;
+        File.WriteAllBytes(dataPack.FullName, new byte[dataPack.Length]);
+
+        var typo = await RunAsync(new RepairJob(Vault, RepairPart.Packs, [new string('a', 64)]));
+        var packs = await RunAsync(new RepairJob(Vault, RepairPart.Packs, [dataPack.Name]));
+        var snapshots = await RunAsync(new RepairJob(Vault, RepairPart.Snapshots, [], Forget: true));
+        var restored = await RunAsync(Restore);
+
+        Assert.Matches("^There is nothing to repair.*has no pack", typo.Reason);
+        Assert.Contains("Data was lost: 1 blob", packs.Reason, StringComparison.Ordinal);
+        Assert.Contains("without the lost data", snapshots.Reason, StringComparison.Ordinal);
+        Assert.Contains("was repaired", restored.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_copy_into_its_own_source_is_refused() =>
+        AssertFails(
+            "copy.same-vault",
+            await RunAsync(new CopyJob(Vault with { Location = Vault.Location + "/" }, Vault, []))
+        );
+
     private static void AssertFails(string code, WorkerMessage.Result result)
     {
         Assert.EndsWith($"[{code}]", result.Reason, StringComparison.Ordinal);

@@ -273,6 +273,22 @@ public sealed class RestoreTests(ResticVault vault)
         Assert.Equal(Names(theirs), Names(ours));
     }
 
+    [Fact]
+    public async Task Progress_counts_bytes_when_they_are_written_and_not_when_they_are_planned()
+    {
+        var folder = vault.NewFolder("progress");
+        Directory.CreateDirectory($"{folder}/tree");
+        foreach (var name in (string[])["a", "b", "c"]) File.WriteAllText($"{folder}/tree/{name}", $"progress {name}");
+        var backup = await vault.BackupAsync(folder, "tree");
+        await vault.Vault.LoadIndexAsync(CancellationToken.None);
+        var (restore, doneWhilePlanning) = (new TreeRestore(vault.Vault, TimeProvider.System), 0L);
+
+        await restore.RunAsync(new() { Tree = backup.Tree, Target = vault.NewFolder("counted"), Workers = 1, OnAction = _ => doneWhilePlanning += restore.Meter.Read().BytesDone }, CancellationToken.None);
+
+        var end = restore.Meter.Read();
+        Assert.Equal((0, 30, 30, true), (doneWhilePlanning, end.BytesDone, end.TotalBytes, end.TotalsAreKnown));
+    }
+
     private async Task<RestoreResult> RestoreAsync(RestoreRequest request)
     {
         await vault.Vault.LoadIndexAsync(CancellationToken.None);

@@ -17,6 +17,15 @@ public class SnapshotChoiceTests
     }
 
     [Fact]
+    public void Latest_prefers_an_original_to_its_repaired_form()
+    {
+        var repaired = Some.Snapshot(1, New.Time, "web2", ReservedTags.Repaired);
+
+        Assert.Equal(New, SnapshotChoice.Parse("latest").Find([repaired, New], SnapshotFilter.All));
+        Assert.Equal(repaired, SnapshotChoice.Parse("latest").Find([Old, repaired], SnapshotFilter.All));
+    }
+
+    [Fact]
     public void What_a_wrong_clock_dated_in_the_future_is_the_latest_only_where_there_is_no_other()
     {
         var wrong = New with { Time = Some.Noon.AddYears(3) };

@@ -33,7 +33,10 @@ public sealed record RestoreJob(
                     "snapshot",
                     "The snapshot to restore: an ID or latest, optionally followed by :DIR. Restored files are read back and compared."
                 ),
-                Phrases("include", "Restore only the paths that match these patterns. Required if the target is /."),
+                Phrases(
+                    "include",
+                    "Restore only the paths that match these patterns; a backslash makes [, * or ? literal. Required if the target is /."
+                ),
                 Text(
                     "overwrite",
                     "Overwrite existing files that differ: on or off (the default). It applies only to the first attempt of a run."
