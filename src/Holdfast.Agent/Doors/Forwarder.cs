@@ -34,7 +34,7 @@ internal sealed class Forwarder : IDisposable
     public Forwarder(NodeKeys? nodeKeys, AgentOptions options)
     {
         _here = new HttpMessageInvoker(new TracedHandler(Plain(UnixHttp.HandlerFor(ManagementRole.SocketIn(options.RunDirectory))), "pass on here"));
-        _peers = nodeKeys is { } keys ? new HttpMessageInvoker(new TracedHandler(Plain(PeerClient.HandlerFor(keys, ConnectLimit)), "pass on to owner")) : null;
+        _peers = nodeKeys is { } keys ? new HttpMessageInvoker(new TracedHandler(new NodeCertificateHandler(keys.CurrentCertificate, () => Plain(PeerClient.HandlerFor(keys, ConnectLimit))), "pass on to owner")) : null;
     }
 
     /// <summary>Passes on what another node's forwarder passed on to this one, with what that one says of who asks.</summary>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.Json;
 using Holdfast.Agent.Jobs.Protocol;
-using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster;

@@ -1,5 +1,6 @@
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Features;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging;

@@ -1,3 +1,4 @@
+using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Planning;
 using Holdfast.Leash.Protocol;

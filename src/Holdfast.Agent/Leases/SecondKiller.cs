@@ -1,4 +1,5 @@
 using Holdfast.Agent.Events;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
 using Holdfast.Leash.Protocol;
 

@@ -51,7 +51,7 @@ internal sealed class PeerClient : IPeers, IDisposable
     }
 
     /// <summary>A client that shows this node's certificate and trusts only the cluster's authority.</summary>
-    public static HttpClient ForNode(NodeKeys keys, TimeSpan connectTimeout) => new(new TracedHandler(HandlerFor(keys, connectTimeout), "ask peer"));
+    public static HttpClient ForNode(NodeKeys keys, TimeSpan connectTimeout) => new(new TracedHandler(new NodeCertificateHandler(keys.CurrentCertificate, () => HandlerFor(keys, connectTimeout)), "ask peer"));
 
     /// <summary>What such a client is made of.</summary>
     public static SocketsHttpHandler HandlerFor(NodeKeys keys, TimeSpan connectTimeout)

@@ -1,5 +1,5 @@
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster;

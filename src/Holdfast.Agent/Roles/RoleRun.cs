@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Threading.Channels;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Probes;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;

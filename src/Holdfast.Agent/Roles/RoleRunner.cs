@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Planning;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;

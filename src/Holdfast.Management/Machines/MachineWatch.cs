@@ -50,6 +50,7 @@ internal sealed class MachineWatch(AgentLink agent, ClusterFollower follower, Si
         catch (Exception exception) when (exception is HoldfastException or JsonException or KeyNotFoundException or FormatException)
         {
             book.Failed(node, exception.Message);
+            _rounds.RetrySoon(node);
         }
     }
 }

@@ -13,6 +13,9 @@ internal sealed class NodeRounds(ClusterFollower follower, TimeSpan interval, Ti
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(5);
     private readonly Dictionary<string, (DateTimeOffset At, string? Mark)> _visited = new(StringComparer.Ordinal);
 
+    /// <summary>Repeats the visit that is under way soon. A node that has just joined is up before it answers.</summary>
+    public void RetrySoon(string node) => _visited[node] = _visited[node] with { At = time.GetUtcNow() - interval + (3 * Look) };
+
     /// <summary>Visits, one node at a time, until cancelled.</summary>
     public async Task RunAsync(Func<NodeStatus, Task> visitAsync, CancellationToken cancellationToken)
     {

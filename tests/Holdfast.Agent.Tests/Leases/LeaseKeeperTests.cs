@@ -1,4 +1,4 @@
-using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Simulation.Clusters;

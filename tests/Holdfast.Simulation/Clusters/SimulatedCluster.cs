@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;

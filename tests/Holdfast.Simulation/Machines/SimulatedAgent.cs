@@ -2,6 +2,7 @@ using Holdfast.Agent.Events;
 using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;

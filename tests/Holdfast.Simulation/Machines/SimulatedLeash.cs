@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
 using Holdfast.Leash.Core;
 using Holdfast.Leash.Protocol;

@@ -16,7 +16,7 @@ import { When } from '../parts/When';
 /** One machine: its volumes, the shared volumes it sees, its snapshots. */
 export function Machine({ machine: name }: { machine: string }) {
   const can = useCan();
-  const { data, error } = useGet('/machines/{name}', { name });
+  const { data, error } = useGet('/machines/{name}', { name }, 5_000); // No event announces a new inventory.
   const trail = [{ to: '/machines', text: 'Machines' }];
   if (!data) return <PageFrame title={name} trail={trail}><ProblemNote error={error} /></PageFrame>;
   const lead = [data.kind, data.address, data.inventoryAt ? `inventory updated ${moment(data.inventoryAt)}` : null].filter(Boolean).join(' · ');

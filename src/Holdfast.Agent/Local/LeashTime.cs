@@ -2,7 +2,7 @@ using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Roles;
 using Holdfast.Leash.Protocol;
 
-namespace Holdfast.Agent.Leases;
+namespace Holdfast.Agent.Local;
 
 /// <summary>The core's instants and epochs in the leash's own words; the leash knows nothing of the core.</summary>
 internal static class LeashTime
