@@ -7,14 +7,19 @@ namespace Holdfast.Agent.Peers;
 /// Starts a new connection pool when this node's certificate changes. A connection keeps the certificate that it was
 /// opened with, and after two renewals the other nodes no longer accept that one.
 /// </summary>
-internal sealed class NodeCertificateHandler(Func<SslStreamCertificateContext> certificate, Func<HttpMessageHandler> createPool) : HttpMessageHandler
+internal sealed class NodeCertificateHandler(
+    Func<SslStreamCertificateContext> certificate,
+    Func<HttpMessageHandler> createPool
+) : HttpMessageHandler
 {
     private readonly Lock _gate = new();
     private SslStreamCertificateContext? _certificate;
     private HttpMessageInvoker? _pool;
 
-    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-        CurrentPool().SendAsync(request, cancellationToken);
+    protected override Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request,
+        CancellationToken cancellationToken
+    ) => CurrentPool().SendAsync(request, cancellationToken);
 
     protected override void Dispose(bool disposing)
     {

@@ -11,7 +11,9 @@ public sealed class NodeCertificateHandlerTests
     public async Task Connections_are_reused_until_the_certificate_is_renewed()
     {
         var (certificate, pools) = (NewCertificate(), 0);
-        using var http = new HttpClient(new NodeCertificateHandler(() => certificate, () => new NamedPool($"{++pools}")));
+        using var http = new HttpClient(
+            new NodeCertificateHandler(() => certificate, () => new NamedPool($"{++pools}"))
+        );
         var peer = new Uri("https://peer/");
 
         string[] before = [await http.GetStringAsync(peer), await http.GetStringAsync(peer)];
@@ -24,13 +26,18 @@ public sealed class NodeCertificateHandlerTests
     {
         using var key = ECDsa.Create();
         var now = TimeProvider.System.GetUtcNow();
-        var certificate = new CertificateRequest("CN=a", key, HashAlgorithmName.SHA256).CreateSelfSigned(now, now.AddDays(1));
+        var certificate = new CertificateRequest("CN=a", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            now,
+            now.AddDays(1)
+        );
         return SslStreamCertificateContext.Create(certificate, null, offline: true);
     }
 
     private sealed class NamedPool(string name) : HttpMessageHandler
     {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-            Task.FromResult(new HttpResponseMessage { Content = new StringContent(name) });
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request,
+            CancellationToken cancellationToken
+        ) => Task.FromResult(new HttpResponseMessage { Content = new StringContent(name) });
     }
 }
