@@ -32,6 +32,7 @@ public static class DatabaseForget
             if (rules.IsEmpty) return new(snapshot, ["policy is empty"]);
             List<string> reasons = [];
             if (snapshot.IsHeld()) reasons.Add("legal hold");
+            if (snapshot.Pin is { } pin) reasons.Add($"in use by {pin.Holder}");
             reasons.AddRange(rules.Tags.Where(tags => SnapshotFilter.HasAll(snapshot, tags)).Select(tags => $"has tags [{string.Join(", ", tags)}]"));
             if (WhyNeeded(logs[snapshot.Id], needed) is { } why) reasons.Add(why);
             return new(snapshot, reasons);

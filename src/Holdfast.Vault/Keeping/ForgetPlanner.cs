@@ -1,3 +1,4 @@
+using Holdfast.Vault.Locks;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Vault.Keeping;
@@ -22,7 +23,7 @@ public static class ForgetPlanner
     }
 
     /// <summary>By name.</summary>
-    /// <exception cref="HoldfastException"><c>snapshot.held</c>: a legal hold is on one of them.</exception>
+    /// <exception cref="HoldfastException"><c>snapshot.held</c>: a legal hold is on one of them; <c>snapshot.in-use</c>: a pin is.</exception>
     public static ForgetPlan ByName(IReadOnlyCollection<Snapshot> snapshots, IReadOnlyList<Snapshot> chosen, DateTimeOffset now, TimeSpan delay)
     {
         if (chosen.FirstOrDefault(ReservedTags.IsHeld) is { } held)
@@ -30,6 +31,7 @@ public static class ForgetPlanner
             throw new HoldfastException(ErrorKind.Conflict, "snapshot.held", $"Snapshot {held.ShortId} is under legal hold and cannot be forgotten.", $"To release the hold: holdfast tag --remove {ReservedTags.Hold} {held.ShortId}");
         }
 
+        foreach (var snapshot in chosen) SnapshotPins.RequireUnpinned(snapshot);
         return new([], [.. chosen.Where(snapshot => snapshot.DeleteAfter() is null)], Due(snapshots, now), Until(now, delay));
     }
 
@@ -70,7 +72,7 @@ public static class ForgetPlanner
     private static string Quote(IReadOnlyList<string> tags) => $"'{string.Join(',', tags)}'";
 
     // A hold that was put on a snapshot in the trash keeps it there.
-    private static IReadOnlyList<Snapshot> Due(IEnumerable<Snapshot> snapshots, DateTimeOffset now) => [.. snapshots.Where(snapshot => snapshot.DeleteAfter() <= now && !snapshot.IsHeld())];
+    private static IReadOnlyList<Snapshot> Due(IEnumerable<Snapshot> snapshots, DateTimeOffset now) => [.. snapshots.Where(snapshot => snapshot.DeleteAfter() <= now && !snapshot.IsHeld() && snapshot.Pin is null)];
 
     private static DateTimeOffset? Until(DateTimeOffset now, TimeSpan delay) => delay > TimeSpan.Zero ? now + delay : null;
 }

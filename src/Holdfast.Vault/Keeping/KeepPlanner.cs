@@ -37,6 +37,7 @@ public static class KeepPlanner
         foreach (var (number, snapshot) in past.Index())
         {
             if (snapshot.IsHeld()) reasons[number].Insert(0, "legal hold");
+            if (snapshot.Pin is { } pin) reasons[number].Insert(0, $"in use by {pin.Holder}");
             decisions.Add(new(snapshot, reasons[number]) { MatchesRule = matches[number].Count > 0 });
         }
 

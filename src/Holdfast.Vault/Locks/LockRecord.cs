@@ -24,6 +24,10 @@ internal sealed record LockRecord
     /// <summary>Gets the name of its <see cref="LockParty"/>; restic, which has no such field, passes over it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Party { get; init; }
+
+    /// <summary>Gets the snapshots that this file protects, if it is a pin instead of a process's lock.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SnapshotPin? Pin { get; init; }
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

@@ -16,7 +16,7 @@ internal static class LockRules
     public static readonly TimeSpan SettleTime = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Whether one keeps the other out. Readers and writers of new data share; an exclusive lock shares with nobody.</summary>
-    public static bool Conflict(bool wantExclusive, LockRecord other) => wantExclusive || other.Exclusive;
+    public static bool Conflict(bool wantExclusive, LockRecord other) => other.Pin is null && (wantExclusive || other.Exclusive);
 
     /// <summary>Whether its owner is gone: refreshed too long ago, or a process of this machine that no longer runs.</summary>
     public static bool IsStale(LockRecord record, DateTimeOffset now, string thisHost, Func<int, bool> isRunning) =>

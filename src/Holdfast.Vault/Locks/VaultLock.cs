@@ -60,7 +60,7 @@ public sealed class VaultLock : IAsyncDisposable
     /// <exception cref="HoldfastException"><c>lock.held</c> says by whom.</exception>
     public static Task<VaultLock> ExcludeAsync(VaultRepository vault, LockParty? party, TimeProvider time, CancellationToken cancellationToken) => TakeAsync(vault, exclusive: true, party, time, cancellationToken);
 
-    /// <summary>Removes locks whose owner is gone, or all of them.</summary>
+    /// <summary>Removes locks whose owner is gone, or all of them. Pins are kept.</summary>
     /// <returns>How many were removed.</returns>
     public static async Task<int> UnlockAsync(VaultRepository vault, bool all, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -69,6 +69,7 @@ public sealed class VaultLock : IAsyncDisposable
         {
             await foreach (var entry in vault.Backend.ListAsync(VaultFileKind.Lock, cancellationToken))
             {
+                if (entry.Length > 0 && await LockFiles.TryLoadAsync(vault, entry.File, cancellationToken) is { Pin: not null }) continue;
                 await LockFiles.RemoveAsync(vault, entry.File.Name, cancellationToken);
                 removed++;
             }

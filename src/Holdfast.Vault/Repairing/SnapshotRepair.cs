@@ -40,6 +40,7 @@ public sealed class SnapshotRepair(VaultRepository vault)
     /// <param name="cancellationToken">Ends it.</param>
     public async Task<Snapshot> SaveAsync(Snapshot before, Snapshot after, IEnumerable<Snapshot> there, bool forget, VaultLock held, CancellationToken cancellationToken)
     {
+        if (forget) SnapshotPins.RequireUnpinned(before);
         await vault.FlushAsync(cancellationToken);
         await held.EnsureHeldAsync(cancellationToken);
         // Only one that is held and in the trash as this one is: else a hold, or the snapshot itself, would go with the one before.

@@ -7,10 +7,10 @@ namespace Holdfast.Vault.Repository;
 public sealed class VaultIndex
 {
     private readonly Lock _lock = new();
-    private readonly List<IndexFile> _files = [];
-    private readonly List<BlobId> _packs = [];
-    private readonly Dictionary<BlobId, int> _packNumbers = [];
-    private readonly HashSet<BlobId> _treePacks = [];
+    private List<IndexFile> _files = [];
+    private List<BlobId> _packs = [];
+    private Dictionary<BlobId, int> _packNumbers = [];
+    private HashSet<BlobId> _treePacks = [];
     private BlobTable _blobs = new();
 
     /// <summary>Gets the number of entries, duplicates included.</summary>
@@ -101,6 +101,12 @@ public sealed class VaultIndex
             _treePacks.Clear();
             _blobs = new();
         }
+    }
+
+    /// <summary>Takes over the content of another index, which must not be used afterwards.</summary>
+    internal void ReplaceWith(VaultIndex other)
+    {
+        lock (_lock) (_files, _packs, _packNumbers, _treePacks, _blobs) = (other._files, other._packs, other._packNumbers, other._treePacks, other._blobs);
     }
 
     internal void Add(string file, IndexContents contents)

@@ -62,6 +62,9 @@ public sealed record Snapshot
     /// <summary>Gets what restic has no field for.</summary>
     public SnapshotFacts Facts { get; init; } = SnapshotFacts.None;
 
+    /// <summary>Gets the recovery that depends on it. Not stored in the snapshot; set by <see cref="Locks.SnapshotPins.MarkAsync"/>.</summary>
+    public Locks.SnapshotPin? Pin { get; init; }
+
     /// <summary>Gets its id through all changes of tags, and in every vault it was copied to.</summary>
     public string LastingId => Original?.ToString() ?? Id;
 

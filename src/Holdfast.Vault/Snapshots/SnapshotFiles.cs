@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 
 namespace Holdfast.Vault.Snapshots;
@@ -34,6 +35,10 @@ public static class SnapshotFiles
             });
         return [.. found.OrderBy(snapshot => snapshot.Time).ThenBy(snapshot => snapshot.Id, StringComparer.Ordinal)];
     }
+
+    /// <summary>Reads all of them with their pins, to decide which are removed. One that cannot be read is an error.</summary>
+    public static async Task<IReadOnlyList<Snapshot>> ListForRemovalAsync(VaultRepository vault, CancellationToken cancellationToken) =>
+        await SnapshotPins.MarkAsync(vault, await ListAsync(vault, unreadable: null, cancellationToken), cancellationToken);
 
     /// <summary>Reads one.</summary>
     public static async Task<Snapshot> LoadAsync(VaultRepository vault, string id, CancellationToken cancellationToken) =>

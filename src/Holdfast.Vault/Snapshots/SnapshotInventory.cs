@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 
 namespace Holdfast.Vault.Snapshots;
@@ -18,7 +19,10 @@ public sealed record SnapshotInventory(IReadOnlyList<Snapshot> Readable, IReadOn
             (file, error) => damaged.Enqueue(VaultErrors.IsLoss(error) ? file : throw error),
             cancellationToken
         );
-        return new(readable, [.. damaged.OrderBy(file => file.Name, StringComparer.Ordinal)]);
+        return new(
+            await SnapshotPins.MarkAsync(vault, readable, cancellationToken),
+            [.. damaged.OrderBy(file => file.Name, StringComparer.Ordinal)]
+        );
     }
 
     /// <summary>Separates the names that refer to damaged files from all other names.</summary>

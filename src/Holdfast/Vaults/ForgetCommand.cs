@@ -19,7 +19,7 @@ internal static class ForgetCommand
         var prune = new Option<bool>("--prune") { Description = "Prune unused data afterwards." };
         var delay = new DurationOption("--delay", "Keep forgotten snapshots in the trash for this long.", TimeSpan.Zero);
         var undo = new Option<bool>("--undo") { Description = "Recover snapshots from the trash (see --delay)." };
-        return choice.AddTo(settings.AddTo(keep.AddTo(access.AddWritingTo(new Verb("forget", "Remove snapshots by retention rules or by ID. Snapshots under legal hold are kept.",
+        return choice.AddTo(settings.AddTo(keep.AddTo(access.AddWritingTo(new Verb("forget", "Remove snapshots by retention rules or by ID. Snapshots under legal hold or in use by a recovery are kept.",
             "holdfast vault forget --keep-daily 7 --keep-weekly 4 --dry-run --vault /srv/vault", "holdfast vault forget --keep-last 30 --delay 7d --prune --vault /srv/vault", "holdfast vault forget --undo 5c657874 --vault /srv/vault") { names, groupBy, prune, delay, undo, dryRun }))))
             .Does(async (run, cancellationToken) =>
             {
@@ -36,7 +36,7 @@ internal static class ForgetCommand
 
                 // Rules, "latest" and prune depend on every snapshot; only removal by ID can ignore a damaged one.
                 var inventory = chosen.Length == 0 || chosen.Any(name => SnapshotChoice.Parse(name).IsLatest) || run.Get(prune)
-                    ? new(await SnapshotFiles.ListAsync(vault.Repository, unreadable: null, cancellationToken), [])
+                    ? new(await SnapshotFiles.ListForRemovalAsync(vault.Repository, cancellationToken), [])
                     : await SnapshotInventory.ReadAsync(vault.Repository, cancellationToken);
                 var plan = chosen.Length > 0
                     ? PlanByName(run, inventory, choice, chosen, run.Get(delay))

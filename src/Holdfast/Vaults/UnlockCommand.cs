@@ -11,7 +11,7 @@ internal static class UnlockCommand
     public static Verb Create()
     {
         var access = new VaultAccess();
-        var all = new Option<bool>("--remove-all") { Description = "Also remove active and unreadable locks. Operations that hold them will fail." };
+        var all = new Option<bool>("--remove-all") { Description = "Also remove active and unreadable locks. Operations that hold them will fail. Pins are kept." };
         return access.AddTo(new Verb("unlock", "Remove stale locks.", "holdfast vault unlock --vault /srv/vault") { all })
             .Does(async (run, cancellationToken) =>
             {

@@ -22,5 +22,7 @@ internal static class VaultCommands
         SeedCommand.Create(),
         RepairCommands.Create(),
         UnlockCommand.Create(),
+        PinCommands.List(),
+        PinCommands.Remove(),
     };
 }

@@ -1,4 +1,5 @@
 using Holdfast.Contracts.Nodes;
+using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
@@ -30,6 +31,7 @@ internal static class LateSnapshots
         {
             try
             {
+                SnapshotPins.RequireUnpinned((await SnapshotPins.MarkAsync(vault, [snapshot], cancellationToken))[0]);
                 await SnapshotFiles.RemoveAsync(vault, snapshot, cancellationToken);
                 tell($"removed snapshot {snapshot.ShortId}, written by a superseded attempt");
             }

@@ -37,7 +37,7 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
         {
             var (vault, working) = (opened.Repository, opened.Working);
             // What cannot be read cannot be judged: that ends it.
-            var all = await SnapshotFiles.ListAsync(vault, unreadable: null, working);
+            var all = await SnapshotFiles.ListForRemovalAsync(vault, working);
             // Rules always leave one. Where there is none, somebody lost them or is still copying them, and all that they need would go.
             if (all.Count == 0) return new WorkerMessage.Result(Completed: true, "the vault has no snapshot, so nothing was removed");
 

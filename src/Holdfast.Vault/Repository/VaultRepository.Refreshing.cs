@@ -1,0 +1,63 @@
+using Holdfast.Vault.Backends;
+
+namespace Holdfast.Vault.Repository;
+
+public sealed partial class VaultRepository
+{
+    private readonly Lock _refreshLock = new();
+    private Task _refresh = Task.CompletedTask;
+    private HashSet<string>? _refreshedFiles;
+    private int _indexGeneration;
+
+    /// <summary>Gets a number that changes whenever <see cref="RefreshIndexAsync"/> has replaced the index.</summary>
+    public int IndexGeneration => Volatile.Read(ref _indexGeneration);
+
+    /// <summary>
+    /// Reads the index again if its files have changed. Unlike <see cref="LoadIndexAsync(CancellationToken)"/>, it is
+    /// safe while other threads read blobs. Concurrent calls share one refresh. Not while blobs are being saved.
+    /// </summary>
+    public Task RefreshIndexAsync(CancellationToken cancellationToken)
+    {
+        lock (_refreshLock)
+        {
+            if (_refresh.IsCompleted)
+                _refresh = Task.Run(ReplaceIndexAsync, CancellationToken.None);
+            return _refresh.WaitAsync(cancellationToken);
+        }
+    }
+
+    private async Task ReplaceIndexAsync()
+    {
+        _refreshedFiles ??= [.. Index.Files.Select(file => file.Name)];
+        var names = await ListIndexFilesAsync();
+        while (!names.SetEquals(_refreshedFiles))
+        {
+            var fresh = new VaultIndex();
+            foreach (var name in names)
+            {
+                try
+                {
+                    fresh.Add(name, await LoadIndexFileAsync(new(VaultFileKind.Index, name), default, fresh.Add));
+                }
+                catch (HoldfastException error) when (VaultErrors.IsLoss(error))
+                {
+                    // The next listing shows whether a prune replaced it. A damaged file costs only its own blobs.
+                }
+            }
+
+            // Prune writes the new index files before it removes the old ones, so a stable listing is complete.
+            var after = await ListIndexFilesAsync();
+            if (names.IsSubsetOf(after))
+            {
+                Index.ReplaceWith(fresh);
+                _refreshedFiles = names;
+                Interlocked.Increment(ref _indexGeneration);
+            }
+
+            names = after;
+        }
+    }
+
+    private async Task<HashSet<string>> ListIndexFilesAsync() =>
+        await Backend.ListAsync(VaultFileKind.Index, default).Select(entry => entry.File.Name).ToHashSetAsync();
+}
