@@ -3,6 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Recoveries;
 using Holdfast.Contracts.Settings;
 
 namespace Holdfast.Contracts;
@@ -21,6 +22,7 @@ public static class ContractJson
             yield return ComplianceJson.Default;
             yield return AlertApiJson.Default;
             yield return SettingsJson.Default;
+            yield return RecoveryJson.Default;
         }
     }
 

@@ -8,15 +8,20 @@ using Holdfast.Cli.Consoles;
 using Holdfast.Cli.Daemons;
 using Holdfast.Cli.Databases;
 using Holdfast.Cli.Declarations;
+using Holdfast.Cli.Disks;
 using Holdfast.Cli.Events;
+using Holdfast.Cli.Iscsi;
 using Holdfast.Cli.Jobs;
 using Holdfast.Cli.Machine;
+using Holdfast.Cli.Mounts;
 using Holdfast.Cli.Nodes;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Policies;
+using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Resources;
 using Holdfast.Cli.Roles;
 using Holdfast.Cli.Vaults;
+using Holdfast.Cli.VirtualMachines;
 using Holdfast.Cli.Volumes;
 using Holdfast.Cli.Workers;
 
@@ -70,6 +75,11 @@ internal static class HoldfastCommandLine
             StatsCommand.Create(),
             TagCommand.Create(),
             VolumesCommand.Create(),
+            MountCommand.Create(),
+            ExportCommand.Create(),
+            IscsiCommands.Create(),
+            VmCommands.Create(),
+            RecoveryCommands.Create(),
             HelpCommand.Create(),
         };
         // The library's --version prints a number only; ours also says what this machine lacks.

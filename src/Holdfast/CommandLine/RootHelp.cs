@@ -17,6 +17,7 @@ internal static class RootHelp
         ("Run highly available services", ["role", "resource"]),
         ("Back up and restore", ["backup", "restore", "database", "vault", "vault-server", "volumes"]),
         ("Browse snapshots", ["snapshots", "ls", "find", "dump", "stats", "tag"]),
+        ("Use a snapshot without restoring it", ["mount", "export", "iscsi", "vm", "recovery"]),
         ("Schedule backups and jobs", ["policy", "job", "calendar", "scheduler"]),
         ("Monitor and troubleshoot", ["events", "doctor", "what-if", "can-i-reboot", "rehearse"]),
         ("Manage access and settings", ["console", "access", "approval", "audit", "settings"]),

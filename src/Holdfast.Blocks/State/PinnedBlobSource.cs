@@ -1,0 +1,61 @@
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
+
+namespace Holdfast.Blocks.State;
+
+/// <summary>
+/// Reads pinned snapshots without a lock. A prune may move their blobs to other packs at any time, so a failed read
+/// is repeated with the current index. Failures that remain are reported as problems.
+/// </summary>
+public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems) : IBlobSource
+{
+    private const string UnavailableCode = "recovery.vault-unavailable";
+
+    public VaultRepository Vault => vault;
+
+    public bool TryGetLength(BlobKind kind, BlobId id, out int length) => vault.TryGetLength(kind, id, out length);
+
+    public async Task<byte[]> LoadAsync(BlobKind kind, BlobId id, CancellationToken cancellationToken)
+    {
+        byte[] content = [];
+        await ReadAsync(async () => content = await vault.LoadAsync(kind, id, cancellationToken), cancellationToken);
+        return content;
+    }
+
+    /// <summary>Runs any read that looks its blobs up in the index, such as one of a whole pack.</summary>
+    public async Task ReadAsync(Func<Task> read, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RepeatAfterPruneAsync(read, cancellationToken);
+            problems.Resolve(UnavailableCode);
+        }
+        catch (HoldfastException error)
+        {
+            var code = IsLoss(error) ? "recovery.data-damaged" : UnavailableCode;
+            problems.Report(new HoldfastException(error.Kind, code, error.Message, error.Hint));
+            throw;
+        }
+    }
+
+    private static bool IsLoss(HoldfastException error) => error.Kind is ErrorKind.Conflict or ErrorKind.NotFound;
+
+    private async Task RepeatAfterPruneAsync(Func<Task> read, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var generation = vault.IndexGeneration;
+            try
+            {
+                await read();
+                return;
+            }
+            catch (HoldfastException error) when (IsLoss(error))
+            {
+                await vault.RefreshIndexAsync(cancellationToken);
+                if (vault.IndexGeneration == generation)
+                    throw;
+            }
+        }
+    }
+}

@@ -1,0 +1,33 @@
+using System.Text.Json.Serialization;
+
+namespace Holdfast.Blocks.State;
+
+/// <summary>The content of <c>recovery.json</c>: what a state directory belongs to.</summary>
+/// <param name="Id">Names the recovery's pin in the vault and its control socket.</param>
+/// <param name="Vault">The vault's location without credentials; null if no snapshot is used.</param>
+public sealed record RecoveryRecord(
+    int Version,
+    string Id,
+    string Kind,
+    DateTimeOffset Created,
+    string? Vault,
+    IReadOnlyList<RecordedSnapshot> Snapshots
+)
+{
+    public const int NewestVersion = 1;
+}
+
+/// <summary>A snapshot that a recovery is based on. A change of tags changes only its <paramref name="Id"/>.</summary>
+public sealed record RecordedSnapshot(string Id, string LastingId, string Tree);
+
+internal sealed record RecordVersion(int Version);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    WriteIndented = true
+)]
+[JsonSerializable(typeof(RecoveryRecord))]
+[JsonSerializable(typeof(RecordVersion))]
+internal sealed partial class RecoveryRecordJson : JsonSerializerContext;

@@ -1,0 +1,47 @@
+using System.Text.Json.Serialization;
+
+namespace Holdfast.Contracts.Recoveries;
+
+[JsonConverter(typeof(CamelCaseEnum<RecoveryKind>))]
+public enum RecoveryKind
+{
+    Mount,
+    InstantRestore,
+    Iscsi,
+    Vm,
+}
+
+/// <summary>What a running recovery reports about itself.</summary>
+public sealed record RecoveryStatus
+{
+    public required string Id { get; init; }
+
+    public required string Name { get; init; }
+
+    public required RecoveryKind Kind { get; init; }
+
+    public required DateTimeOffset Created { get; init; }
+
+    public required string StateDirectory { get; init; }
+
+    /// <summary>Gets the vault's location; null if only plain image files are served.</summary>
+    public string? Vault { get; init; }
+
+    public required IReadOnlyList<string> Snapshots { get; init; }
+
+    /// <summary>Gets where clients find it: a directory, an iSCSI URL or a VNC address.</summary>
+    public string? Location { get; init; }
+
+    /// <summary>Gets the size of the changes that discarding it would lose; null if unknown.</summary>
+    public long? ChangedBytes { get; init; }
+
+    /// <summary>Gets the progress of hydration or of a mirror; null if there is neither.</summary>
+    public RecoveryProgress? Progress { get; init; }
+
+    public required IReadOnlyList<RecoveryProblem> Problems { get; init; }
+}
+
+/// <param name="Activity">A short phrase such as "Hydrating" or "Mirroring LUN 0 to /dev/sdb".</param>
+public sealed record RecoveryProgress(string Activity, long DoneBytes, long TotalBytes, bool IsComplete);
+
+public sealed record RecoveryProblem(string Code, string Message, DateTimeOffset Since);

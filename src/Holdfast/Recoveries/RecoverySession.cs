@@ -1,0 +1,203 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Holdfast.Blocks.State;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Cli.Recoveries;
+
+/// <summary>
+/// What every mount, instant restore, iSCSI target and virtual machine needs: a locked state directory, pinned
+/// snapshots and a control socket. A new recovery that fails before <see cref="Serve"/> leaves nothing behind.
+/// </summary>
+internal sealed class RecoverySession : IAsyncDisposable
+{
+    private readonly Invocation _run;
+    private readonly RecoveryRequest _request;
+    private readonly CancellationTokenSource _stopping;
+    private OpenedVault? _vault;
+    private PinnedBlobSource? _source;
+    private RecoveryControlServer? _server;
+
+    private RecoverySession(Invocation run, RecoveryRequest request, CancellationToken cancellationToken)
+    {
+        (_run, _request) = (run, request);
+        State = StateDirectory.Open(request.StateDirectory);
+        IsNew = State.Record is null;
+        Problems = new(run.Surroundings.Time, run.Report.Warn);
+        _stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+    }
+
+    public StateDirectory State { get; }
+
+    /// <summary>Gets whether the state directory was unused, so that this is not a resume.</summary>
+    public bool IsNew { get; }
+
+    public ProblemLog Problems { get; }
+
+    public IReadOnlyList<Snapshot> Snapshots { get; private set; } = [];
+
+    public PinnedBlobSource Source => _source ?? throw new InvalidOperationException("This recovery has no vault.");
+
+    public string Name => _request.Name ?? $"{Record.Kind}-{Record.Id[..6]}";
+
+    /// <summary>Gets the token that a signal or <c>holdfast recovery stop</c> cancels.</summary>
+    public CancellationToken Stopping => _stopping.Token;
+
+    private RecoveryRecord Record => State.Record!;
+
+    public static async Task<RecoverySession> OpenAsync(
+        Invocation run,
+        RecoveryRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        var session = new RecoverySession(run, request, cancellationToken);
+        try
+        {
+            await session.LoadAsync(cancellationToken);
+            return session;
+        }
+        catch
+        {
+            await session.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Opens the control socket. Call it once clients can use the recovery.</summary>
+    /// <param name="describe">Adds the kind's own fields to a status. It must not wait for I/O.</param>
+    /// <param name="handle">Runs the kind's own commands, and returns null for any other.</param>
+    public RecoveryStatus Serve(
+        Func<RecoveryStatus, RecoveryStatus> describe,
+        Func<RecoveryCommand, CancellationToken, Task<RecoveryReply?>>? handle = null
+    )
+    {
+        _server = RecoveryControlServer.Start(RecoveryLocations.Control(_run).SocketOf(Record.Id), ReplyAsync);
+        return describe(Status());
+
+        async Task<RecoveryReply> ReplyAsync(RecoveryCommand command, CancellationToken token)
+        {
+            if (command is RecoveryCommand.Shutdown)
+                await _stopping.CancelAsync();
+            if (command is RecoveryCommand.Status or RecoveryCommand.Shutdown)
+                return new() { Status = describe(Status()) };
+            return (handle is null ? null : await handle(command, token))
+                ?? throw new HoldfastException(
+                    ErrorKind.Invalid,
+                    "recovery.not-supported",
+                    $"The recovery {Name} does not support this operation."
+                );
+        }
+    }
+
+    /// <summary>Removes the pin, when nothing will be read from the snapshots again.</summary>
+    public async Task UnpinAsync(CancellationToken cancellationToken)
+    {
+        if (_vault is not null && State.Record is { } record)
+            await SnapshotPins.RemoveAsync(_vault.Repository, record.Id, cancellationToken);
+    }
+
+    /// <summary>Removes the pin and the state, with all overlays.</summary>
+    public async Task DiscardAsync()
+    {
+        try
+        {
+            await UnpinAsync(CancellationToken.None);
+        }
+        catch (HoldfastException error)
+        {
+            _run.Report.Warn($"{error.Message} Remove the pin later: holdfast vault unpin {Record.Id}");
+        }
+
+        State.Delete();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_server is not null)
+            await _server.DisposeAsync();
+        else if (IsNew)
+            await DiscardAsync();
+        if (_vault is not null)
+            await _vault.DisposeAsync();
+        State.Dispose();
+        _stopping.Dispose();
+    }
+
+    private async Task LoadAsync(CancellationToken cancellationToken)
+    {
+        var kind = JsonNamingPolicy.KebabCaseLower.ConvertName(_request.Kind.ToString());
+        if (State.Record is { } other && (other.Kind != kind || (other.Vault is null) != (_request.Access is null)))
+            throw RecoverySnapshots.OtherSnapshots(_request, other);
+        if (_request.Access is not { } access)
+        {
+            Initialize(kind, vault: null);
+            return;
+        }
+
+        _vault = await access.OpenAsync(_run, cancellationToken);
+        var vault = _vault.Repository;
+        _source = new(vault, Problems);
+
+        // A pinned recovery resumes without a lock, so that a running prune cannot delay a failover.
+        var pins = IsNew ? [] : await SnapshotPins.ListAsync(vault, cancellationToken);
+        if (pins.Any(pin => pin.Id == Record.Id))
+        {
+            await _vault.LoadedAsync(_run, cancellationToken);
+            await vault.RefreshIndexAsync(cancellationToken);
+            Snapshots = await RecoverySnapshots.FindRecordedAsync(_run, vault, _request, Record, cancellationToken);
+            return;
+        }
+
+        await using var held = await ReadLock.TakeAsync(_run, vault, cancellationToken);
+        await _vault.LoadedAsync(_run, cancellationToken);
+        Snapshots = IsNew
+            ? await RecoverySnapshots.ChooseAsync(_run, vault, _request, cancellationToken)
+            : await RecoverySnapshots.FindRecordedAsync(_run, vault, _request, Record, cancellationToken);
+        Initialize(kind, vault);
+        if (held is not null)
+            await SnapshotPins.EnsureAsync(vault, Pin(), cancellationToken);
+    }
+
+    private void Initialize(string kind, VaultRepository? vault)
+    {
+        if (!IsNew)
+            return;
+        State.Initialize(
+            new(
+                RecoveryRecord.NewestVersion,
+                RandomNumberGenerator.GetHexString(16, lowercase: true),
+                kind,
+                _run.Surroundings.Time.GetUtcNow(),
+                vault?.Backend.Location,
+                [.. Snapshots.Select(one => new RecordedSnapshot(one.Id, one.LastingId, one.Tree.ToString()))]
+            )
+        );
+    }
+
+    private SnapshotPin Pin() =>
+        new(
+            Record.Id,
+            $"recovery {Name} ({Environment.MachineName}:{State.Path})",
+            Record.Created,
+            [.. Snapshots.Select(snapshot => snapshot.LastingId)]
+        );
+
+    private RecoveryStatus Status() =>
+        new()
+        {
+            Id = Record.Id,
+            Name = Name,
+            Kind = _request.Kind,
+            Created = Record.Created,
+            StateDirectory = State.Path,
+            Vault = _vault?.Repository.Backend.Location,
+            Snapshots = [.. Snapshots.Select(snapshot => snapshot.Id)],
+            Problems = [.. Problems.Current.Select(one => new RecoveryProblem(one.Code, one.Message, one.Since))],
+        };
+}

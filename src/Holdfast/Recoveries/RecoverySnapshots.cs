@@ -1,0 +1,87 @@
+using Holdfast.Blocks.State;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Vaults;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Cli.Recoveries;
+
+/// <summary>Finds the snapshots of a recovery. An overlay on any other snapshot would be a corrupt disk.</summary>
+internal static class RecoverySnapshots
+{
+    public static async Task<IReadOnlyList<Snapshot>> ChooseAsync(
+        Invocation run,
+        VaultRepository vault,
+        RecoveryRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        if (request.ChooseAsync is { } choose)
+            return await choose(vault, cancellationToken);
+
+        var filter = request.Filter ?? SnapshotChoiceOptions.Any(run.Surroundings.Time);
+        List<Snapshot> snapshots = [];
+        foreach (var choice in request.SnapshotNames.Select(SnapshotChoice.Parse))
+        {
+            var snapshot = await SnapshotFiles.FindAsync(
+                vault,
+                choice,
+                filter,
+                LockedVault.LeftOut(run),
+                cancellationToken
+            );
+            RestoreGuards.CheckCompleteness(run.Report.Warn, choice, snapshot);
+            snapshots.Add(snapshot);
+        }
+
+        return snapshots;
+    }
+
+    public static async Task<IReadOnlyList<Snapshot>> FindRecordedAsync(
+        Invocation run,
+        VaultRepository vault,
+        RecoveryRequest request,
+        RecoveryRecord record,
+        CancellationToken cancellationToken
+    )
+    {
+        var all = await LockedVault.SnapshotsAsync(run, vault, cancellationToken);
+        List<Snapshot> snapshots = [.. record.Snapshots.Select(Find)];
+        var choices = request.SnapshotNames.Select(SnapshotChoice.Parse).ToList();
+        if (request.ChooseAsync is null && (choices.Count != snapshots.Count || !choices.Index().All(Matches)))
+            throw OtherSnapshots(request, record);
+        return snapshots;
+
+        bool Matches((int Index, SnapshotChoice Choice) entry) =>
+            entry.Choice.IsLatest
+            || entry.Choice.Name.Length > 0
+                && new[] { snapshots[entry.Index].Id, record.Snapshots[entry.Index].Id }.Any(id =>
+                    id.StartsWith(entry.Choice.Name, StringComparison.OrdinalIgnoreCase)
+                );
+
+        // The tree is compared too, because a repaired copy has the lasting ID of its original.
+        Snapshot Find(RecordedSnapshot recorded) =>
+            all.FirstOrDefault(one => one.LastingId == recorded.LastingId && one.Tree.ToString() == recorded.Tree)
+            ?? throw new HoldfastException(
+                ErrorKind.NotFound,
+                "recovery.snapshot-missing",
+                $"{request.StateDirectory} belongs to snapshot {recorded.Id[..8]} of the vault {record.Vault}, "
+                    + $"which is not in {vault.Backend.Location}.",
+                "Use that vault or a copy of it. Nothing was changed."
+            );
+    }
+
+    public static HoldfastException OtherSnapshots(RecoveryRequest request, RecoveryRecord record) =>
+        new(
+            ErrorKind.Conflict,
+            "recovery.other-snapshot",
+            $"{request.StateDirectory} belongs to another recovery: {record.Kind} of "
+                + (
+                    record.Snapshots.Count == 0
+                        ? "image files"
+                        : string.Join(", ", record.Snapshots.Select(one => one.Id[..8]))
+                )
+                + ".",
+            $"Choose another state directory, or first run: holdfast recovery discard {request.StateDirectory}"
+        );
+}

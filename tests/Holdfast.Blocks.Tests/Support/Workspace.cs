@@ -1,0 +1,108 @@
+using System.Runtime.InteropServices;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Blocks.Tests.Support;
+
+/// <summary>A directory with a vault, in which a test runs programs. Disposing ends them and removes their mounts.</summary>
+internal sealed class Workspace : IDisposable
+{
+    public const string Password = "secret";
+
+    private static readonly string DotnetRoot = Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory());
+
+    private readonly List<RunningProgram> _programs = [];
+
+    private Workspace()
+    {
+        // Programs that run as another account must reach their files.
+        File.SetUnixFileMode(Root, File.GetUnixFileMode(Root) | UnixFileMode.OtherExecute);
+        Variables = new()
+        {
+            ["HOLDFAST_VAULT"] = Vault,
+            ["HOLDFAST_PASSWORD"] = Password,
+            ["HOLDFAST_PASSWORD_FILE"] = "",
+            ["HOLDFAST_KEY_CACHE"] = "off",
+            ["HOLDFAST_RUN"] = this["run"],
+            ["RESTIC_REPOSITORY"] = Vault,
+            ["RESTIC_PASSWORD"] = Password,
+            ["XDG_CACHE_HOME"] = this["cache"],
+            ["DOTNET_ROOT"] = DotnetRoot,
+        };
+    }
+
+    public static string Program { get; } =
+        Environment.GetEnvironmentVariable("HOLDFAST_PROGRAM") is { Length: > 0 } path
+            ? path
+            : Path.Join(AppContext.BaseDirectory, "holdfast");
+
+    public string Root { get; } = Directory.CreateTempSubdirectory("holdfast-blocks-").FullName;
+
+    public string Vault => this["vault"];
+
+    public Dictionary<string, string> Variables { get; }
+
+    public RecoveryControl Control => RecoveryControl.In(this["run"]);
+
+    public string this[string name] => Path.Join(Root, name);
+
+    /// <summary>Creates one whose vault has a key that costs no time to derive.</summary>
+    public static async Task<Workspace> CreateAsync()
+    {
+        var workspace = new Workspace();
+        using var password = new VaultPassword(Password);
+        var options = new VaultInitOptions { KeyDerivation = new(1024, 8, 1) };
+        await using var vault = await VaultRepository.InitAsync(workspace.Backend(), password, options, default);
+        return workspace;
+    }
+
+    public async Task<VaultRepository> OpenVaultAsync()
+    {
+        using var password = new VaultPassword(Password);
+        var vault = await VaultRepository.OpenAsync(Backend(), password, default);
+        await vault.LoadIndexAsync(default);
+        return vault;
+    }
+
+    public RunningProgram Start(string file, params string[] arguments)
+    {
+        var program = new RunningProgram(file, arguments, Variables);
+        lock (_programs)
+            _programs.Add(program);
+        return program;
+    }
+
+    public RunningProgram StartHoldfast(params string[] arguments) => Start(Program, arguments);
+
+    public Task<ProgramResult> RunAsync(string file, params string[] arguments) => Start(file, arguments).EndedAsync();
+
+    public Task<ProgramResult> HoldfastAsync(params string[] arguments) => RunAsync(Program, arguments);
+
+    /// <summary>Runs <c>holdfast backup</c> and returns the new snapshot's ID.</summary>
+    public async Task<string> BackUpAsync(params string[] arguments)
+    {
+        (await HoldfastAsync(["backup", .. arguments])).Succeeded();
+        return (await SnapshotsAsync())[^1].Id;
+    }
+
+    public async Task<IReadOnlyList<Snapshot>> SnapshotsAsync()
+    {
+        await using var vault = await OpenVaultAsync();
+        return await SnapshotFiles.ListAsync(vault, unreadable: null, default);
+    }
+
+    public void Dispose()
+    {
+        foreach (var program in Enumerable.Reverse(_programs))
+            program.Dispose();
+        var mounts = File.ReadLines("/proc/self/mounts").Select(line => line.Split(' ')[1]);
+        foreach (var mount in mounts.Where(path => path.StartsWith(Root + "/", StringComparison.Ordinal)).Reverse())
+            RunAsync("umount", "--lazy", "--no-canonicalize", mount).GetAwaiter().GetResult();
+        RunAsync("rm", "-rf", "--one-file-system", Root).GetAwaiter().GetResult().Succeeded();
+    }
+
+    private IVaultBackend Backend() => VaultBackends.Open(VaultUrl.Parse(Vault), new());
+}
