@@ -57,7 +57,7 @@ internal static class JobCommands
     {
         var job = Job();
         var reason = Arguments.Text("--reason", "A reason to show in status output.", "TEXT");
-        return new Verb("pause", "Pause a job. When resumed, its current run continues from the last checkpoint. A restore that was paused within a file fails instead.", "holdfast job pause nightly --reason \"month-end close\"") { job, reason }
+        return new Verb("pause", "Pause a job. When resumed, its current run continues from the last checkpoint. A restore that left a partly written file fails with restore.interrupted.", "holdfast job pause nightly --reason \"month-end close\"") { job, reason }
             .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(JobApi.Pause.At(run.Get(job)), new JobPauseRequest(run.Get(reason)), cancellationToken)));
     }
 

@@ -17,8 +17,9 @@ internal static class CopyCommand
                 await using var source = await other.OpenAsync(run, access.Connection, cancellationToken);
                 await using var reading = await ReadLock.TakeAsync(run, source.Repository, cancellationToken);
                 await using var target = await LockedVault.OpenAsync(run, access, exclusive: false, cancellationToken);
-                var all = await LockedVault.SnapshotsAsync(run, source.Repository, cancellationToken);
+                var (all, incomplete) = await SnapshotCopy.ListAsync(source.Repository, run.Report.Warn, cancellationToken);
                 await CopyAsync(run, source, target, choice.Choose(run, all, run.Get(names)), cancellationToken);
+                if (incomplete is not null && run.Get(names).Length == 0) throw incomplete;
             });
     }
 

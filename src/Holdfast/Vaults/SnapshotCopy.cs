@@ -31,6 +31,36 @@ internal sealed class SnapshotCopy(
         );
     }
 
+    /// <summary>Lists the source. A copy of everything is incomplete if a snapshot is unreadable.</summary>
+    public static async Task<(IReadOnlyList<Snapshot> Readable, HoldfastException? Incomplete)> ListAsync(
+        VaultRepository source,
+        Action<string> warn,
+        CancellationToken cancellationToken
+    )
+    {
+        var unreadable = 0;
+        var readable = await SnapshotFiles.ListAsync(
+            source,
+            (file, error) =>
+            {
+                Interlocked.Increment(ref unreadable);
+                LockedVault.LeftOut(warn)(file, error);
+            },
+            cancellationToken
+        );
+        return (
+            readable,
+            unreadable == 0
+                ? null
+                : new HoldfastException(
+                    ErrorKind.Conflict,
+                    "copy.incomplete",
+                    $"{Phrases.Count(unreadable, "snapshot is", "snapshots are")} unreadable in {source.Backend.Location}.",
+                    "The others were copied. Run 'holdfast vault check' on the source."
+                )
+        );
+    }
+
     public static string Describe(CopyOutcome outcome) =>
         outcome.WasThere
             ? $"{outcome.Source.ShortId} was already copied as {outcome.Copy.ShortId}."

@@ -20,6 +20,8 @@ internal sealed class VaultRepair(
     TimeProvider time
 )
 {
+    private const string DataLost = "repair.data-lost";
+
     public Action<string> OnStage { get; init; } = _ => { };
 
     public static HashSet<BlobId> ParsePacks(IEnumerable<string> packs) =>
@@ -62,15 +64,20 @@ internal sealed class VaultRepair(
         await vault.LoadIndexAsync(cancellationToken);
         var salvage = new PackSalvage(vault, time);
         List<SalvagedPack> plan = [];
+        HoldfastException? failure = null;
         foreach (var pack in await salvage.PlanAsync(packs, cancellationToken))
         {
-            // Not an error, because a repeated repair finds its packs gone.
+            // The other packs are still repaired, because a repeated repair finds some of its packs gone.
             if (
                 pack is { Whole: [], Damaged: [] }
                 && await vault.Backend.LengthAsync(new(VaultFileKind.Pack, pack.Pack.ToString()), cancellationToken)
                     is null
             )
-                warn($"The vault has no pack {pack.Pack}. Check the ID with 'holdfast vault check'.");
+                failure = Warn(
+                    "repair.pack-unknown",
+                    $"The vault has no pack {pack.Pack}.",
+                    "Check the ID with 'holdfast vault check'."
+                );
             else
                 plan.Add(pack);
         }
@@ -78,8 +85,10 @@ internal sealed class VaultRepair(
         if (apply && plan.Count > 0)
             await salvage.RunAsync(plan, held, cancellationToken);
         if (apply && plan.Sum(pack => pack.Damaged.Count) is > 0 and var lost)
-            warn(
-                $"Data was lost: {Phrases.Count(lost, "blob", "blobs")} could not be read. Repair the snapshots next, which names the affected files."
+            failure = Warn(
+                DataLost,
+                $"Data was lost: {Phrases.Count(lost, "blob", "blobs")} could not be read.",
+                "Repair the snapshots next, which names the affected files."
             );
         return new(
             new(
@@ -90,7 +99,8 @@ internal sealed class VaultRepair(
                     ),
                 ],
                 []
-            )
+            ),
+            Failure: failure
         );
     }
 
@@ -124,10 +134,14 @@ internal sealed class VaultRepair(
             changes.Add(new("repaired", before.Id, saved?.Id));
         }
 
-        if (apply && changes.Count > 0)
-            warn(
-                $"{Phrases.Count(changes.Count, "snapshot was", "snapshots were")} rewritten without the lost data. The affected files are missing or corrupt there."
-            );
+        var failure =
+            apply && changes.Count > 0
+                ? Warn(
+                    DataLost,
+                    $"{Phrases.Count(changes.Count, "snapshot was", "snapshots were")} rewritten without the lost data.",
+                    "The affected files are missing or corrupt there."
+                )
+                : null;
 
         // Only by ID: a damaged file may have been under a legal hold, and a copy of the vault may have it intact.
         var remove = forget ? named : [];
@@ -142,7 +156,21 @@ internal sealed class VaultRepair(
             .. repair.Changes.Select(tree => $"tree {tree.Tree}: {tree.Reason}"),
             .. inventory.Damaged.Select(file => DamagedSnapshot(file, remove.Contains(file))),
         ];
-        return new(new(apply, found, changes), DamageRemains: remove.Count < inventory.Damaged.Count);
+        var damageRemains = remove.Count < inventory.Damaged.Count;
+        if (damageRemains)
+            failure ??= new(
+                ErrorKind.Conflict,
+                "repair.damage-remains",
+                "Damaged snapshot files remain.",
+                "Restore them from a copy of the vault, or forget them by ID."
+            );
+        return new(new(apply, found, changes), damageRemains, failure);
+    }
+
+    private HoldfastException Warn(string code, string message, string hint)
+    {
+        warn($"{message} {hint}");
+        return new(ErrorKind.Conflict, code, message, hint);
     }
 
     private static string Unreadable(UnreadablePack pack) =>
@@ -171,7 +199,8 @@ internal sealed class VaultRepair(
 }
 
 /// <summary>What a repair step did or would do.</summary>
-internal sealed record RepairOutcome(RepairLine Line, bool DamageRemains = false)
+/// <param name="Failure">Fails a job, so that lost data raises an alert. The CLI has shown it as a warning.</param>
+internal sealed record RepairOutcome(RepairLine Line, bool DamageRemains = false, HoldfastException? Failure = null)
 {
     public IEnumerable<string> Details =>
         Line.Found.Concat(

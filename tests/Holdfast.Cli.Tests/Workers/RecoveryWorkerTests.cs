@@ -163,7 +163,7 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_repair_that_loses_data_says_so_and_so_does_a_restore_of_its_result()
+    public async Task A_repair_that_loses_data_fails_and_a_restore_of_its_result_warns()
     {
         var dataPack = new DirectoryInfo($"{_folder.Vault}/data")
             .GetFiles("*", SearchOption.AllDirectories)
@@ -176,10 +176,38 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
         var snapshots = await RunAsync(new RepairJob(Vault, RepairPart.Snapshots, [], Forget: true));
         var restored = await RunAsync(Restore);
 
-        Assert.Matches("^There is nothing to repair.*has no pack", typo.Reason);
+        AssertFails("repair.pack-unknown", typo);
+        AssertFails("repair.data-lost", packs);
+        AssertFails("repair.data-lost", snapshots);
         Assert.Contains("Data was lost: 1 blob", packs.Reason, StringComparison.Ordinal);
         Assert.Contains("without the lost data", snapshots.Reason, StringComparison.Ordinal);
         Assert.Contains("was repaired", restored.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_copy_or_repair_that_leaves_out_a_damaged_snapshot_fails()
+    {
+        var target = Vault with { Location = _folder.In("second") };
+        string[] toTarget = ["--vault", target.Location, "--password-file", target.PasswordFile];
+        await CommandLineRun.OfAsync(["vault", "init", .. toTarget]);
+        AssertFails("copy.no-snapshot", await RunAsync(new CopyJob(Vault, target, [])));
+        File.WriteAllText($"{Vault.Location}/snapshots/{new string('a', 64)}", "damaged");
+
+        var job = await RunAsync(new CopyJob(target, Vault, []));
+        var command = await CommandLineRun.OfAsync([
+            "vault",
+            "copy",
+            "--from-vault",
+            Vault.Location,
+            "--from-password-file",
+            Vault.PasswordFile,
+            .. toTarget,
+        ]);
+
+        AssertFails("copy.incomplete", job);
+        Assert.Equal(1, job.Figures!["copied"]);
+        Assert.Contains("[copy.incomplete]", command.Error, StringComparison.Ordinal);
+        AssertFails("repair.damage-remains", await RunAsync(new RepairJob(Vault, RepairPart.Snapshots, [])));
     }
 
     [Fact]

@@ -22,7 +22,7 @@ internal sealed class CopyWorker(TimeProvider time) : Worker<CopyJob>(CopyJob.Ki
         await using var source = await WorkerVault.OpenAsync(job.Source, assignment, VaultUse.Read, talk, time, stop);
         return await source.WhileLockedAsync(async () =>
         {
-            var snapshots = await ChooseAsync(job, source, report);
+            var (snapshots, failure) = await ChooseAsync(job, source, report);
             await using var target = await WorkerVault.OpenAsync(
                 job.Vault,
                 assignment,
@@ -35,25 +35,38 @@ internal sealed class CopyWorker(TimeProvider time) : Worker<CopyJob>(CopyJob.Ki
             var copied = await target.WhileLockedAsync(() =>
                 copy.RunAsync(snapshots, outcome => talk.Log(SnapshotCopy.Describe(outcome)), target.Working)
             );
-            return report.Completed(
+            var result = report.Completed(
                 SnapshotCopy.Summarize(copied),
                 ("snapshots", snapshots.Count),
                 ("copied", copied.Count),
                 ("addedBytes", copied.Sum(outcome => outcome.AddedBytes))
             );
+            return failure is null ? result : ResultOf(failure) with { Figures = result.Figures };
         });
     }
 
-    private async Task<IReadOnlyList<Snapshot>> ChooseAsync(CopyJob job, WorkerVault source, WorkerReport report)
+    private async Task<(IReadOnlyList<Snapshot>, HoldfastException? Failure)> ChooseAsync(
+        CopyJob job,
+        WorkerVault source,
+        WorkerReport report
+    )
     {
         if (job.Seed is { } seed)
         {
             var plan = await SnapshotCopy.PlanSeedAsync(source.Repository, seed, source.Working);
             plan.RefuseIncomplete();
-            return plan.Snapshots;
+            return (plan.Snapshots, null);
         }
 
-        var all = await SnapshotFiles.ListAsync(source.Repository, LockedVault.LeftOut(report.Warn), source.Working);
-        return SnapshotChoiceOptions.Choose(all, job.Snapshots, SnapshotChoiceOptions.Any(time));
+        var (all, incomplete) = await SnapshotCopy.ListAsync(source.Repository, report.Warn, source.Working);
+        var chosen = SnapshotChoiceOptions.Choose(all, job.Snapshots, SnapshotChoiceOptions.Any(time));
+        if (chosen.Count == 0 && incomplete is null)
+            throw new HoldfastException(
+                ErrorKind.NotFound,
+                "copy.no-snapshot",
+                $"There is no snapshot to copy in {source.Repository.Backend.Location}.",
+                "Check that this is the vault that the backups go to."
+            );
+        return (chosen, job.Snapshots.Count == 0 ? incomplete : null);
     }
 }

@@ -56,10 +56,11 @@ internal sealed class RepairWorker(TimeProvider time) : Worker<RepairJob>(Repair
         );
         foreach (var detail in outcome.Details)
             talk.Log(detail);
-        return report.Completed(
+        var result = report.Completed(
             outcome.Summary,
             ("findings", outcome.Line.Found.Count),
             ("snapshotsRewritten", outcome.Line.Snapshots.Count)
         );
+        return outcome.Failure is { } failure ? ResultOf(failure) with { Figures = result.Figures } : result;
     }
 }
