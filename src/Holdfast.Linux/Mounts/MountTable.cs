@@ -48,7 +48,7 @@ public static class MountTable
 
     private static bool IsReadOnly(string options) => options.Split(',').Contains("ro");
 
-    private static unsafe string RealPath(string path)
+    internal static unsafe string RealPath(string path)
     {
         var resolved = stackalloc byte[4096]; // PATH_MAX
         return LibC.realpath(path, resolved) != 0

@@ -1,0 +1,59 @@
+using System.Runtime.InteropServices;
+using Holdfast.Linux.Native;
+
+namespace Holdfast.Linux.Fuse;
+
+/// <summary>A request in a receive buffer. Offsets count from the end of <c>fuse_in_header</c>.</summary>
+internal readonly struct FuseMessage(byte[] buffer, int length)
+{
+    private const int HeaderSize = 40;
+
+    public FuseOpcode Opcode => (FuseOpcode)Read<uint>(4);
+
+    public ulong Unique => Read<ulong>(8);
+
+    public ulong Node => Read<ulong>(16);
+
+    public FuseRequest ToRequest(CancellationToken interrupted, CancellationToken stopping) =>
+        new(Node, Read<uint>(24), Read<uint>(28), Read<uint>(32), interrupted, stopping);
+
+    public int Int32(int offset) => Read<int>(HeaderSize + offset);
+
+    public uint UInt32(int offset) => Read<uint>(HeaderSize + offset);
+
+    public long Int64(int offset) => Read<long>(HeaderSize + offset);
+
+    public ulong UInt64(int offset) => Read<ulong>(HeaderSize + offset);
+
+    public bool HasFlag(int offset, int bit) => (UInt32(offset) & (1u << bit)) != 0;
+
+    public ReadOnlyMemory<byte> From(int offset) => buffer.AsMemory((HeaderSize + offset)..length);
+
+    public byte[] Name(int offset)
+    {
+        var rest = From(offset).Span;
+        return rest[..rest.IndexOf((byte)0)].ToArray();
+    }
+
+    public byte[] SecondName(int offset) => Name(offset + From(offset).Span.IndexOf((byte)0) + 1);
+
+    /// <summary>Reads <c>fuse_setattr_in</c>, whose first word has the <c>FATTR_*</c> bits.</summary>
+    public FuseChanges ToChanges() =>
+        new()
+        {
+            Mode = HasFlag(0, 0) ? UInt32(68) : null,
+            User = HasFlag(0, 1) ? UInt32(76) : null,
+            Group = HasFlag(0, 2) ? UInt32(80) : null,
+            Size = HasFlag(0, 3) ? Int64(16) : null,
+            Accessed = HasFlag(0, 4) ? Time(32, 56, isNow: HasFlag(0, 7)) : null,
+            Modified = HasFlag(0, 5) ? Time(40, 60, isNow: HasFlag(0, 8)) : null,
+            Handle = HasFlag(0, 6) ? UInt64(8) : null,
+            ClearSetId = HasFlag(0, 11),
+        };
+
+    private LibC.Timespec Time(int seconds, int nanoseconds, bool isNow) =>
+        new() { Seconds = Int64(seconds), Nanoseconds = isNow ? FuseChanges.Now : UInt32(nanoseconds) };
+
+    private T Read<T>(int offset)
+        where T : unmanaged => MemoryMarshal.Read<T>(buffer.AsSpan(offset..length));
+}

@@ -1,0 +1,121 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using Holdfast.Linux.Mounts;
+using Holdfast.Linux.Native;
+
+namespace Holdfast.Linux.Fuse;
+
+/// <summary>A mounted <see cref="FuseFileSystem"/>. The serving process must never use its own mount.</summary>
+public sealed class FuseMount : IAsyncDisposable
+{
+    /// <summary>The type of every Holdfast mount in the mount table.</summary>
+    public const string FileSystemType = FuseMounter.FileSystemType;
+
+    private const int ConnectionAborted = 103;
+
+    private readonly FuseConnection _connection;
+    private readonly MountedFileSystem? _entry;
+
+    private FuseMount(string path, FuseConnection connection) =>
+        (Path, _connection, _entry) = (path, connection, TopmostAt(path));
+
+    /// <summary>Gets the mount point, without symbolic links.</summary>
+    public string Path { get; }
+
+    /// <summary>Gets a task that completes when anyone has unmounted it and the last handler has returned.</summary>
+    public Task Ended => _connection.Ended;
+
+    private bool IsAttached => !Ended.IsCompleted && _entry is not null && TopmostAt(Path) == _entry;
+
+    /// <summary>Mounts a file system and serves it until it is unmounted or disposed.</summary>
+    /// <exception cref="FuseMountException">It could not be mounted.</exception>
+    public static async Task<FuseMount> MountAsync(string directory, FuseFileSystem files, FuseOptions options)
+    {
+        if (options.Source.Length == 0 || !options.Source.All(c => char.IsAsciiLetterOrDigit(c) || "-_.:".Contains(c)))
+            throw new ArgumentException($"'{options.Source}' cannot be the source of a mount.", nameof(options));
+
+        var path = Resolve(directory);
+        var mount = new FuseMount(path, new(await FuseMounter.MountAsync(path, options), files, options));
+        try
+        {
+            mount._connection.Start();
+            mount.SetReadAhead(options.ReadAheadBytes);
+            return mount;
+        }
+        catch
+        {
+            await mount.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Tells whether a directory has a Holdfast mount whose process has died.</summary>
+    public static unsafe bool IsDead(string directory)
+    {
+        // Unlike stat, statfs is never answered from the kernel's cache.
+        var path = Resolve(directory);
+        var result = stackalloc long[16];
+        return TopmostAt(path)?.FileSystem == FileSystemType
+            && LibC.statfs(path, result) != 0
+            && Marshal.GetLastPInvokeError() is Errno.NotConnected or ConnectionAborted;
+    }
+
+    /// <summary>Removes dead Holdfast mounts from a directory, and tells whether there was one.</summary>
+    /// <exception cref="FuseMountException">One could not be removed.</exception>
+    public static async Task<bool> ClearDeadAsync(string directory)
+    {
+        var found = false;
+        for (; IsDead(directory); found = true)
+            await FuseMounter.DetachAsync(Resolve(directory));
+        return found;
+    }
+
+    /// <summary>Writes back dirty pages, unmounts and waits for the handlers. If it fails, serving continues.</summary>
+    /// <exception cref="FuseMountException">It is in use, or could not be unmounted.</exception>
+    public async Task UnmountAsync()
+    {
+        if (IsAttached)
+            await FuseMounter.UnmountAsync(Path);
+        _connection.Stop();
+        await Ended;
+    }
+
+    /// <summary>Detaches the mount even if it is in use, and waits for the handlers. Open files get errors.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            if (IsAttached)
+                await FuseMounter.DetachAsync(Path);
+        }
+        catch (FuseMountException) when (!IsAttached)
+        {
+            // Someone else unmounted it at the same time.
+        }
+        finally
+        {
+            _connection.Stop();
+            await Ended;
+        }
+    }
+
+    private static MountedFileSystem? TopmostAt(string path) =>
+        MountTable.Read().LastOrDefault(mount => mount.Target == path);
+
+    // Without a final slash, realpath asks nothing of a file system that is mounted on the last component.
+    private static string Resolve(string directory) =>
+        MountTable.RealPath(System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(directory)));
+
+    private void SetReadAhead(int bytes)
+    {
+        try
+        {
+            var kibibytes = (bytes >> 10).ToString(CultureInfo.InvariantCulture);
+            File.WriteAllText($"/sys/class/bdi/{_entry?.DeviceNumber}/read_ahead_kb", kibibytes);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // It needs root and a writable /sys. The default is only slower.
+        }
+    }
+}

@@ -1,0 +1,33 @@
+namespace Holdfast.Linux.Fuse;
+
+/// <summary>How to mount. Every mount is <c>nosuid</c> and <c>nodev</c>.</summary>
+/// <param name="Source">The first column of the mount table: letters, digits and <c>-_.:</c> only.</param>
+/// <param name="OnError">Called for an unexpected exception from a handler. The request fails with EIO.</param>
+public sealed record FuseOptions(string Source, Action<Exception> OnError)
+{
+    public bool ReadOnly { get; init; }
+
+    /// <summary>Gets whether other users have access. Only root may set it, unless /etc/fuse.conf allows it.</summary>
+    public bool AllowOther { get; init; }
+
+    /// <summary>Gets whether the kernel checks modes and owners. The default is true.</summary>
+    public bool CheckPermissions { get; init; } = true;
+
+    /// <summary>Gets whether the kernel enforces ACLs. The handler stores them and applies umask and defaults.</summary>
+    public bool PosixAcls { get; init; }
+
+    /// <summary>Gets whether the kernel buffers writes. It then owns sizes and modification times.</summary>
+    public bool WritebackCache { get; init; }
+
+    /// <summary>
+    /// Gets whether the handler clears set-ID bits and file capabilities on write, truncation and change of owner.
+    /// That saves the kernel a request for <c>security.capability</c> before every write.
+    /// </summary>
+    public bool ClearsPrivileges { get; init; }
+
+    /// <summary>Gets the number of threads that run handlers. The default is 2.</summary>
+    public int Threads { get; init; } = 2;
+
+    /// <summary>Gets the kernel's read-ahead. Only root can raise it above the default of 128 KiB.</summary>
+    public int ReadAheadBytes { get; init; } = 128 << 10;
+}

@@ -1,0 +1,53 @@
+using System.Runtime.InteropServices;
+
+#pragma warning disable CA1401, CA1707 // Public bindings, named as in their manual pages.
+
+namespace Holdfast.Linux.Native;
+
+public static unsafe partial class LibC
+{
+    internal const ulong MS_RDONLY = 1;
+    internal const ulong MS_NOSUID = 2;
+    internal const ulong MS_NODEV = 4;
+    internal const ulong MS_NOEXEC = 8;
+    internal const int MNT_FORCE = 1;
+    internal const int MNT_DETACH = 2;
+    internal const int UMOUNT_NOFOLLOW = 8;
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = Utf8)]
+    internal static partial int mount(string source, string target, string? type, ulong flags, string? options);
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = Utf8)]
+    internal static partial int umount2(string target, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    internal static partial nint read(int fd, byte* buffer, nuint count);
+
+    [LibraryImport("libc", SetLastError = true)]
+    internal static partial nint writev(int fd, IoVector* vectors, int count);
+
+    [LibraryImport("libc", SetLastError = true)]
+    internal static partial int socketpair(int family, int type, int protocol, int* pair);
+
+    [LibraryImport("libc", SetLastError = true)]
+    internal static partial nint recvmsg(int fd, MessageHeader* message, int flags);
+
+    [StructLayout(LayoutKind.Sequential)]
+    internal struct IoVector(void* start, int length)
+    {
+        public void* Start = start;
+        public nint Length = length;
+    }
+
+    [StructLayout(LayoutKind.Sequential)]
+    internal struct MessageHeader
+    {
+        public void* Name;
+        public int NameLength;
+        public IoVector* Vectors;
+        public nint VectorCount;
+        public void* Control;
+        public nint ControlLength;
+        public int Flags;
+    }
+}
