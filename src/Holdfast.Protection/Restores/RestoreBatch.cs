@@ -3,13 +3,12 @@ using Holdfast.Linux.Native;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
-using Holdfast.Vault.Repository;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Restores;
 
 /// <summary>Files that are restored together: what they need of one pack is read once and written to all places.</summary>
-internal sealed class RestoreBatch(VaultRepository vault, TargetRoot target, RestoreRequest request, RestoreLog log)
+internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, RestoreRequest request, RestoreLog log)
 {
     /// <summary>So many pieces are planned at once: that bounds the memory.</summary>
     public const int MaxPieces = 400_000;
@@ -32,7 +31,7 @@ internal sealed class RestoreBatch(VaultRepository vault, TargetRoot target, Res
     /// <summary>Restores the files' contents and metadata.</summary>
     public async Task RunAsync(bool isLast, CancellationToken cancellationToken)
     {
-        var workers = request.Workers ?? Math.Min(vault.Backend.IsNear ? Environment.ProcessorCount + 1 : 2 * Environment.ProcessorCount, MaxWorkers);
+        var workers = request.Workers ?? Math.Min(vault.IsNear ? Environment.ProcessorCount + 1 : 2 * Environment.ProcessorCount, MaxWorkers);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = workers, CancellationToken = cancellationToken };
         var wanted = new List<Place>?[_files.Count];
         // What is there already is read and compared, which is work for all processors; for new files there is nothing to read.
@@ -142,7 +141,7 @@ internal sealed class RestoreBatch(VaultRepository vault, TargetRoot target, Res
 
     private bool TryFind(RestoredFile file, BlobId id, out PackedBlob blob)
     {
-        if (vault.Index.TryFind(BlobKind.Data, id, out blob)) return true;
+        if (vault.TryFind(id, out blob)) return true;
         Fail(file, $"Blob {id.ToShortString()} is missing from the vault.");
         return false;
     }

@@ -2,13 +2,12 @@ using Holdfast.Linux.Native;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
-using Holdfast.Vault.Repository;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Restores;
 
 /// <summary>Reads restored files back and compares them with the snapshot.</summary>
-internal sealed class RestoreVerify(VaultRepository vault, TargetRoot target, RestoreRequest request, RestoreLog log)
+internal sealed class RestoreVerify(IRestoreSource vault, TargetRoot target, RestoreRequest request, RestoreLog log)
 {
     public Task RunAsync(CancellationToken cancellationToken) => Parallel.ForEachAsync(
         FilesAsync(LinuxPath.Of(""), "/", request.Tree, cancellationToken),
@@ -43,7 +42,7 @@ internal sealed class RestoreVerify(VaultRepository vault, TargetRoot target, Re
             var offset = 0L;
             foreach (var id in node.Content!)
             {
-                if (!vault.Index.TryFind(BlobKind.Data, id, out var blob)) return $"Blob {id.ToShortString()} is missing from the vault.";
+                if (!vault.TryFind(id, out var blob)) return $"Blob {id.ToShortString()} is missing from the vault.";
                 var buffer = BlobMemory.Rent(blob.ContentLength);
                 try
                 {

@@ -2,14 +2,13 @@ using Holdfast.Linux.Native;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
-using Holdfast.Vault.Repository;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Restores;
 
 /// <summary>Goes through a snapshot's trees, makes what is no file, and hands the files to batches. Directories get their metadata at the end, from the
 /// deepest up: whatever is written in them changes their times.</summary>
-internal sealed class RestoreWalk(VaultRepository vault, TargetRoot? target, RestoreRequest request, RestoreLog log, BackupMeter meter)
+internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, RestoreRequest request, RestoreLog log, BackupMeter meter)
 {
     private readonly List<Frame> _directories = [];
     private readonly Dictionary<(ulong Device, ulong Inode, int Content), FirstName> _hardLinks = [];

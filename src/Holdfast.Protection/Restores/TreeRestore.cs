@@ -8,10 +8,13 @@ namespace Holdfast.Protection.Restores;
 
 /// <summary>Writes what a snapshot holds into a directory. What is there already is compared and only differences are written.</summary>
 /// <remarks>No file's content is in memory whole, and no more than a batch of the plan. An error of one file is reported and the restore goes on.</remarks>
-/// <param name="vault">With its index loaded.</param>
+/// <param name="vault">Where trees and content are read.</param>
 /// <param name="time">The clock of the progress.</param>
-public sealed class TreeRestore(VaultRepository vault, TimeProvider time)
+public sealed class TreeRestore(IRestoreSource vault, TimeProvider time)
 {
+    /// <summary>Restores from a vault whose index is loaded.</summary>
+    public TreeRestore(VaultRepository vault, TimeProvider time) : this(new VaultRestoreSource(vault), time) { }
+
     /// <summary>Gets how far it is.</summary>
     public BackupMeter Meter { get; } = new(time);
 
