@@ -13,6 +13,7 @@ using Holdfast.Agent.Membership;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;
+using Holdfast.Agent.Recoveries;
 using Holdfast.Agent.Recovery;
 using Holdfast.Agent.Rehearsals;
 using Holdfast.Agent.Roles;
@@ -61,6 +62,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         [
             leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, fencing, status, doctor, _recovery,
             new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases), new BackupFeature(node, operations), new AccessFeature(node, operations), new ManagementFeature(node),
+            new RecoveriesFeature(node, operations, vaults, status, peers),
         ];
         _routes = new(MapEndpoints);
     }

@@ -244,7 +244,8 @@ internal sealed class PeerClient : IPeers, IDisposable
         }
     }
 
-    private async Task<byte[]> PostForBytesAsync<T>(NodeRecord node, string path, T request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+    /// <exception cref="HoldfastException">Code <c>node.unreachable</c>, or the problem that it answered with.</exception>
+    public async Task<byte[]> PostForBytesAsync<T>(NodeRecord node, string path, T request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
     {
         using var answer = await PostAsync(node, path, request, type, cancellationToken);
         return await answer.Content.ReadAsByteArrayAsync(cancellationToken);

@@ -48,6 +48,15 @@ public static class DestructiveActs
         Repeatable = false,
     };
 
+    /// <summary>Deletes the overlays of a recovery.</summary>
+    public static readonly DestructiveAct RecoveryDiscard = new(
+        "recovery.discard",
+        "Discard a recovery and its changes"
+    )
+    {
+        Removes = true,
+    };
+
     /// <summary>Forgets a snapshot.</summary>
     public static readonly DestructiveAct SnapshotForget = new("snapshot.forget", "Forget a snapshot")
     {

@@ -7,6 +7,7 @@ namespace Holdfast.Contracts.Recoveries;
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "command")]
 [JsonDerivedType(typeof(Status), "status")]
 [JsonDerivedType(typeof(Shutdown), "shutdown")]
+[JsonDerivedType(typeof(Unpin), "unpin")]
 [JsonDerivedType(typeof(Screenshot), "screenshot")]
 [JsonDerivedType(typeof(SendKeys), "send-keys")]
 [JsonDerivedType(typeof(Backup), "backup")]
@@ -20,6 +21,9 @@ public abstract record RecoveryCommand
 
     /// <summary>Stops the recovery as SIGTERM does. The reply comes before it has ended.</summary>
     public sealed record Shutdown : RecoveryCommand;
+
+    /// <summary>Removes the pin before a discard, which then needs no vault password.</summary>
+    public sealed record Unpin : RecoveryCommand;
 
     /// <summary>Returns the screen of a virtual machine in <see cref="RecoveryReply.Png"/>.</summary>
     public sealed record Screenshot : RecoveryCommand;

@@ -12,6 +12,8 @@ public sealed record RecoveryControl(string SocketDirectory)
 {
     private const string SystemRunDirectory = "/run/holdfast";
 
+    private static readonly TimeSpan StatusLimit = TimeSpan.FromSeconds(3);
+
     /// <summary>The system's sockets are beside its run directory, because a recovery can run without an agent.</summary>
     public static RecoveryControl In(string runDirectory) =>
         new(runDirectory == SystemRunDirectory ? "/run/holdfast-recoveries" : Path.Join(runDirectory, "recoveries"));
@@ -21,11 +23,34 @@ public sealed record RecoveryControl(string SocketDirectory)
     /// <summary>Asks every recovery for its status. The sockets of killed processes are skipped.</summary>
     public async Task<IReadOnlyList<RecoveryStatus>> ListAsync(CancellationToken cancellationToken)
     {
-        var sockets = Directory.Exists(SocketDirectory) ? Directory.GetFiles(SocketDirectory, "*.sock") : [];
         var replies = await Task.WhenAll(
-            sockets.Select(socket => TrySendAsync(socket, new RecoveryCommand.Status(), cancellationToken))
+            Sockets().Select(socket => TrySendAsync(socket, new RecoveryCommand.Status(), cancellationToken))
         );
         return [.. replies.Select(reply => reply?.Status).OfType<RecoveryStatus>().OrderBy(status => status.Created)];
+    }
+
+    /// <summary>Like <see cref="ListAsync"/>, but a recovery that hangs is reported instead of waited for.</summary>
+    public async Task<RecoverySurvey> SurveyAsync(TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(StatusLimit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        var answers = await Task.WhenAll(Sockets().Select(AskAsync));
+        return new(
+            [.. answers.Select(answer => answer.Status).OfType<RecoveryStatus>().OrderBy(status => status.Created)],
+            [.. answers.Select(answer => answer.Silent).OfType<string>()]
+        );
+
+        async Task<(RecoveryStatus? Status, string? Silent)> AskAsync(string socket)
+        {
+            try
+            {
+                return ((await TrySendAsync(socket, new RecoveryCommand.Status(), either.Token))?.Status, null);
+            }
+            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+            {
+                return (null, Path.GetFileNameWithoutExtension(socket));
+            }
+        }
     }
 
     /// <exception cref="HoldfastException"><c>recovery.not-running</c>, or the error that the recovery returned.</exception>
@@ -50,6 +75,18 @@ public sealed record RecoveryControl(string SocketDirectory)
             ),
             var reply => reply,
         };
+
+    private string[] Sockets()
+    {
+        try
+        {
+            return Directory.GetFiles(SocketDirectory, "*.sock");
+        }
+        catch (Exception error) when (error is DirectoryNotFoundException or UnauthorizedAccessException)
+        {
+            return []; // None has run yet, or they belong to another account.
+        }
+    }
 
     private static async Task<RecoveryReply?> TrySendAsync(
         string path,
@@ -77,3 +114,6 @@ public sealed record RecoveryControl(string SocketDirectory)
         }
     }
 }
+
+/// <param name="Unresponsive">The IDs of the recoveries that accepted a connection and did not reply.</param>
+public sealed record RecoverySurvey(IReadOnlyList<RecoveryStatus> Running, IReadOnlyList<string> Unresponsive);

@@ -15,9 +15,6 @@ namespace Holdfast.Cli.Client;
 /// <summary>Speaks the node API over the agent's Unix socket. Every error it throws is an answer: a <see cref="HoldfastException"/> with a code and a hint.</summary>
 internal sealed class NodeApiClient : IDisposable
 {
-    // Longer than any store commit with its retries; an agent that says nothing for so long is stuck.
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(30);
-
     private readonly AgentSocket _socket;
     private readonly TimeProvider _time;
     private readonly HttpMessageInvoker _http;
@@ -36,6 +33,9 @@ internal sealed class NodeApiClient : IDisposable
             ConnectCallback = (_, cancellationToken) => socket.ConnectAsync(cancellationToken),
         }, "ask agent"));
     }
+
+    // Longer than any store commit with its retries; an agent that says nothing for so long is stuck.
+    public TimeSpan AnswerLimit { get; set; } = TimeSpan.FromSeconds(30);
 
     public Task<T> CallAsync<T>(Contract<T> call, CancellationToken cancellationToken) =>
         AskAsync(call.ToRequest(), CliJson.ForReading<T>(), cancellationToken);

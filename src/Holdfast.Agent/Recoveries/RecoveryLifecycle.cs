@@ -1,0 +1,179 @@
+using Holdfast.Agent.Operations;
+using Holdfast.Agent.Status;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Recoveries;
+
+namespace Holdfast.Agent.Recoveries;
+
+/// <summary>
+/// Stops, resumes and discards recoveries. The only resource of a role is handled together with its role. In any
+/// other role only the resource is, so that the disk with its state stays attached.
+/// </summary>
+internal sealed class RecoveryLifecycle(
+    ClusterOperations cluster,
+    StatusReport report,
+    RecoveryNodes nodes,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+
+    public async Task<string> StopAsync(RecoveryInfo recovery, CancellationToken cancellationToken)
+    {
+        if (recovery.Role is null)
+            await nodes.SendAsync(recovery, new RecoveryCommand.Shutdown(), cancellationToken);
+        else if (Read(recovery) is { Role: { Resources.Length: 1 } role })
+            await cluster.StopAsync(role.Name, cancellationToken);
+        else
+            await SetDesiredAsync(recovery, DesiredState.Offline, cancellationToken);
+        return $"The recovery {recovery.Name} is stopping.";
+    }
+
+    public async Task<string> ResumeAsync(RecoveryInfo recovery, CancellationToken cancellationToken)
+    {
+        if (recovery.Role is not null)
+        {
+            await SetDesiredAsync(recovery, DesiredState.Online, cancellationToken);
+            await cluster.StartAsync(new RoleName(recovery.Role), cancellationToken);
+        }
+
+        return $"The recovery {recovery.Name} is {(recovery.Status is null ? "starting" : "running")}.";
+    }
+
+    /// <summary>The declaration is deleted last, so that an interrupted discard can be repeated.</summary>
+    public async Task<string> DiscardAsync(
+        RecoveryInfo recovery,
+        DiscardRecoveryRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        if (recovery.MayHaveChanges && !request.DiscardChanges)
+            throw RecoveryInfo.Unconfirmed(recovery.Name, recovery.Status?.ChangedBytes);
+        if (recovery.Role is null)
+        {
+            var discard = new NodeDiscard(recovery.Id, request.KeepPin);
+            return (await nodes.DiscardAsync(recovery.Node!, discard, cancellationToken)).Message;
+        }
+
+        var (role, summary, resource) = Read(recovery);
+        var node = NodeWithState(role, summary, resource);
+        if (await nodes.TryListAsync(node, cancellationToken) is null)
+            throw Refused(recovery.Name, $"its state is on node {node}, which does not respond", "Start that node.");
+
+        await StopAsync(recovery, cancellationToken);
+        await WaitUntilStoppedAsync(recovery, cancellationToken);
+        var deleted = await DeleteStateAsync(node, recovery, resource, request.KeepPin, cancellationToken);
+        if (role.Resources.Length == 1)
+        {
+            await cluster.DeleteRoleAsync(role.Name, cancellationToken);
+            return $"{deleted} Deleted role {role.Name}.";
+        }
+
+        // After a move, the state that was not found may be on the next owner.
+        if (Read(recovery).Summary.Epoch != summary.Epoch)
+            throw Refused(recovery.Name, $"role {role.Name} has moved meanwhile", "Repeat the command.");
+        await cluster.UpdateRoleAsync(
+            role.Name,
+            spec => spec with { Resources = spec.Resources.RemoveAll(other => other.Name == resource.Name) },
+            cancellationToken,
+            byHand: true
+        );
+        return $"{deleted} Removed resource {resource.Name} from role {role.Name}.";
+    }
+
+    /// <summary>The node on which the state can be deleted.</summary>
+    /// <exception cref="HoldfastException"><c>recovery.discard-refused</c>.</exception>
+    internal static string NodeWithState(RoleSpec role, RoleSummary summary, ResourceSpec resource)
+    {
+        var name = $"{role.Name}.{resource.Name}";
+        if (role.Resources.FirstOrDefault(other => other.DependsOn.Contains(resource.Name)) is { } dependent)
+            throw Refused(name, $"resource {dependent.Name} depends on it", "Remove that dependency first.");
+        if (role is { Resources.Length: 1, PossibleOwners: [var only] })
+            return only.Value;
+
+        var isAttached = resource.DependsOn.All(dependency =>
+            summary.Resources.Any(other => other.Name == dependency.Value && other.State == "online")
+        );
+        return summary.Owner is { } owner && isAttached
+            ? owner
+            : throw Refused(
+                name,
+                "its state may be on a disk that is not attached",
+                $"Start the role first: holdfast role start {role.Name}"
+            );
+    }
+
+    private static HoldfastException Refused(string name, string reason, string hint) =>
+        new(
+            ErrorKind.Conflict,
+            "recovery.discard-refused",
+            $"The recovery {name} cannot be discarded: {reason}.",
+            hint
+        );
+
+    private (RoleSpec Role, RoleSummary Summary, ResourceSpec Resource) Read(RecoveryInfo recovery)
+    {
+        var (view, seen) = cluster.Situation();
+        var name = new RoleName(recovery.Role!);
+        var summary = report.Role(view, seen, name);
+        var role = view.Roles[name].Value;
+        var resource = role.Resources.FirstOrDefault(one => one.Name.Value == recovery.Resource)
+            ?? throw new HoldfastException(ErrorKind.NotFound, "recovery.not-found", $"{recovery.Name} was removed.");
+        return (role, summary, resource);
+    }
+
+    private Task SetDesiredAsync(RecoveryInfo recovery, DesiredState desired, CancellationToken cancellationToken) =>
+        cluster.UpdateResourceAsync(
+            new RoleName(recovery.Role!),
+            new ResourceName(recovery.Resource!),
+            resource => resource with { Desired = desired },
+            cancellationToken
+        );
+
+    private async Task WaitUntilStoppedAsync(RecoveryInfo recovery, CancellationToken cancellationToken)
+    {
+        var start = time.GetTimestamp();
+        while (!IsStopped())
+        {
+            if (time.GetElapsedTime(start) >= StopLimit)
+                throw Refused(recovery.Name, "it has not stopped yet", "Repeat the command when it has stopped.");
+            await Task.Delay(PollInterval, time, cancellationToken);
+        }
+
+        bool IsStopped()
+        {
+            var (role, summary, _) = Read(recovery);
+            return role.Resources.Length == 1
+                ? summary.Owner is null
+                : summary.Resources.Any(one => one.Name == recovery.Resource && one.State is "offline" or "failed");
+        }
+    }
+
+    private async Task<string> DeleteStateAsync(
+        string node,
+        RecoveryInfo recovery,
+        ResourceSpec resource,
+        bool keepPin,
+        CancellationToken cancellationToken
+    )
+    {
+        var discard = new NodeDiscard(
+            recovery.StateDirectory,
+            keepPin,
+            recovery.Vault,
+            RecoveryInventory.Text(resource, "password-file"),
+            RecoveryInventory.Text(resource, "cacert")
+        );
+        try
+        {
+            return (await nodes.DiscardAsync(node, discard, cancellationToken)).Message;
+        }
+        catch (HoldfastException error) when (error.Code == "recovery.not-found")
+        {
+            return $"There was no state in {recovery.StateDirectory} on {node}.";
+        }
+    }
+}

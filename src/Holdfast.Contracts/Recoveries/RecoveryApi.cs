@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using Holdfast.Contracts.Nodes;
+using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Approvals.DestructiveActs;
+
+namespace Holdfast.Contracts.Recoveries;
+
+/// <summary>
+/// The operations on mounts, instant restores, iSCSI targets and virtual machines. Whatever reveals or changes the
+/// data of a snapshot needs an administrator, like a download.
+/// </summary>
+public static class RecoveryApi
+{
+    private static readonly ApiGroup Group = new(ApiArea.Vaults, ApiServers.All);
+    private static readonly ImmutableArray<string> ChangesRoles = [ApiArea.Vaults, ApiArea.Cluster];
+
+    public static Contract<RecoveryList> List => new(Group, "/recoveries", "Lists the recoveries of all nodes.");
+
+    public static Contract<RecoveryInfo> Get =>
+        new(Group, "/recoveries/{recovery}", "Returns a recovery by its ID, name or role.");
+
+    public static Contract<StartRecoveryRequest, RecoveryStarted> Start =>
+        new(
+            Group,
+            "POST /recoveries",
+            Admin,
+            [SnapshotRestore],
+            "Starts a mount, instant restore, iSCSI target or virtual machine in a new role."
+        )
+        {
+            Servers = ApiServers.Rest,
+            Areas = ChangesRoles,
+        };
+
+    public static Contract<ExportRequest, ExportStarted> Export =>
+        new(Group, "POST /exports", Admin, [SnapshotRestore], "Exports a volume image to a new disk file on a node.")
+        {
+            Servers = ApiServers.Rest,
+        };
+
+    public static Contract<Done> Stop =>
+        new(Group, "POST /recoveries/{recovery}/stop", Operator, [], "Stops a recovery and keeps its changes.")
+        {
+            Areas = ChangesRoles,
+        };
+
+    public static Contract<Done> Resume =>
+        new(Group, "POST /recoveries/{recovery}/resume", Operator, [], "Starts a stopped recovery of a role again.")
+        {
+            Areas = ChangesRoles,
+        };
+
+    public static Contract<DiscardRecoveryRequest, Done> Discard =>
+        new(
+            Group,
+            "POST /recoveries/{recovery}/discard",
+            Admin,
+            [RecoveryDiscard, RoleDelete],
+            "Stops a recovery and deletes its changes, its pin and its resource or role."
+        )
+        {
+            Areas = ChangesRoles,
+        };
+
+    // An audit record for each frame or keystroke would displace all others. The agent records an event per user.
+    public static Contract<Stream> Screen =>
+        new(Group, "/recoveries/{recovery}/screen", "Returns the screen of a virtual machine.", Admin)
+        {
+            ResponseMediaType = "image/png",
+            IsAudited = false,
+        };
+
+    public static Contract<SendKeysRequest, Done> SendKeys =>
+        new(Group, "POST /recoveries/{recovery}/keys", Admin, [], "Types text or keys into a virtual machine.")
+        {
+            IsAudited = false,
+            HidesBody = true,
+        };
+
+    public static Contract<BackupDiskRequest, RecoveryBackup> Backup =>
+        new(
+            Group,
+            "POST /recoveries/{recovery}/backup",
+            Admin,
+            [],
+            "Starts a backup of a disk with its changes. The recovery's field backup has the result."
+        );
+
+    public static Contract<MirrorDiskRequest, Done> Mirror =>
+        new(
+            Group,
+            "POST /recoveries/{recovery}/mirror",
+            Admin,
+            [SnapshotRestore],
+            "Starts to mirror a disk to a device or file while it is in use."
+        );
+
+    public static Contract<FinishMirrorRequest, Done> FinishMirror =>
+        new(
+            Group,
+            "POST /recoveries/{recovery}/mirror/finish",
+            Admin,
+            [],
+            "Switches a disk to its mirror, or cancels the mirror."
+        );
+}

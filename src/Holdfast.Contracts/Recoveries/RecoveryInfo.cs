@@ -1,0 +1,112 @@
+using System.Text.Json.Serialization;
+
+namespace Holdfast.Contracts.Recoveries;
+
+[JsonConverter(typeof(CamelCaseEnum<RecoveryState>))]
+public enum RecoveryState
+{
+    Running,
+    Starting,
+    Stopping,
+    Stopped,
+    Failed,
+
+    /// <summary>Its node or its process does not respond.</summary>
+    Unknown,
+}
+
+/// <summary>A resource of a role, running or not, or a recovery that was started with a command.</summary>
+public sealed record RecoveryInfo
+{
+    /// <summary>Gets what identifies it in requests: <c>ROLE.RESOURCE</c>, or the ID in its status.</summary>
+    public required string Id { get; init; }
+
+    public required string Name { get; init; }
+
+    public required RecoveryKind Kind { get; init; }
+
+    public required RecoveryState State { get; init; }
+
+    /// <summary>Gets why it is not running, if the cluster knows.</summary>
+    public string? Reason { get; init; }
+
+    /// <summary>Gets its node; null if its role has no owner, or if no agent was asked.</summary>
+    public string? Node { get; init; }
+
+    public string? Role { get; init; }
+
+    public string? Resource { get; init; }
+
+    public required string StateDirectory { get; init; }
+
+    public string? Vault { get; init; }
+
+    public required IReadOnlyList<string> Snapshots { get; init; }
+
+    /// <summary>Gets what its process reports; null unless it runs.</summary>
+    public RecoveryStatus? Status { get; init; }
+
+    /// <summary>Gets the latest backup that was requested through the cluster.</summary>
+    public RecoveryBackup? Backup { get; init; }
+
+    /// <summary>Gets whether discarding it may lose data, and therefore needs confirmation.</summary>
+    public bool MayHaveChanges => Kind != RecoveryKind.Mount && Status?.ChangedBytes != 0;
+
+    public static RecoveryInfo Standalone(RecoveryStatus status, string? node) =>
+        new()
+        {
+            Id = status.Id,
+            Name = status.Name,
+            Kind = status.Kind,
+            State = RecoveryState.Running,
+            Node = node,
+            StateDirectory = status.StateDirectory,
+            Vault = status.Vault,
+            Snapshots = status.Snapshots,
+            Status = status,
+        };
+
+    /// <exception cref="HoldfastException"><c>recovery.not-running</c>.</exception>
+    public RecoveryStatus RequireRunning() =>
+        Status
+        ?? throw new HoldfastException(
+            ErrorKind.Conflict,
+            "recovery.not-running",
+            $"The state of the recovery {Name} is {State.ToString().ToLowerInvariant()}, not running."
+                + (Reason is null ? "" : $" Reason: {Reason}"),
+            State is RecoveryState.Stopped or RecoveryState.Failed
+                ? $"Start it again: holdfast recovery resume {Name}"
+                : "Retry when it is running."
+        );
+
+    /// <summary>The error for a discard without confirmation.</summary>
+    /// <param name="changedBytes">Null if unknown.</param>
+    public static HoldfastException Unconfirmed(string name, long? changedBytes) =>
+        new(
+            ErrorKind.Conflict,
+            "recovery.has-changes",
+            changedBytes is null
+                ? $"The recovery {name} may have changes, which discarding it would delete. Nothing was changed."
+                : $"The recovery {name} has {changedBytes} bytes of changes, which discarding it would delete. "
+                    + "Nothing was changed.",
+            "To delete them, use --yes, or set discardChanges to true in the request."
+        );
+}
+
+[JsonConverter(typeof(CamelCaseEnum<RecoveryBackupState>))]
+public enum RecoveryBackupState
+{
+    Running,
+    Completed,
+    Failed,
+}
+
+/// <summary>A backup of a disk of a recovery. It continues after the request that started it.</summary>
+/// <param name="Snapshot">The new snapshot, once it is completed.</param>
+public sealed record RecoveryBackup(
+    int Disk,
+    DateTimeOffset Started,
+    RecoveryBackupState State,
+    string Message,
+    string? Snapshot = null
+);

@@ -1,0 +1,50 @@
+namespace Holdfast.Contracts.Recoveries;
+
+/// <param name="Warnings">Why recoveries may be missing from the list, or have no status.</param>
+/// <param name="Format">The cluster's record format; null if no agent was asked.</param>
+public sealed record RecoveryList(
+    IReadOnlyList<RecoveryInfo> Recoveries,
+    IReadOnlyList<RecoveryWarning> Warnings,
+    int? Format
+)
+{
+    private const int ShortestPrefix = 4;
+
+    /// <summary>Finds a recovery by its ID, its name, its role or the start of the ID in its status.</summary>
+    /// <exception cref="HoldfastException"><c>recovery.not-found</c> or <c>recovery.ambiguous</c>.</exception>
+    public RecoveryInfo Find(string name)
+    {
+        var matches = Recoveries.Where(one => one.Id == name).ToList();
+        if (matches.Count == 0)
+            matches = [.. Recoveries.Where(one => one.Name == name || one.Role == name || HasIdPrefix(one))];
+        return matches switch
+        {
+            [var only] => only,
+            [] => throw new HoldfastException(
+                // Not being listed proves nothing while a node is silent.
+                Warnings.Count == 0
+                    ? ErrorKind.NotFound
+                    : ErrorKind.Conflict,
+                "recovery.not-found",
+                string.Join(' ', [$"No recovery is named '{name}'.", .. Warnings.Select(one => one.Message)]),
+                "List the recoveries: holdfast recovery list"
+            ),
+            _ => throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recovery.ambiguous",
+                $"'{name}' matches {matches.Count} recoveries.",
+                $"Use one of their IDs: {string.Join(", ", matches.Select(one => one.Id))}"
+            ),
+        };
+
+        bool HasIdPrefix(RecoveryInfo one) =>
+            name.Length >= ShortestPrefix && one.Status?.Id.StartsWith(name, StringComparison.Ordinal) == true;
+    }
+}
+
+/// <param name="Node">The node whose recoveries are not all known; null if no agent was asked.</param>
+public sealed record RecoveryWarning(string? Node, string Message)
+{
+    public static RecoveryWarning Unresponsive(string id, string? node) =>
+        new(node, $"The recovery {id}{(node is null ? "" : $" on {node}")} does not respond.");
+}

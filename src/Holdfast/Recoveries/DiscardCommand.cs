@@ -1,0 +1,215 @@
+using System.CommandLine;
+using Holdfast.Blocks.State;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
+using Holdfast.Cli.Vaults;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Vault.Locks;
+
+namespace Holdfast.Cli.Recoveries;
+
+/// <summary>
+/// <c>holdfast recovery discard</c>. The pin is removed before the state that names it, so an interrupted discard can
+/// be repeated. A recovery that resumes instead pins its snapshots again.
+/// </summary>
+internal sealed class DiscardCommand
+{
+    private static readonly TimeSpan UnpinLimit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ClusterLimit = TimeSpan.FromMinutes(5);
+
+    private readonly RecoveryClient _client = new();
+    private readonly VaultAccess _access = new();
+    private readonly Option<bool> _yes = new("--yes", "-y")
+    {
+        Description = "Delete its changes without asking. Required in a script, unless it is known to have none.",
+    };
+    private readonly Option<bool> _keepPin = new("--keep-pin")
+    {
+        Description = "Leave the pin in the vault, if the vault cannot be reached.",
+    };
+
+    public static Verb Create()
+    {
+        var command = new DiscardCommand();
+        command._client.Name.Description = "The recovery's name, ID or role, or the path of its state directory.";
+        command._access.Vault.Description = "The vault of a stopped recovery. Default: the one it was started with.";
+        var verb = new Verb(
+            "discard",
+            "Stop a recovery, delete its changes and remove its pin.",
+            "holdfast recovery discard vm-3fa85f",
+            "holdfast recovery discard /srv/iscsi-state --yes --password-file /etc/holdfast/vault.password"
+        )
+        {
+            command._yes,
+            command._keepPin,
+        };
+        return command._access.AddTo(command._client.AddTo(verb)).Does(command.RunAsync);
+    }
+
+    private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
+    {
+        var name = run.Get(_client.Name);
+        var list = await _client.ListAsync(run, cancellationToken);
+        var isPath =
+            name.Contains('/', StringComparison.Ordinal)
+            || (StateDirectory.Exists(name) && !list.Recoveries.Any(one => name == one.Name || name == one.Role));
+        var recovery = isPath ? FindByPath(list, name) : list.Find(name);
+        run.Report.Done(
+            recovery is null ? await DiscardStoppedAsync(run, name, cancellationToken)
+            : _client.IsDirect(recovery) ? await DiscardRunningAsync(run, recovery, cancellationToken)
+            : await DiscardInClusterAsync(run, recovery, cancellationToken)
+        );
+    }
+
+    // The same path on another node is another directory, so the recovery's ID has to match too.
+    private static RecoveryInfo? FindByPath(RecoveryList list, string path)
+    {
+        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        if (!StateDirectory.Exists(full))
+        {
+            throw new HoldfastException(
+                ErrorKind.NotFound,
+                "recovery.not-found",
+                $"{full} is not the state directory of a recovery.",
+                "Use the directory that was given as --state. 'holdfast vault pins' lists them."
+            );
+        }
+
+        var record = File.ReadAllText(Path.Join(full, "recovery.json"));
+        return list.Recoveries.FirstOrDefault(one =>
+            one.Status is { } status
+            && status.StateDirectory == full
+            && record.Contains(status.Id, StringComparison.Ordinal)
+        );
+    }
+
+    private async Task<Done> DiscardInClusterAsync(
+        Invocation run,
+        RecoveryInfo recovery,
+        CancellationToken cancellationToken
+    )
+    {
+        if (recovery.MayHaveChanges)
+            Confirm(run, recovery.Name, recovery.Status?.ChangedBytes);
+        run.Agent.AnswerLimit = ClusterLimit;
+        var request = new DiscardRecoveryRequest(recovery.MayHaveChanges || run.Get(_yes), run.Get(_keepPin));
+        return await run.Agent.CallAsync(RecoveryApi.Discard.At(recovery.Id), request, cancellationToken);
+    }
+
+    private async Task<Done> DiscardRunningAsync(
+        Invocation run,
+        RecoveryInfo recovery,
+        CancellationToken cancellationToken
+    )
+    {
+        if (recovery.MayHaveChanges)
+            Confirm(run, recovery.Name, recovery.Status?.ChangedBytes);
+        var pin = await UnpinAsync(run, recovery.Id, recovery.Vault, AskRecoveryAsync);
+        await RecoveryStopCommands.StopAsync(run, _client, recovery, cancellationToken);
+        using var state = StateDirectory.Open(recovery.StateDirectory);
+        return new($"Stopped {recovery.Name}. {Delete(state)}{pin}");
+
+        async Task<bool> AskRecoveryAsync()
+        {
+            await RecoveryLocations
+                .Control(run)
+                .SendAsync(recovery.Id, new RecoveryCommand.Unpin(), cancellationToken)
+                .WaitAsync(UnpinLimit, run.Surroundings.Time, cancellationToken);
+            return true;
+        }
+    }
+
+    private async Task<Done> DiscardStoppedAsync(Invocation run, string path, CancellationToken cancellationToken)
+    {
+        using var state = StateDirectory.Open(path);
+        var record = state.Record!;
+        if (record.Kind != "mount")
+            Confirm(run, state.Path, changedBytes: null);
+        var pin = await UnpinAsync(run, record.Id, record.Vault, OpenAndUnpinAsync);
+        return new(Delete(state) + pin);
+
+        async Task<bool> OpenAndUnpinAsync()
+        {
+            await using var vault = await _access.Connection.OpenAsync(
+                run,
+                VaultOf(run, record.Vault!),
+                () => _access.PasswordAsync(run, cancellationToken),
+                new() { Time = run.Surroundings.Time },
+                cancellationToken
+            );
+            return await SnapshotPins.RemoveAsync(vault.Repository, record.Id, cancellationToken);
+        }
+    }
+
+    // The variable is used only for the same vault, because it may hold the credentials that the record lacks.
+    private string VaultOf(Invocation run, string recorded) =>
+        run.Get(_access.Vault)
+        ?? (
+            run.Surroundings.Environment("HOLDFAST_VAULT") is { } url
+            && VaultPlace.Split(url).Place.TrimEnd('/') == recorded.TrimEnd('/')
+                ? url
+                : recorded
+        );
+
+    private void Confirm(Invocation run, string name, long? changedBytes)
+    {
+        if (!run.Get(_yes) && (run.Json || !run.Surroundings.CanAsk))
+            throw RecoveryInfo.Unconfirmed(name, changedBytes);
+        var changes = changedBytes is null ? "any changes it has" : $"{SizeText.Format(changedBytes)} of changes";
+        Confirmation.Ask(run, _yes, $"Discard {name} and permanently delete {changes}?");
+    }
+
+    /// <returns>What happened to the pin, to append to the result.</returns>
+    private async Task<string> UnpinAsync(Invocation run, string id, string? vault, Func<Task<bool>> remove)
+    {
+        if (vault is null)
+            return "";
+        if (run.Get(_keepPin))
+            return $" The pin remains in {vault}. Remove it later: holdfast vault unpin {id}";
+        try
+        {
+            return await remove() ? $" Removed the pin from {vault}." : $" The vault had no pin {id}.";
+        }
+        catch (Exception error) when (error is TimeoutException or (HoldfastException and not UsageException))
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recovery.unpin-failed",
+                $"The pin {id} cannot be removed from {vault}: {error.Message.TrimEnd('.')}. No changes were deleted.",
+                "Fix the access to the vault, or use --keep-pin (keepPin in the request).",
+                error
+            );
+        }
+    }
+
+    private static string Delete(StateDirectory state)
+    {
+        try
+        {
+            state.Delete();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recovery.discard-failed",
+                $"The state in {state.Path} cannot be deleted: {error.Message.TrimEnd('.')}.",
+                $"Fix the cause, then run: holdfast recovery discard {state.Path}",
+                error
+            );
+        }
+
+        try
+        {
+            Directory.Delete(state.Path);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // It is gone, is a mount point, or holds files that are not the recovery's.
+        }
+
+        return $"Deleted the recovery's state and changes in {state.Path}.";
+    }
+}

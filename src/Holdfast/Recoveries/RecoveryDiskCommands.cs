@@ -1,0 +1,138 @@
+using System.CommandLine;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Recoveries;
+
+namespace Holdfast.Cli.Recoveries;
+
+/// <summary><c>holdfast recovery backup</c> and <c>holdfast recovery mirror</c></summary>
+internal static class RecoveryDiskCommands
+{
+    public static Verb Backup()
+    {
+        var (client, disk) = (new RecoveryClient(), DiskOption());
+        var verb = new Verb(
+            "backup",
+            "Save a disk of a recovery, with its changes, as a new snapshot.",
+            "holdfast recovery backup iscsi-3fa85f --disk 1"
+        )
+        {
+            disk,
+        };
+        return client
+            .AddTo(verb)
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var recovery = await client.FindAsync(run, cancellationToken);
+                    var backup = client.IsDirect(recovery)
+                        ? await BackUpAsync(run, recovery, run.Get(disk), cancellationToken)
+                        : await BackUpInClusterAsync(run, client, recovery, run.Get(disk), cancellationToken);
+                    run.Report.Result(backup, _ => run.Report.Line(backup.Message));
+                }
+            );
+    }
+
+    public static Verb Mirror()
+    {
+        var (client, disk) = (new RecoveryClient(), DiskOption());
+        var target = new Option<string?>("--target")
+        {
+            Description = "Start to mirror to this device or file on the recovery's machine.",
+            HelpName = "PATH",
+        };
+        var overwrite = new Option<bool>("--overwrite") { Description = "Overwrite the data on the target." };
+        var finish = new Option<bool>("--finish") { Description = "Switch the disk to its complete mirror." };
+        var cancel = new Option<bool>("--cancel") { Description = "End the mirror. The disk stays on its overlay." };
+        var verb = new Verb(
+            "mirror",
+            "Move a disk of a recovery to a device or file while it is in use.",
+            "holdfast recovery mirror iscsi-3fa85f --target /srv/disks/orders.raw",
+            "holdfast recovery mirror iscsi-3fa85f --finish"
+        )
+        {
+            disk,
+            target,
+            overwrite,
+            finish,
+            cancel,
+        };
+        return client.AddTo(verb).Does(RunAsync);
+
+        async Task RunAsync(Invocation run, CancellationToken cancellationToken)
+        {
+            var path = run.Get(target);
+            bool[] actions = [!string.IsNullOrEmpty(path), run.Get(finish), run.Get(cancel)];
+            if (actions.Count(chosen => chosen) != 1 || (run.Get(overwrite) && !actions[0]))
+            {
+                throw new UsageException(
+                    "mirror",
+                    "Exactly one of --target, --finish and --cancel is required, and --overwrite needs --target."
+                );
+            }
+
+            var recovery = await client.FindAsync(run, cancellationToken);
+            run.Agent.AnswerLimit = TimeSpan.FromMinutes(3);
+            if (!actions[0])
+            {
+                var end = new RecoveryCommand.FinishMirror(run.Get(disk), run.Get(cancel));
+                var ending = (RecoveryApi.FinishMirror, new FinishMirrorRequest(end.Disk, end.Cancel));
+                run.Report.Done(await client.SendAsync(run, recovery, end, ending, cancellationToken));
+                return;
+            }
+
+            path = client.IsDirect(recovery) ? Path.GetFullPath(path!) : path!;
+            var start = new RecoveryCommand.Mirror(run.Get(disk), path, run.Get(overwrite));
+            var starting = (RecoveryApi.Mirror, new MirrorDiskRequest(path, start.Disk, start.Overwrite));
+            run.Report.Done(await client.SendAsync(run, recovery, start, starting, cancellationToken));
+        }
+    }
+
+    private static Option<int> DiskOption() =>
+        new("--disk", "--lun") { Description = "The LUN or disk, from 0. Default: 0.", HelpName = "N" };
+
+    private static async Task<RecoveryBackup> BackUpAsync(
+        Invocation run,
+        RecoveryInfo recovery,
+        int disk,
+        CancellationToken cancellationToken
+    )
+    {
+        var started = run.Surroundings.Time.GetUtcNow();
+        var control = RecoveryLocations.Control(run);
+        var reply = await control.SendAsync(recovery.Id, new RecoveryCommand.Backup(disk), cancellationToken);
+        var message = reply.Message ?? $"Saved snapshot {reply.Snapshot}.";
+        return new(disk, started, RecoveryBackupState.Completed, message, reply.Snapshot);
+    }
+
+    private static async Task<RecoveryBackup> BackUpInClusterAsync(
+        Invocation run,
+        RecoveryClient client,
+        RecoveryInfo recovery,
+        int disk,
+        CancellationToken cancellationToken
+    )
+    {
+        var backup = await run.Agent.CallAsync(RecoveryApi.Backup.At(recovery.Id), new(disk), cancellationToken);
+        while (backup.State == RecoveryBackupState.Running)
+        {
+            await RecoveryClient.PauseAsync(run, cancellationToken);
+            var now = await client.RefreshAsync(run, recovery, cancellationToken);
+            if (now?.State == RecoveryState.Unknown)
+                continue;
+            backup =
+                now?.Backup is { } latest && latest.Started == backup.Started
+                    ? latest
+                    : throw new HoldfastException(
+                        ErrorKind.Unavailable,
+                        "recovery.backup-unknown",
+                        $"The result of the backup of {recovery.Name} is unknown: it or its agent has restarted.",
+                        "Look for the new snapshot with 'holdfast snapshots', or repeat the backup."
+                    );
+        }
+
+        return backup.State == RecoveryBackupState.Completed
+            ? backup
+            : throw new HoldfastException(ErrorKind.Conflict, "recovery.backup-failed", backup.Message);
+    }
+}

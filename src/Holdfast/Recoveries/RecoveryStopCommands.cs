@@ -1,0 +1,113 @@
+using Holdfast.Blocks.State;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Recoveries;
+
+namespace Holdfast.Cli.Recoveries;
+
+/// <summary><c>holdfast recovery stop</c> and <c>holdfast recovery resume</c></summary>
+internal static class RecoveryStopCommands
+{
+    private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(2);
+
+    public static Verb Stop()
+    {
+        var client = new RecoveryClient();
+        var verb = new Verb("stop", "Stop a recovery and keep its changes.", "holdfast recovery stop vm-3fa85f");
+        return client
+            .AddTo(verb)
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var recovery = await client.FindAsync(run, cancellationToken);
+                    await StopAsync(run, client, recovery, cancellationToken);
+                    var isKept = !client.IsDirect(recovery) || StateDirectory.Exists(recovery.StateDirectory);
+                    var next =
+                        recovery.Role is not null ? $" Start it again: holdfast recovery resume {recovery.Name}"
+                        : isKept && recovery.MayHaveChanges ? $" Its state is in {recovery.StateDirectory}."
+                        : "";
+                    run.Report.Done(new Done($"Stopped {recovery.Name}.{next}"));
+                }
+            );
+    }
+
+    public static Verb Resume()
+    {
+        var client = new RecoveryClient();
+        return new Verb("resume", "Start a stopped recovery of a role again.", "holdfast recovery resume vm-3fa85f")
+        {
+            client.Name,
+        }.Does(
+            async (run, cancellationToken) =>
+                run.Report.Done(
+                    await run.Agent.CallAsync(RecoveryApi.Resume.At(run.Get(client.Name)), cancellationToken)
+                )
+        );
+    }
+
+    /// <summary>Stops a recovery and waits until it has ended.</summary>
+    public static async Task StopAsync(
+        Invocation run,
+        RecoveryClient client,
+        RecoveryInfo recovery,
+        CancellationToken cancellationToken
+    )
+    {
+        var isDirect = client.IsDirect(recovery);
+        if (isDirect)
+            await ShutDownAsync(run, recovery, cancellationToken);
+        else
+            await run.Agent.CallAsync(RecoveryApi.Stop.At(recovery.Id), cancellationToken);
+
+        var start = run.Surroundings.Time.GetTimestamp();
+        while (isDirect ? IsLocked(recovery.StateDirectory) : !await HasStoppedAsync())
+        {
+            if (run.Surroundings.Time.GetElapsedTime(start) >= StopLimit)
+            {
+                throw new WaitTimeoutException(
+                    $"The recovery {recovery.Name} has not stopped after {Durations.Format(StopLimit)}.",
+                    "Check its output or the log of its role."
+                );
+            }
+
+            await RecoveryClient.PauseAsync(run, cancellationToken);
+        }
+
+        async Task<bool> HasStoppedAsync() =>
+            await client.RefreshAsync(run, recovery, cancellationToken)
+                is null
+                    or { State: RecoveryState.Stopped or RecoveryState.Failed };
+    }
+
+    private static async Task ShutDownAsync(Invocation run, RecoveryInfo recovery, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RecoveryLocations
+                .Control(run)
+                .SendAsync(recovery.Id, new RecoveryCommand.Shutdown(), cancellationToken);
+        }
+        catch (HoldfastException error) when (error.Code is "recovery.not-running" or "recovery.command-failed")
+        {
+            // It ended before it could reply. The lock of its state directory decides.
+        }
+    }
+
+    private static bool IsLocked(string stateDirectory)
+    {
+        try
+        {
+            if (!StateDirectory.Exists(stateDirectory))
+                return false;
+            using var state = StateDirectory.Open(stateDirectory);
+            if (state.Record is null)
+                state.Delete(); // The recovery removed its directory just before this created it again.
+            return false;
+        }
+        catch (HoldfastException error) when (error.Code == "recovery.running")
+        {
+            return true;
+        }
+    }
+}
