@@ -34,7 +34,11 @@ internal static class WriteHazard
         {
             { IsInfrastructure: true } or { Gone: true } or { Phase: UnitPhase.Preparing } => false,
             ProcessUnit process => CanRun(process)
-                || !(process.IsRevoked || (process.AreEffectsSilenced && overdue < UnmountGrace)),
+                || !(
+                    process.IsRevoked
+                    || !process.HasActiveEffects
+                    || (process.AreEffectsSilenced && overdue < UnmountGrace)
+                ),
             MountUnit mount => !(mount.IsDrained && overdue < UnmountGrace),
             _ => true,
         };

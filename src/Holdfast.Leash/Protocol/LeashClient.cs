@@ -97,6 +97,9 @@ public sealed class LeashClient : ILeash
     /// <inheritdoc/>
     public async Task<int> StartAsync(StartRequest request, CancellationToken cancellationToken)
     {
+        // An older leash would ignore them and leave the effects behind.
+        if (request.Revocations.Length > 0 && _revision < 3)
+            throw new LeashRefusedException("leash.failed", "This leash is too old to revoke a process's mounts. Restart the node to run the installed build.");
         await _starting.WaitAsync(cancellationToken);
         try
         {

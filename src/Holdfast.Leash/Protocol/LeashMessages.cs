@@ -47,6 +47,12 @@ public sealed record StartRequest
 
     /// <summary>Gets the host name that it sees, in a UTS namespace of the unit's own; null is the machine's.</summary>
     public string? HostName { get; init; }
+
+    /// <summary>
+    /// Gets how its effects outside the namespace are revoked, as in <see cref="RunRequest.Revocations"/>. If the process
+    /// exits by itself, they stay until the unit is stopped or the lease ends, so that their users can be stopped first.
+    /// </summary>
+    public string[] Revocations { get; init; } = [];
 }
 
 /// <summary>A command to run to its end inside a unit.</summary>

@@ -12,6 +12,16 @@ public static class Revocations
     /// <summary>Unmounts whatever is mounted at the path. Whoever gives this has made sure that nothing was mounted there before.</summary>
     public static string Mount(string target) => $"mount\t-\t{Escape(target)}";
 
+    /// <summary>
+    /// Detaches the mounts at or under a directory that <see cref="IsFuseMount"/> accepts. The path must have no symbolic
+    /// links, and the caller has made sure that no such mount was there before.
+    /// </summary>
+    public static string FuseMounts(string directory) => $"fuse\t{Escape(directory)}";
+
+    /// <summary>Whether a mount is FUSE, or a read-only loop device, as for an image that FUSE provides.</summary>
+    public static bool IsFuseMount(string fileSystem, string source, bool isReadOnly) =>
+        fileSystem.Split('.')[0] == "fuse" || (isReadOnly && source.StartsWith("/dev/loop", StringComparison.Ordinal));
+
     /// <summary>Removes a file.</summary>
     public static string File(string path) => $"file\t{Escape(path)}";
 

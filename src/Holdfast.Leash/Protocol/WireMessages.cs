@@ -5,13 +5,13 @@ internal static class WireMessages
 {
     public static WireWriter Write(this WireWriter writer, StartRequest request) => writer
         .Text(request.Unit).Warrant(request.Warrant).Texts(request.Command).Texts(request.Environment)
-        .Text(request.User).Text(request.Directory).Text(request.LogFile).Text(request.Tag).Text(request.HostName);
+        .Text(request.User).Text(request.Directory).Text(request.LogFile).Text(request.Tag).Text(request.HostName).Texts(request.Revocations);
 
     public static StartRequest ReadStart(ref WireReader reader) => new()
     {
         Unit = reader.Text(), Warrant = reader.Warrant(), Command = reader.Texts(), Environment = reader.Texts(),
         User = reader.OptionalText(), Directory = reader.OptionalText(), LogFile = reader.OptionalText(), Tag = reader.Text(),
-        HostName = reader.OptionalText(),
+        HostName = reader.OptionalText(), Revocations = reader.IsAtEnd ? [] : reader.Texts(),
     };
 
     public static WireWriter Write(this WireWriter writer, RunRequest request) => writer

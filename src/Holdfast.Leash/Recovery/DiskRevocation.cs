@@ -17,7 +17,7 @@ internal sealed class DiskRevocation(string line) : Revocation
     private volatile bool _isGone;
 
     /// <summary>Whether a line of the revoke list is such a one.</summary>
-    public static bool IsFor(string line) => line.Split('\t') is ["mount" or "file", ..];
+    public static bool IsFor(string line) => line.Split('\t') is ["mount" or "fuse" or "file", ..];
 
     public override bool Step(RevocationPass pass)
     {

@@ -21,6 +21,7 @@ internal abstract class Revocation
         ["address", var name, var text] when TryAddress(text, out var ip, out var prefix) => new AddressRevocation(name, ip, prefix),
         ["mount", "-", var target] => new AnyMountRevocation(Revocations.Unescape(target)),
         ["mount", var device, var target] => new MountRevocation(device, target),
+        ["fuse", var directory] => new FuseRevocation(Revocations.Unescape(directory)),
         ["file", var path] => new FileRevocation(Revocations.Unescape(path)),
         ["service", var service, var grant, var group] => new ServiceRevocation(Revocations.Unescape(service), Protocol.Revocations.Unescape(grant), Protocol.Revocations.Unescape(group)),
         ["command", var limit, .. { Length: > 0 } command] when long.TryParse(limit, NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds) =>

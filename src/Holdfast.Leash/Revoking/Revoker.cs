@@ -38,7 +38,7 @@ internal sealed class Revoker(LeashShell shell) : GuardThread("revocations", she
             var unit = (ProcessUnit)_units[i];
             if (unit.IsRevoked || !(urgent || unit.IsBeingRevoked)) continue;
             bool over;
-            lock (Shell.Gate) over = unit.Phase != UnitPhase.Pending && unit.IsOver();
+            lock (Shell.Gate) over = unit.Phase != UnitPhase.Pending && unit.IsOver() && !(urgent && unit.HasMain && IsRoleRunning(unit, count));
             // Each is tried while the unit's processes still die; what counts is one look at all of them after that.
             var gone = true;
             var silenced = true;
@@ -61,5 +61,16 @@ internal sealed class Revoker(LeashShell shell) : GuardThread("revocations", she
         }
 
         return waiting ? now.BootNanoseconds + (urgent ? Millisecond : 5 * Millisecond) : Never;
+    }
+
+    /// <summary>Whether a process of the unit's role is left. It must not see what a detached mount uncovers. Under the gate.</summary>
+    private bool IsRoleRunning(ProcessUnit unit, int count)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            if (_units[i] is ProcessUnit { InitFd: >= 0 } other && other.Warrant.Role == unit.Warrant.Role && !other.IsOver()) return true;
+        }
+
+        return false;
     }
 }

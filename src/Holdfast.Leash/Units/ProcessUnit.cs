@@ -39,6 +39,9 @@ internal sealed class ProcessUnit(string unit, Warrant warrant, string tag, bool
     /// <summary>Gets or sets whether it ended although nobody asked for it; on the queue only.</summary>
     public bool EndedByItself { get; set; }
 
+    /// <summary>Gets or sets whether its exit was reported; on the queue only.</summary>
+    public bool IsExitReported { get; set; }
+
     /// <summary>Gets whether it has a main process; without one it only keeps a namespace for commands.</summary>
     public bool HasMain { get; } = hasMain;
 
@@ -73,7 +76,21 @@ internal sealed class ProcessUnit(string unit, Warrant warrant, string tag, bool
     /// <summary>Gets whether its processes run in the cgroup that the leash can freeze.</summary>
     public bool InRoleGroup { get; init; }
 
-    /// <summary>Of the effects outside a namespace, only a service that is neither starting nor stopping can be frozen.</summary>
+    /// <summary>Gets whether an effect outside of the namespace could write after its processes were killed.</summary>
+    public bool HasActiveEffects
+    {
+        get
+        {
+            foreach (var revocation in Revocations)
+            {
+                if (revocation is not FuseRevocation) return true;
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>Of the effects outside a namespace, only FUSE mounts and a service that is neither starting nor stopping can be frozen.</summary>
     public override bool CanSuspend
     {
         get
@@ -81,7 +98,7 @@ internal sealed class ProcessUnit(string unit, Warrant warrant, string tag, bool
             var isAtRest = Phase == UnitPhase.Held && Entering == 0 && Beside.Length == 0;
             foreach (var revocation in Revocations)
             {
-                if (revocation is not ServiceRevocation || !isAtRest) return false;
+                if (revocation is not FuseRevocation && (revocation is not ServiceRevocation || !isAtRest)) return false;
             }
 
             return InRoleGroup;

@@ -110,7 +110,7 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
 
         unit.Ending.Add(answer);
         if (unit.Phase == UnitPhase.Preparing) Abandon(unit, Refusal.Failure($"{name} was stopped while starting."));
-        if (unit.IsReaped) shell.Reactor.After(RevokeLimit, () => GiveUpRevoking(unit));
+        if (unit.IsReaped) BeginRevoking(unit);
         if (grace > TimeSpan.Zero) shell.Reactor.After(grace, () => KillIfHeld(unit));
     }
 
@@ -130,9 +130,10 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
     {
         var refusal = found.Problem is { } problem ? Refusal.Failure($"{unit.Unit}: {problem}") : Refuse(request.User, found.Account);
         refusal ??= shell.Ask((core, now) => core.BeginPrepared(unit, now));
+        refusal ??= Undertake(unit, request.Revocations);
         if (refusal is null)
         {
-            Spawn(unit, commands.ForMain(request, found.Account!), commands.EnvironmentOf(request.Unit, request.Warrant, found.Account!, request.Environment), found.Log);
+            Spawn(unit, commands.ForMain(request, found.Account!), commands.EnvironmentOf(request.Unit, request.Warrant, found.Account!, request.Environment), found.Log, sharesMounts: request.Revocations.Length > 0);
             return;
         }
 
@@ -280,6 +281,13 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
             return;
         }
 
+        // The dead mount of a crashed server stays until Stop: its users get errors, not the directory beneath it.
+        if (byItself && unit.HasMain) ReportExit(unit);
+        else BeginRevoking(unit);
+    }
+
+    private void BeginRevoking(ProcessUnit unit)
+    {
         unit.IsBeingRevoked = true;
         shell.WakeGuards();
         shell.Reactor.After(RevokeLimit, () => GiveUpRevoking(unit));
@@ -292,7 +300,13 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
         revokes.Remove(unit);
         Resolve(unit, unit.StartFailure ?? Refusal.Failure($"{unit.Unit} could not be started: its namespace ended with code {unit.ExitCode} before the command ran; its log may say why."));
         EndWaiting(unit, null);
-        if (!unit.EndedByItself) return;
+        if (unit.EndedByItself) ReportExit(unit);
+    }
+
+    private void ReportExit(ProcessUnit unit)
+    {
+        if (unit.IsExitReported) return;
+        unit.IsExitReported = true;
         Log.Write("unit-exited", $"{unit.Unit} exited with code {unit.ExitCode}");
         if (unit.HasMain) shell.Tell(new LeashEvent.UnitExited(unit.Unit, unit.Warrant.Epoch, unit.MainPid, unit.ExitCode ?? 255));
     }
@@ -300,6 +314,7 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
     private void Abandon(ProcessUnit unit, Refusal refusal)
     {
         shell.Remove(unit);
+        revokes.Remove(unit);
         Resolve(unit, refusal);
         EndWaiting(unit, null);
     }

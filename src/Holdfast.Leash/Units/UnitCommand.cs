@@ -34,7 +34,7 @@ internal sealed class UnitCommand(Isolation isolation, string scope, string join
 
     /// <summary>The chain that makes a namespace with a main command.</summary>
     public string[] ForMain(StartRequest request, Account account) =>
-        [.. Namespace(request.Unit, request.HostName, sharesMounts: false, isProtected: request.Warrant.Role is null), .. AsAccount(account), .. WithEnvironment(request.Directory, request.Environment, "--default-signal=INT,QUIT"), .. request.Command];
+        [.. Namespace(request.Unit, request.HostName, sharesMounts: request.Revocations.Length > 0, isProtected: request.Warrant.Role is null), .. AsAccount(account), .. WithEnvironment(request.Directory, request.Environment, "--default-signal=INT,QUIT"), .. request.Command];
 
     /// <summary>The chain that makes a namespace for commands to run in.</summary>
     public string[] ForKeeper(RunRequest request) => [.. Namespace(request.Unit, request.HostName, sharesMounts: request.Revocations.Length > 0), .. Keeper];

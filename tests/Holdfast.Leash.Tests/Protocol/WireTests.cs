@@ -55,7 +55,10 @@ public sealed class WireTests
         var whole = new WireWriter().Begin(FrameKind.Start, 1)
             .Write(new StartRequest { Unit = "orders/web", Warrant = new("orders", 1, new(1, 1)), Command = ["true"] }).End().Frame[Wire.HeaderBytes..].ToArray();
 
-        for (var length = 0; length < whole.Length; length++)
+        // The first release sent no list of revocations.
+        var released = new WireReader(whole.AsSpan(..^sizeof(int)));
+        Assert.Empty(WireMessages.ReadStart(ref released).Revocations);
+        foreach (var length in Enumerable.Range(0, whole.Length).Except([whole.Length - sizeof(int)]))
         {
             Assert.Throws<InvalidDataException>(() =>
             {
