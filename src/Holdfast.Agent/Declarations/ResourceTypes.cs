@@ -8,11 +8,14 @@ using Holdfast.Agent.Resources.Management;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.OpenCluster;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Agent.Resources.Recoveries;
 using Holdfast.Agent.Resources.Scripts;
 using Holdfast.Agent.Resources.Services;
 using Holdfast.Agent.Resources.Shares;
 using Holdfast.Agent.Resources.Vaults;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Upgrades;
 using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Declarations;
@@ -24,6 +27,7 @@ public static class ResourceTypes
     public static IReadOnlyList<IResourceType> All { get; } = 
     [
         new ProcessResourceType(), new ScriptResourceType(), new AddressResourceType(), new DiskResourceType(), new OcfResourceType(), new FilesResourceType(), new ServiceResourceType(), new NetworkNameType(), new FileShareType(), new JobResourceType(), new VaultServerType(), new ManagementType(),
+        .. RecoveryResourceType.All,
     ];
 
     /// <summary>Finds a type by its name in declarations.</summary>
@@ -37,6 +41,16 @@ public static class ResourceTypes
     /// <exception cref="HoldfastException">Code <c>resource.type-unknown</c>.</exception>
     public static IResourceType Require(string name) =>
         TryFind(name, out var type) ? type : throw new HoldfastException(ErrorKind.Invalid, "resource.type-unknown", Unknown(name));
+
+    /// <summary>Refuses a role with a type that some nodes may not know, because a rolling upgrade is unfinished.</summary>
+    /// <exception cref="HoldfastException">Code <c>format.not-yet</c>.</exception>
+    public static void RequireFormat(RoleSpec role, int format)
+    {
+        foreach (var resource in role.Resources)
+        {
+            if (TryFind(resource.Type, out var type)) RecordFormat.RequireKey($"type: {type.Name}", type.SinceFormat, format, $"Role {role.Name}");
+        }
+    }
 
     /// <summary>The sentence that says that a type is unknown, and what was perhaps meant.</summary>
     internal static string Unknown(string name) => NearestName.Sentence("resource type", name, All.Select(type => type.Name));

@@ -76,9 +76,10 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     public async Task<string> DeleteRoleAsync(RoleName role, CancellationToken cancellationToken)
     {
         if (Situation().View.Settings?.Maintenance?.IsInEffect(time.GetUtcNow()) == true) Planner.RequireNoMaintenance(Situation().View, role, time.GetUtcNow());
+        var kept = Situation().View.Roles.TryGetValue(role, out var declared) ? Resources.Recoveries.RecoveryResourceType.DescribeKeptState(declared.Value) : "";
         await UpdateRoleAsync(role, spec => spec with { Desired = DesiredState.Offline, Deleting = true, Maintenance = null }, cancellationToken); // Its own maintenance ends with it.
         journal.Add("role.delete-asked", $"Role {role} will be stopped and deleted.", role.Value);
-        return $"Role {role} will be stopped and deleted.";
+        return $"Role {role} will be stopped and deleted.{kept}";
     }
 
     /// <summary>Begins a maintenance of a role, or of every role when none is named; one that is under way is replaced.</summary>

@@ -56,6 +56,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         if (ClientOwners.Validate(changed.Select(role => role.After), view).ToList() is { Count: > 0 } misplaced) throw DeclarationErrors.Of(misplaced);
         if (judge is not null && changed.SelectMany(role => JobChecks.Problems(role.After, judge)).ToList() is { Count: > 0 } unfit) throw DeclarationErrors.Of(unfit);
         foreach (var role in changed) RecordFormat.Require(role.After, operations.Format, $"Role {role.After.Name}"); // Also when it is only asked what would change; and before nodes of an older build are asked, to whom it would be a mistake.
+        foreach (var role in changed) ResourceTypes.RequireFormat(role.After, operations.Format);
         foreach (var role in changed) JobKinds.RequireFormat(role.After, operations.Format);
         List<(RoleSpec, long)> writes = [.. changed.Select(role => (role.After, role.Revision))];
         await operations.DeclareAsync(writes, cancellationToken, changedCalendars, dryRun: true); // Refuses what exceeds one transaction, before any node is asked.

@@ -15,6 +15,9 @@ public interface IResourceType
     /// <summary>Gets the properties it knows; any other is refused with the nearest of these.</summary>
     IReadOnlyList<PropertyRule> Properties { get; }
 
+    /// <summary>Gets the first record format in which every node knows the type.</summary>
+    int SinceFormat => Cluster.Upgrades.RecordFormat.First;
+
     /// <summary>Checks what can be checked without a node. Required and known properties were checked before.</summary>
     IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource);
 
@@ -65,6 +68,12 @@ public sealed record ResourceContext
 
     /// <summary>Gets where jobs are run; null where there are none, as in a simulation.</summary>
     public IJobDesk? Jobs { get; init; }
+
+    /// <summary>Gets what finds the saved logins of vault servers; null where there are none, as in a simulation.</summary>
+    public FindVaultLogins? Logins { get; init; }
+
+    /// <summary>Gets what shows in the resource's status why its start takes long.</summary>
+    public Action<string> ReportWaiting { get; init; } = _ => { };
 
     /// <summary>Gets whether another node has just been seen to take the role offline for this one to take it up.</summary>
     public bool HandedOver { get; init; }

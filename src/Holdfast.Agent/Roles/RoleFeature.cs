@@ -12,6 +12,7 @@ using Holdfast.Agent.Resources.Addresses;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Scheduling;
+using Holdfast.Agent.Vaults;
 using Holdfast.Leash.Protocol;
 using static Holdfast.Contracts.Http.NodeApi;
 
@@ -33,6 +34,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         OperationsFeature operations,
         JobFeature jobs,
         RehearsalFeature rehearsals,
+        VaultFeature vaults,
         PeerFeature peers
     )
     {
@@ -54,6 +56,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         )
         {
             WasSuspendedSince = leases.Keeper.WasSuspendedSince,
+            Logins = vaults.Logins.FindAsync,
         };
         _runner = new RoleRunner(
             node.Registry,

@@ -30,6 +30,9 @@ internal abstract record RoleInput
 {
     internal sealed record CameOnline(ResourceName Resource) : RoleInput;
 
+    /// <summary>Its start waits for something, which is not a failure.</summary>
+    internal sealed record Waiting(ResourceName Resource, string Reason) : RoleInput;
+
     /// <summary>A readiness probe fails, with what is wrong, or passes again.</summary>
     internal sealed record Readiness(ResourceName Resource, string? Problem) : RoleInput;
 
@@ -155,6 +158,8 @@ internal sealed record RoleMachine
         {
             RoleInput.CameOnline came => Cells.TryGetValue(came.Resource, out var cell) && cell.State == OnlineState.Starting
                 ? With(came.Resource, cell with { State = OnlineState.Online, Reason = Well }) : this,
+            RoleInput.Waiting waiting => Cells.TryGetValue(waiting.Resource, out var cell) && cell is { State: OnlineState.Starting, Cycle: false }
+                ? With(waiting.Resource, cell with { Reason = $"starting: {waiting.Reason}" }) : this,
             RoleInput.Idled idled => Cells.TryGetValue(idled.Resource, out var cell) ? With(idled.Resource, cell with { Idle = idled.Idle }) : this,
             RoleInput.Readiness ready => Cells.TryGetValue(ready.Resource, out var cell) && cell is { State: OnlineState.Online, Cycle: false }
                 ? With(ready.Resource, cell with { Reason = ready.Problem is { } problem ? $"running, but not ready: {problem}" : Well, IsReady = ready.Problem is null }) : this,

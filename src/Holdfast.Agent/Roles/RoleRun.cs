@@ -24,6 +24,9 @@ internal sealed record RoleRunContext(
 {
     /// <summary>Gets whether the node's roles may have been suspended at any time since an instant.</summary>
     public Func<ClockReading, bool> WasSuspendedSince { get; init; } = _ => false;
+
+    /// <summary>Gets what finds the saved logins of vault servers.</summary>
+    public FindVaultLogins? Logins { get; init; }
 }
 
 /// <summary>How a role came to this node, to be measured.</summary>
@@ -208,6 +211,7 @@ internal sealed class RoleRun
             {
                 Role = _machine.Spec, Resource = spec, Node = _context.Node, Warrant = _warrant, Leash = _context.Leash, Peers = _context.Peers, Jobs = _context.Jobs,
                 HandedOver = _handedOver && !_runs.ContainsKey(spec.Name), LogDirectory = _context.LogDirectory, RunDirectory = _context.RunDirectory, Time = _context.Time, Logger = _context.Logger,
+                Logins = _context.Logins, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
             });
         }
         catch (Exception exception)

@@ -46,6 +46,7 @@ mount -t tmpfs -o mode=755 tmpfs /run/lab/dev
 cd /run/lab/dev
 mknod -m 666 null c 1 3; mknod -m 666 zero c 1 5; mknod -m 666 full c 1 7
 mknod -m 666 random c 1 8; mknod -m 666 urandom c 1 9; mknod -m 666 tty c 5 0
+mknod -m 666 fuse c 10 229
 ln -s /proc/self/fd fd; ln -s fd/0 stdin; ln -s fd/1 stdout; ln -s fd/2 stderr; ln -s pts/ptmx ptmx
 mkdir shm pts shared
 mount -t tmpfs -o mode=1777 tmpfs shm

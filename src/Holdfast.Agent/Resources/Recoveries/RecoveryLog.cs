@@ -1,0 +1,44 @@
+using System.Text;
+
+namespace Holdfast.Agent.Resources.Recoveries;
+
+/// <summary>Reads what a command has appended to a resource's log since this object was created.</summary>
+internal sealed class RecoveryLog(string path)
+{
+    private const int TailBytes = 16 * 1024;
+    private const int LongestMessage = 600;
+
+    private readonly long _start = new FileInfo(path) is { Exists: true } file ? file.Length : 0;
+
+    public string Path => path;
+
+    /// <summary>Returns the command's last error, with its code; null if it printed none.</summary>
+    public string? LastError() => Last("error: ");
+
+    public string? LastWarning() => Last("warning: ");
+
+    private string? Last(string prefix) =>
+        Array
+            .FindLast(ReadTail().Split('\n'), line => line.StartsWith(prefix, StringComparison.Ordinal))
+            ?[prefix.Length..].Trim() switch
+        {
+            { Length: > LongestMessage } text => $"{text[..(LongestMessage / 2)]}…{text[^(LongestMessage / 2)..]}",
+            var text => text,
+        };
+
+    private string ReadTail()
+    {
+        try
+        {
+            using var log = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
+            var length = RandomAccess.GetLength(log);
+            var start = length < _start ? 0 : _start; // Rotated meanwhile.
+            var tail = new byte[TailBytes];
+            return Encoding.UTF8.GetString(tail, 0, RandomAccess.Read(log, tail, Math.Max(start, length - TailBytes)));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,180 @@
+using Holdfast.Agent.Resources.Processes;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Mounts;
+using Holdfast.Store;
+
+namespace Holdfast.Agent.Resources.Recoveries;
+
+/// <summary>
+/// A recovery command under the leash. It is online once its control socket answers, and fails only when it exits:
+/// a restart would fix neither a vault outage nor any other problem that it reports.
+/// </summary>
+internal sealed class RecoveryResource(ResourceContext context, RecoveryResourceType type) : IResource
+{
+    // Long enough for a large index, and for a vault outage never to use up the default restart limit.
+    private static readonly TimeSpan DefaultStartTimeout = TimeSpan.FromHours(1);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ShortestPoll = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(500);
+    private static readonly string[] TransientCodes = ["[vault.unreachable]", "[lock.held]"];
+
+    private readonly string _tag = ResourceDigest.Of(type, context.Resource);
+    private readonly string _logFile = ProgramLog.Of(context.LogDirectory, context.Role.Name, context.Resource.Name);
+
+    public TimeSpan? CheckInterval => null;
+
+    public TimeSpan? StartTimeout =>
+        context.Resource.StartTimeout == ResourceSpec.DefaultStartTimeout ? DefaultStartTimeout : null;
+
+    public int ProcessId { get; private set; }
+
+    public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) =>
+        context.Started(held, _tag)
+        && held.ProcessId > 0
+        && await TryWaitUntilServingAsync(held.ProcessId, new RecoveryLog(_logFile), cancellationToken);
+
+    // The process is announced only when it serves, so that an earlier exit is reported here, with its cause.
+    public async Task OnlineAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var log = new RecoveryLog(_logFile);
+            if (await TryWaitUntilServingAsync(await StartAsync(cancellationToken), log, cancellationToken))
+                return;
+
+            var error = log.LastError() ?? $"its process exited before it was ready; its output is in {log.Path}";
+            if (!TransientCodes.Any(code => error.EndsWith(code, StringComparison.Ordinal)))
+                throw ResourceFailure.Of("start-failed", error);
+            context.ReportWaiting(error);
+            await OfflineAsync(cancellationToken);
+            await Task.Delay(RetryPause, context.Time, cancellationToken);
+        }
+    }
+
+    public Task OfflineAsync(CancellationToken cancellationToken) =>
+        context
+            .Leash.StopAsync(context.Unit, SignalNames.Terminate, context.Resource.StopTimeout, cancellationToken)
+            .AsEffectOf("stop-failed", $"{context.Unit} could not be stopped");
+
+    public Task<string?> CheckAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
+    // In the environment, which only root can read.
+    private static string[] VariablesOf(VaultLogin login, string vault) =>
+        vault.StartsWith("rest:", StringComparison.Ordinal)
+            ? [$"RESTIC_REST_USERNAME={login.User}", $"RESTIC_REST_PASSWORD={login.Password}"]
+            :
+            [
+                $"AWS_ACCESS_KEY_ID={login.User}",
+                $"AWS_SECRET_ACCESS_KEY={login.Password}",
+                .. login.Region is { } region ? (string[])[$"AWS_DEFAULT_REGION={region}"] : [],
+            ];
+
+    private async Task<int> StartAsync(CancellationToken cancellationToken)
+    {
+        List<string> mountPoints = [.. type.MountPointsOf(context.Resource).Select(mount => mount.Path)];
+        // Unlike a restore, the mount command does not create its directory.
+        string[] prepare =
+            type.Kind == RecoveryKind.Mount ? ["sh", "-c", "mkdir -p \"$0\" && exec \"$@\"", mountPoints[0]] : [];
+        var request = new StartRequest
+        {
+            Unit = context.Unit,
+            Warrant = context.Warrant,
+            Command =
+            [
+                .. prepare,
+                Environment.ProcessPath!,
+                .. type.ArgumentsOf(context.Role, context.Resource),
+                $"--run-dir={context.RunDirectory}",
+            ],
+            Environment = await FindLoginAsync(cancellationToken),
+            LogFile = _logFile,
+            Tag = _tag,
+            Revocations = RecoveryMounts.RevocationsFor(mountPoints, MountTable.Read()),
+        };
+        return await context
+            .Leash.StartAsync(request, cancellationToken)
+            .AsEffectOf("start-failed", $"{context.Unit} could not be started");
+    }
+
+    private async Task<string[]> FindLoginAsync(CancellationToken cancellationToken)
+    {
+        if (context.Logins is not { } find || context.Resource.Text("vault") is not { } vault)
+            return [];
+        while (true)
+        {
+            try
+            {
+                var logins = await find([vault], cancellationToken);
+                return logins.TryGetValue(vault, out var login) ? VariablesOf(login, vault) : [];
+            }
+            catch (StoreUnavailableException)
+            {
+                context.ReportWaiting("the cluster store, which holds the vault's login, is unavailable");
+                await Task.Delay(LongestPoll, context.Time, cancellationToken);
+            }
+        }
+    }
+
+    /// <returns>False if the process exited first.</returns>
+    private async Task<bool> TryWaitUntilServingAsync(
+        int processId,
+        RecoveryLog log,
+        CancellationToken cancellationToken
+    )
+    {
+        var begun = context.Time.GetTimestamp();
+        string? reported = null;
+        while (!await IsServingAsync(cancellationToken))
+        {
+            var units = (await context.Leash.GetStateAsync(cancellationToken)).Units;
+            if (!units.Any(unit => unit.Unit == context.Unit && unit.ProcessId == processId))
+                return false;
+            if (log.LastWarning() is { } warning && warning != reported)
+                context.ReportWaiting(reported = warning);
+
+            // Polling adds at most a twentieth to the time that the start takes.
+            var pause = Math.Clamp(
+                context.Time.GetElapsedTime(begun).Ticks / 20,
+                ShortestPoll.Ticks,
+                LongestPoll.Ticks
+            );
+            await Task.Delay(TimeSpan.FromTicks(pause), context.Time, cancellationToken);
+        }
+
+        ProcessId = processId;
+        return true;
+    }
+
+    /// <summary>Asks each socket separately, so that another recovery that hangs delays this one only briefly.</summary>
+    private async Task<bool> IsServingAsync(CancellationToken cancellationToken)
+    {
+        var control = RecoveryControl.In(context.RunDirectory);
+        var sockets = Directory.Exists(control.SocketDirectory)
+            ? Directory.GetFiles(control.SocketDirectory, "*.sock")
+            : [];
+        var answers = await Task.WhenAll(sockets.Select(IsOwnAsync));
+        cancellationToken.ThrowIfCancellationRequested();
+        return answers.Contains(true);
+
+        async Task<bool> IsOwnAsync(string socket)
+        {
+            using var timeout = new CancellationTokenSource(ReplyTimeout, context.Time);
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            try
+            {
+                var id = Path.GetFileNameWithoutExtension(socket);
+                var reply = await control.SendAsync(id, new RecoveryCommand.Status(), linked.Token);
+                return reply.Status?.Name == RecoveryResourceType.NameOf(context.Role, context.Resource);
+            }
+            catch (Exception error) when (error is HoldfastException or OperationCanceledException)
+            {
+                return false;
+            }
+        }
+    }
+}

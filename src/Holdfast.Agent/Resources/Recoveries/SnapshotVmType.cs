@@ -1,0 +1,100 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Recoveries;
+
+namespace Holdfast.Agent.Resources.Recoveries;
+
+/// <summary><c>snapshot-vm</c>: a virtual machine that boots from snapshots, by <c>holdfast vm start</c>.</summary>
+internal sealed partial class SnapshotVmType() : RecoveryResourceType("snapshot-vm", RecoveryKind.Vm, Keys)
+{
+    private const int MostDisks = 6;
+    private const string BridgePrefix = "bridge:";
+
+    private static readonly TimeSpan DefaultShutdownTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PowerOffTime = TimeSpan.FromSeconds(5);
+
+    private static readonly RecoveryKey[] Keys =
+    [
+        RecoveryKey.Argument("snapshot", "The snapshot of the boot disk, or a list of up to six disks.") with
+        {
+            Shape = PropertyShape.Phrases,
+            IsRequired = true,
+        },
+        RecoveryKeys.State,
+        RecoveryKey.Choice("firmware", "The firmware: auto (the default), bios or uefi.", "auto", "bios", "uefi"),
+        new("memory", "The guest's memory, from 16M to 4T. The default is 2G.")
+        {
+            Requirement = text =>
+                ByteSize.TryParse(text, out var bytes) && bytes is >= 16L << 20 and <= 4L << 40
+                    ? null
+                    : "a size from 16M to 4T",
+        },
+        RecoveryKey.Number("cpus", "The number of processors. The default is 2.", 1, 255),
+        RecoveryKey.Choice(
+            "disk-bus",
+            "The disk controller: sata (the default), virtio, scsi or nvme.",
+            "sata",
+            "virtio",
+            "scsi",
+            "nvme"
+        ),
+        new("network", "The guest's network: none (the default), user (NAT) or bridge:NAME.")
+        {
+            Requirement = text => Network().IsMatch(text) ? null : "none, user or bridge:NAME",
+        },
+        RecoveryKey.Choice("nic", "The network card: e1000e (the default) or virtio.", "e1000e", "virtio"),
+        RecoveryKey.Choice("accel", "The accelerator: auto (the default), kvm or tcg.", "auto", "kvm", "tcg"),
+        new("vnc", "The ADDRESS:PORT of a VNC server for the screen. The default is none.")
+        {
+            Requirement = text =>
+                IPEndPoint.TryParse(text, out var endpoint) && endpoint.Port >= 5900
+                    ? null
+                    : "ADDRESS:PORT with a port of at least 5900",
+        },
+        RecoveryKey.File("vnc-password-file", "A file with the VNC password. Required unless vnc is on loopback."),
+        new(
+            "shutdown-timeout",
+            "How long the guest may take to shut down before it is powered off. The default is 10s."
+        )
+        {
+            Requirement = text => Durations.TryParse(text, out _) ? null : "a duration such as 30s",
+        },
+    ];
+
+    protected override IEnumerable<string> CommandOf(RoleSpec role, ResourceSpec resource) =>
+        ["vm", "start", .. resource.Phrases("snapshot")];
+
+    protected override IEnumerable<(string Key, string Message)> ValidateKeys(RoleSpec role, ResourceSpec resource)
+    {
+        if (resource.Phrases("snapshot").Length > MostDisks)
+            yield return ("snapshot", $"names more than {MostDisks} disks.");
+        if (
+            resource.Text("vnc") is { } vnc
+            && !IPAddress.IsLoopback(IPEndPoint.Parse(vnc).Address)
+            && resource.Text("vnc-password-file") is null
+        )
+            yield return ("vnc", "is not on loopback, so it requires vnc-password-file.");
+        if (resource.Duration("shutdown-timeout", DefaultShutdownTimeout) > resource.StopTimeout - PowerOffTime)
+            yield return ("stop-timeout", "must be at least 5s longer than shutdown-timeout, or qemu would be killed.");
+    }
+
+    protected override IEnumerable<(string Key, string Message)> CheckNode(
+        RoleSpec role,
+        ResourceSpec resource,
+        NodeName node
+    )
+    {
+        var problems = RequireProgram("qemu-system-x86_64", "qemu-system-x86", node)
+            .Concat(RequireProgram("qemu-img", "qemu-utils", node));
+        var bridge = resource.Text("network")?.Split(BridgePrefix) is ["", var name] ? name : null;
+        return bridge is null || Directory.Exists($"/sys/class/net/{bridge}/bridge")
+            ? problems
+            : problems.Append(("network", $"there is no bridge {bridge} on node {node}."));
+    }
+
+    [GeneratedRegex(@"^(none|user|bridge:[A-Za-z0-9_.-]{1,15})\z")]
+    private static partial Regex Network();
+}
