@@ -1,5 +1,7 @@
 using System.Threading.Channels;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Patterns;
+using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
@@ -32,10 +34,13 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
         }
     }
 
+    private static LinuxError Unfinished() => new(Errno.Busy, "backup", $"{UnfinishedRestore.Explanation}. Resume it first");
+
     private bool IsThere(BackupSource source)
     {
         try
         {
+            if (UnfinishedRestore.Contains(AbsoluteOf(source.ReadFrom))) throw Unfinished();
             _sourceTypes[source.Path] = FileStat.Of(LinuxPath.Of(source.ReadFrom)).Type;
             return true;
         }
@@ -139,6 +144,7 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
         OpenDirectory parent, int slot, string name, LinuxPath path, string recorded, FileStat stat, ulong? device, PreviousDirectory above, CancellationToken cancellationToken)
     {
         await StackRoom.EnsureAsync();
+        if (name == UnfinishedRestore.DirectoryName) throw Unfinished();
         var node = run.Nodes.Read(path, name, stat);
         var seen = run.Request.Scan?.Take(path);
         var names = seen?.Names ?? DirectoryListing.Read(path);

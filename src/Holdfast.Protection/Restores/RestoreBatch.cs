@@ -55,6 +55,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
     {
         try
         {
+            if (TryDefer(file)) return null;
             var places = file.Existed ? Differing(file, cancellationToken) : All(file);
             if (places is null) return null;
             var kind = !file.Existed ? RestoreActionKind.Create : places.Count == 0 && !WasLonger(file) ? RestoreActionKind.Keep : RestoreActionKind.Update;
@@ -84,6 +85,18 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             Fail(file, error.Message);
             return null;
         }
+    }
+
+    private bool TryDefer(RestoredFile file)
+    {
+        // Any later write would remove a file's capabilities.
+        if (request.DeferContent is not { } defer || file.Found != FoundFile.None) return false;
+        if (file.Node.ExtendedAttributes.Any(attribute => attribute.Name == "security.capability")) return false;
+        using var open = target.Open(file.Path, LibC.WriteOnly | LibC.Create | LibC.Exclusive, 0x180);
+        defer($"{request.Target}/{file.Path.Text}", file.Node);
+        log.AddFile((long)file.Node.Size);
+        Finish(file, open);
+        return true;
     }
 
     private bool HasMetadata(RestoredFile file)
@@ -213,7 +226,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         !content.ContainsAnyExcept((byte)0) && LibC.fallocate(file.Number, LibC.PunchHole | LibC.KeepSize, offset, content.Length) == 0 ? 0 : WriteAll(file, content, offset);
 
     // A new file is all hole: blocks of zeros stay so.
-    private static long WriteData(Descriptor file, ReadOnlySpan<byte> content, long offset)
+    internal static long WriteData(Descriptor file, ReadOnlySpan<byte> content, long offset)
     {
         var written = 0L;
         var begin = 0; // Of data not written yet.

@@ -1,5 +1,6 @@
 using Holdfast.Protection.Backups;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Restores;
 
@@ -39,6 +40,9 @@ public sealed record RestoreRequest
     /// <summary>Gets how many packs are read at once; each takes up to 16 MiB of memory.</summary>
     /// <value>The default is null: twice the number of processors, or one more than that number where no network is waited for; from 1 to 64.</value>
     public int? Workers { get; init => field = value is null or (>= 1 and <= 64) ? value : throw new ArgumentOutOfRangeException(nameof(value), value, "from 1 to 64"); }
+
+    /// <summary>Gets what takes over the content of each new file, which it receives empty, by its path. Called by several threads.</summary>
+    public Action<string, Node>? DeferContent { get; init; }
 
     /// <summary>Gets who is told what is done with each thing. Called by several threads.</summary>
     public Action<RestoreAction>? OnAction { get; init; }

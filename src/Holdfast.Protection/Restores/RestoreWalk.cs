@@ -193,6 +193,8 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         if (frame.IsMade) return;
         Make(frame.Parent!);
         var found = frame.Parent!.IsNew ? null : target?.TryStat(frame.Path);
+        if (found is { Type: NodeType.Directory } && UnfinishedRestore.IsIn($"{request.Target}/{frame.Path.Text}"))
+            throw new LinuxError(Errno.Busy, "restore", $"{UnfinishedRestore.Explanation}. Resume or discard it first");
         if (found is { Type: not NodeType.Directory })
         {
             var isLinkedSource = found.Value.Type == NodeType.SymbolicLink && request.SourceDirectories.Contains(ByteText.ToRecorded(frame.SnapshotPath));

@@ -23,6 +23,7 @@ public sealed class TreeRestore(IRestoreSource vault, TimeProvider time)
     public async Task<RestoreResult> RunAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
         request.Selection.Validate();
+        UnfinishedRestore.RequireAbsent(request.Target);
         if (!request.DryRun) MakeTarget(request.Target);
         var log = new RestoreLog(request, Meter);
         using var target = request.DryRun && !BytePaths.IsDirectory(request.Target) ? null : TargetRoot.Open(request.Target);

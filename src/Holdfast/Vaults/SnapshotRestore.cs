@@ -148,7 +148,7 @@ internal sealed class SnapshotRestore(
 
         var (restore, started) = (new TreeRestore(vault, time), time.GetTimestamp());
         var result = await report.WhileAsync(() => restore.RunAsync(request, cancellationToken), restore.Meter.Read);
-        ReportUnmatched(request, result);
+        ReportUnmatched(report.Warn, snapshot, request, result);
         var relative = request is { DryRun: true, Target: "/" }
             ? await RelativeSources.FindAsync(vault, snapshot, cancellationToken)
             : null;
@@ -185,7 +185,12 @@ internal sealed class SnapshotRestore(
         );
     }
 
-    private void ReportUnmatched(RestoreRequest request, RestoreResult result)
+    public static void ReportUnmatched(
+        Action<string> warn,
+        Snapshot snapshot,
+        RestoreRequest request,
+        RestoreResult result
+    )
     {
         if (request.Selection.IsAll)
             return;
@@ -202,7 +207,7 @@ internal sealed class SnapshotRestore(
                 $"List its paths with 'holdfast ls {snapshot.ShortId}'. With SNAPSHOT:DIR, patterns are relative to DIR."
             );
         if (result.Unmatched.Count > 0 || result is { Files: 0, Deleted: 0, Failures: 0 })
-            report.Warn(message);
+            warn(message);
     }
 
     private IEnumerable<string> Summarize(RestoreRequest request, RestoreResult result, TimeSpan elapsed)

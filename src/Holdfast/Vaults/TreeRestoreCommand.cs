@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.InstantRestores;
 using Holdfast.Cli.Output;
 using Holdfast.Protection.Restores;
 using Holdfast.Vault.Snapshots;
@@ -26,16 +27,24 @@ internal static class TreeRestoreCommand
         var noSparse = new Option<bool>("--no-sparse") { Description = "Write zeros instead of creating sparse files." };
         var dryRun = new Option<bool>("--dry-run", "-n") { Description = "Show what would be done without writing anything." };
         var guards = new RestoreGuards();
-        return filter.AddTo(access.AddTo(new Verb("restore", "Restore all or part of a snapshot. Existing files are compared, and only differences are written.",
+        var instant = new InstantRestoreOptions();
+        return filter.AddTo(access.AddTo(instant.AddTo(new Verb("restore", "Restore all or part of a snapshot. Existing files are compared, and only differences are written.",
             "holdfast restore --vault /srv/vault --password-file /etc/vault.password --target /tmp/restored latest",
             "holdfast restore --vault /srv/vault --target /srv/shop --include '*.sql' 1a2b3c4d:/srv/shop",
+            "holdfast restore --vault /srv/vault --target /srv/shop --instant latest:/srv/shop",
             "holdfast restore --vault /srv/vault --target /dev/vg/shop --path /srv/machines/shop.img latest")
-            { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, verify, delete, noSparse, dryRun, guards.NoOverwrite, guards.Yes }))
+            { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, verify, delete, noSparse, dryRun, guards.NoOverwrite, guards.Yes })))
             .Does(async (run, cancellationToken) =>
             {
                 // An unset shell variable must not turn the restore of one file into that of everything.
                 if (run.Get(includes).Concat(run.Get(includesIgnoringCase)).Append(run.Get(target)).Contains(""))
                     throw new UsageException("invalid", "--target, --include and --iinclude cannot be empty.", "Nothing was changed.");
+                if (instant.IsChosen(run))
+                {
+                    var request = InstantTreeRestore.Request(run, run.Get(snapshot), run.Get(target), access, filter.Read(run));
+                    return await InstantRestore.RunAsync(run, instant.Apply(run, request), cancellationToken);
+                }
+
                 await using var opened = await access.OpenAsync(run, cancellationToken);
                 var vault = await opened.LockedAsync(run, cancellationToken);
                 var display = new RunDisplay(run);
@@ -49,7 +58,7 @@ internal static class TreeRestoreCommand
                     DryRun = run.Get(dryRun) ? action => display.Line(() => Tell(run, action)) : null,
                 }, cancellationToken);
                 Summarise(run, outcome);
-                if (outcome.Failure is { } failure) throw failure;
+                return outcome.Failure is { } failure ? throw failure : (int)ExitCode.Ok;
             });
     }
 

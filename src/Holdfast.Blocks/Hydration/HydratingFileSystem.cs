@@ -1,0 +1,136 @@
+using Holdfast.Blocks.State;
+using Holdfast.Linux.Fuse;
+using Holdfast.Linux.Native;
+using Holdfast.Protection.Scanning;
+using static Holdfast.Blocks.Hydration.BackingHandle;
+
+namespace Holdfast.Blocks.Hydration;
+
+/// <summary>Passes every request on to a backing directory. This part has those that depend on content.</summary>
+/// <remarks>
+/// <c>SEEK_HOLE</c> and <c>copy_file_range</c> are not passed on, because they would take missing chunks for holes.
+/// </remarks>
+internal sealed partial class HydratingFileSystem(
+    string target,
+    BackingNodes nodes,
+    ChunkFetcher fetcher,
+    ProblemLog problems
+) : FuseFileSystem
+{
+    private const int AccessModeAndSync = 3 | 0x101000; // O_ACCMODE | O_SYNC, which includes O_DSYNC
+    private const uint SetUserId = 0x800;
+    private const uint SetGroupId = 0x400;
+    private const uint GroupExecute = 8;
+
+    // Nothing changes the backing directory behind the kernel's back.
+    private static readonly TimeSpan CacheTime = TimeSpan.FromMinutes(1);
+
+    public override ValueTask<FuseOpened> OpenAsync(FuseRequest request, int flags)
+    {
+        using var file = nodes.Locate(request.Node);
+        return new(Opened(nodes[request.Node], file.Reopen(flags & AccessModeAndSync)));
+    }
+
+    public override ValueTask ReleaseAsync(FuseRequest request, ulong handle)
+    {
+        nodes.Close(handle);
+        return default;
+    }
+
+    public override async ValueTask<int> ReadAsync(FuseRequest request, ulong handle, long offset, Memory<byte> buffer)
+    {
+        var (node, file) = nodes.GetOpen(handle);
+        await FetchAsync(request, node, offset, buffer.Length);
+        return file.Read(buffer.Span, offset);
+    }
+
+    public override async ValueTask<int> WriteAsync(FuseRequest request, FuseWrite write)
+    {
+        var (node, file) = nodes.GetOpen(write.Handle);
+        await FetchAsync(request, node, write.Offset, write.Data.Length);
+        using (BeginChange(node, write.Offset, write.Data.Length))
+        {
+            if (write.ClearSetId)
+                ClearSetId(file);
+            return file.Write(write.Data.Span, write.Offset);
+        }
+    }
+
+    public override async ValueTask AllocateAsync(FuseRequest request, ulong handle, int mode, long offset, long length)
+    {
+        var (node, file) = nodes.GetOpen(handle);
+        var (start, erased) = (mode & ~LibC.KeepSize) == 0 ? (0, 0) : (offset, length);
+        await FetchAsync(request, node, start, erased);
+        using (BeginChange(node, start, erased))
+        {
+            if (request.User != 0)
+                ClearSetId(file);
+            Check(LibC.fallocate(file.Number, mode, offset, length));
+        }
+    }
+
+    // The map already covers every change, so only the backing file is left to sync.
+    public override ValueTask SyncAsync(FuseRequest request, ulong handle, bool dataOnly)
+    {
+        nodes.GetOpen(handle).File.Sync(dataOnly);
+        return default;
+    }
+
+    private static void ClearSetId(BackingHandle file)
+    {
+        uint mode = file.Stat().Mode;
+        var cleared = mode & ~(SetUserId | ((mode & GroupExecute) != 0 ? SetGroupId : 0));
+        if (cleared != mode)
+            file.SetMode(cleared);
+    }
+
+    private FuseOpened Opened(BackingNode node, BackingHandle file) =>
+        new(nodes.AddOpen(node, file), FuseCaching.KeepCache);
+
+    private async ValueTask TruncateAsync(FuseRequest request, BackingNode node, BackingHandle located, long size)
+    {
+        using var file = located.Reopen(LibC.WriteOnly);
+        await FetchAsync(request, node, size, 0);
+        using (BeginChange(node, size, 0))
+        {
+            Check(LibC.ftruncate(file.Number, size));
+            node.Pending?.DropFrom(size);
+        }
+    }
+
+    private async ValueTask FetchAsync(FuseRequest request, BackingNode node, long offset, long length)
+    {
+        if (node.Pending is not { IsComplete: false } pending)
+            return;
+        try
+        {
+            await fetcher.FetchAsync(pending, offset, length, request.Stopping);
+        }
+        catch (HoldfastException)
+        {
+            throw new FuseException(Errno.InputOutput); // It has been reported as a problem.
+        }
+        catch (LinuxError error)
+        {
+            throw WriteFailed(error);
+        }
+    }
+
+    private Lock.Scope BeginChange(BackingNode node, long offset, long length)
+    {
+        try
+        {
+            return node.Pending is { IsComplete: false } pending ? pending.BeginChange(offset, length) : default;
+        }
+        catch (LinuxError error)
+        {
+            throw WriteFailed(error);
+        }
+    }
+
+    private FuseException WriteFailed(LinuxError error)
+    {
+        problems.Report(HydrationErrors.WriteFailed(target, error));
+        return new(error.Number is Errno.NoSpace or Errno.QuotaExceeded ? error.Number : Errno.InputOutput);
+    }
+}

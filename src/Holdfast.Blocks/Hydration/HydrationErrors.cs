@@ -1,0 +1,71 @@
+using Holdfast.Linux.Native;
+using Holdfast.Protection.Restores;
+using Holdfast.Protection.Scanning;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Blocks.Hydration;
+
+internal static class HydrationErrors
+{
+    public const string DiskFullCode = "restore.disk-full";
+    public const string WriteFailedCode = "restore.write-failed";
+    public const string UnavailableCode = "restore.file-unavailable";
+
+    public static HoldfastException Damaged(string path, string what) =>
+        new(
+            ErrorKind.Conflict,
+            "restore.state-damaged",
+            $"{path} {what}, so it is unknown which data has been restored.",
+            "Nothing was changed. Restore to another directory."
+        );
+
+    public static HoldfastException TooNew(string path, int version) =>
+        new(
+            ErrorKind.Conflict,
+            "recovery.state-too-new",
+            $"{path} has format version {version}, which this release does not support.",
+            "Use a newer release of Holdfast."
+        );
+
+    public static HoldfastException NotEmpty(string target, string entry) =>
+        new(
+            ErrorKind.Conflict,
+            "restore.target-not-empty",
+            $"An instant restore needs a new or empty directory, but {target} has '{ByteText.ToPrintable(entry)}'.",
+            "Choose another directory, or restore without --instant. Nothing was changed."
+        );
+
+    public static HoldfastException ReservedName() =>
+        new(
+            ErrorKind.Conflict,
+            "restore.reserved-name",
+            $"The snapshot has an entry {UnfinishedRestore.DirectoryName}, a name that an instant restore needs.",
+            "Exclude it, or restore without --instant."
+        );
+
+    public static HoldfastException Unavailable(string path, HoldfastException cause) =>
+        new(
+            cause.Kind,
+            UnavailableCode,
+            $"Part of {ByteText.ToPrintable(path)} cannot be restored: {cause.Message}",
+            "Repair the vault, or delete the file. Hydration continues with the other files and retries.",
+            cause
+        );
+
+    public static HoldfastException WriteFailed(string target, LinuxError cause) =>
+        cause.Number is Errno.NoSpace or Errno.QuotaExceeded
+            ? new(
+                ErrorKind.Unavailable,
+                DiskFullCode,
+                $"The disk of the instant restore at {target} is full.",
+                "Free some space or enlarge the file system. Hydration then continues.",
+                cause
+            )
+            : new(
+                ErrorKind.Unavailable,
+                WriteFailedCode,
+                $"The instant restore at {target} cannot write: {cause.Message}.",
+                "Check the disk and the kernel log.",
+                cause
+            );
+}

@@ -1,0 +1,117 @@
+using Holdfast.Blocks.State;
+using Holdfast.Protection.Scanning;
+
+namespace Holdfast.Blocks.Hydration;
+
+/// <summary>Repeats the hydrator and the checkpoints until nothing is missing.</summary>
+/// <param name="bytesPerSecond">The limit of background hydration: null for none, 0 to pause it.</param>
+internal sealed class HydrationLoop(
+    string target,
+    PendingFiles files,
+    ChunkFetcher fetcher,
+    PinnedBlobSource source,
+    ProblemLog problems,
+    TimeProvider time,
+    long? bytesPerSecond
+)
+{
+    private static readonly TimeSpan CheckpointInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(60);
+
+    private readonly Lock _lock = new();
+    private readonly long _start = time.GetTimestamp();
+    private TimeSpan _due;
+
+    /// <summary>Returns when every chunk is in the map on disk.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var hydrating = Task.Run(() => HydrateAsync(ending.Token), CancellationToken.None);
+        try
+        {
+            while (!files.IsComplete && !hydrating.IsFaulted)
+            {
+                await Task.WhenAny(hydrating, Task.Delay(CheckpointInterval, time, ending.Token));
+                cancellationToken.ThrowIfCancellationRequested();
+                TryCheckpoint();
+            }
+        }
+        finally
+        {
+            await ending.CancelAsync();
+            await hydrating;
+        }
+
+        problems.Resolve(HydrationErrors.UnavailableCode);
+        problems.Resolve("recovery.data-damaged");
+        problems.Resolve("recovery.vault-unavailable");
+    }
+
+    private void TryCheckpoint()
+    {
+        try
+        {
+            files.Checkpoint();
+        }
+        catch (LinuxError error)
+        {
+            problems.Report(HydrationErrors.WriteFailed(target, error));
+        }
+    }
+
+    private async Task HydrateAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (bytesPerSecond == 0)
+                await Task.Delay(Timeout.InfiniteTimeSpan, time, cancellationToken);
+            for (var retry = FirstRetry; ; retry = retry * 2 < LongestRetry ? retry * 2 : LongestRetry)
+            {
+                await TryHydrateAsync(cancellationToken);
+                TryCheckpoint();
+                if (files.IsComplete)
+                    return;
+                await Task.Delay(retry, time, cancellationToken);
+            }
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // Stopped, or programs have read or deleted the rest.
+        }
+    }
+
+    private async Task TryHydrateAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await new Hydrator(files, source, problems, PaceAsync).RunAsync(cancellationToken);
+            problems.Resolve(HydrationErrors.DiskFullCode);
+        }
+        catch (LinuxError error)
+        {
+            problems.Report(HydrationErrors.WriteFailed(target, error));
+        }
+        catch (HoldfastException)
+        {
+            // The source has reported it.
+        }
+    }
+
+    private async ValueTask PaceAsync(int bytes, CancellationToken cancellationToken)
+    {
+        await fetcher.YieldAsync(cancellationToken);
+        if (bytesPerSecond is not { } rate)
+            return;
+
+        TimeSpan wait;
+        lock (_lock)
+        {
+            var now = time.GetElapsedTime(_start);
+            _due = (_due > now ? _due : now) + TimeSpan.FromSeconds((double)bytes / rate);
+            wait = _due - now;
+        }
+
+        await Task.Delay(wait, time, cancellationToken);
+    }
+}

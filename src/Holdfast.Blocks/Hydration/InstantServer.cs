@@ -1,0 +1,166 @@
+using Holdfast.Blocks.State;
+using Holdfast.Linux.Fuse;
+using Holdfast.Linux.Native;
+using Holdfast.Protection.Scanning;
+
+namespace Holdfast.Blocks.Hydration;
+
+/// <summary>Serves the targets of a built restore over FUSE, and hydrates them.</summary>
+/// <remarks>The mounts hide the state directory, so everything in it is opened first.</remarks>
+public sealed class InstantServer : IAsyncDisposable
+{
+    private const string StopWaitingCode = "restore.stop-waiting";
+
+    /// <summary>Each blocking call, such as a program's fsync, takes one.</summary>
+    private const int Threads = 16;
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly string _target;
+    private readonly PinnedBlobSource _source;
+    private readonly ProblemLog _problems;
+    private readonly TimeProvider _time;
+    private readonly PendingFiles _files;
+    private readonly Descriptor _data;
+    private readonly ChunkFetcher _fetcher;
+    private readonly List<BackingNodes> _nodes = [];
+    private readonly Stack<FuseMount> _mounts = [];
+
+    private InstantServer(InstantDirectory directory, PinnedBlobSource source, ProblemLog problems, TimeProvider time)
+    {
+        (_target, _source, _problems, _time) = (directory.Target, source, problems, time);
+        _files = PendingFiles.Open(directory);
+        _data = Descriptor.OpenToRead(LinuxPath.Of(directory.DataPath), directory: true);
+        _fetcher = new(source, problems, time);
+    }
+
+    public long DoneBytes => _files.DoneBytes;
+
+    public long TotalBytes => _files.TotalBytes;
+
+    /// <summary>Gets a task that completes when somebody else unmounts a target.</summary>
+    public Task Unmounted => Task.WhenAny(_mounts.Select(mount => mount.Ended));
+
+    private string DataPath => $"/proc/self/fd/{_data.Number}";
+
+    public static async Task<InstantServer> MountAsync(
+        InstantDirectory directory,
+        PinnedBlobSource source,
+        ProblemLog problems,
+        TimeProvider time
+    )
+    {
+        var server = new InstantServer(directory, source, problems, time);
+        try
+        {
+            // The main target appears last and disappears first.
+            foreach (var target in directory.RequireTargets().Reverse())
+                await server.MountAsync(target);
+            return server;
+        }
+        catch
+        {
+            await server.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Returns when it is on disk that the vault is no longer needed.</summary>
+    /// <param name="bytesPerSecond">The limit of background hydration: null for none, 0 to pause it.</param>
+    public async Task HydrateAsync(long? bytesPerSecond, CancellationToken cancellationToken)
+    {
+        var loop = new HydrationLoop(_target, _files, _fetcher, _source, _problems, _time, bytesPerSecond);
+        await loop.RunAsync(cancellationToken);
+        while (!TryMark(HydrationMarkers.Hydrated))
+            await Task.Delay(RetryInterval, _time, cancellationToken);
+        _problems.Resolve(HydrationErrors.DiskFullCode);
+        _problems.Resolve(HydrationErrors.WriteFailedCode);
+    }
+
+    public void MarkUnpinned() => TryMark(HydrationMarkers.Unpinned);
+
+    /// <summary>Unmounts the targets. While one is in use, it reports that and keeps serving.</summary>
+    public async Task UnmountAsync()
+    {
+        while (_mounts.TryPeek(out var mount))
+        {
+            try
+            {
+                await mount.UnmountAsync();
+                _mounts.Pop();
+            }
+            catch (FuseMountException error) when (error.IsBusy)
+            {
+                var message = $"The instant restore stops as soon as {mount.Path} is no longer in use.";
+                _problems.Report(new HoldfastException(ErrorKind.Conflict, StopWaitingCode, message, error.Hint));
+                await Task.Delay(RetryInterval, _time);
+            }
+        }
+
+        _problems.Resolve(StopWaitingCode);
+    }
+
+    /// <summary>Saves the progress after unmounting, and tells whether hydration is complete.</summary>
+    public bool SaveProgress()
+    {
+        try
+        {
+            _files.Checkpoint();
+        }
+        catch (LinuxError error)
+        {
+            _problems.Report(HydrationErrors.WriteFailed(_target, error));
+        }
+
+        return _files.IsComplete && TryMark(HydrationMarkers.Hydrated);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        while (_mounts.TryPop(out var mount))
+            await mount.DisposeAsync();
+        await _fetcher.DisposeAsync();
+        _nodes.ForEach(nodes => nodes.Dispose());
+        _files.Dispose();
+        _data.Dispose();
+    }
+
+    private async Task MountAsync(TargetDirectory target)
+    {
+        var nodes = new BackingNodes(target.FilesPath, _files);
+        _nodes.Add(nodes);
+        var options = new FuseOptions("holdfast-instant", ReportUnexpected)
+        {
+            AllowOther = true,
+            PosixAcls = true,
+            ClearsPrivileges = true,
+            Threads = Threads,
+        };
+        var files = new HydratingFileSystem(target.Path, nodes, _fetcher, _problems);
+        _mounts.Push(await FuseMount.MountAsync(target.Path, files, options));
+    }
+
+    private void ReportUnexpected(Exception error) =>
+        _problems.Report(
+            new HoldfastException(
+                ErrorKind.Unavailable,
+                "restore.request-failed",
+                $"A request to the instant restore at {_target} failed: {error.Message}"
+            )
+        );
+
+    private bool TryMark(string marker)
+    {
+        try
+        {
+            if (!File.Exists(Path.Join(DataPath, marker)))
+                HydrationMarkers.Set(DataPath, marker);
+            return true;
+        }
+        catch (IOException error)
+        {
+            _problems.Report(HydrationErrors.WriteFailed(_target, new(Errno.Of(error), "write", error.Message)));
+            return false;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+using Holdfast.Blocks.Hydration;
+using Holdfast.Blocks.State;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Recoveries;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Vault.Locks;
+
+namespace Holdfast.Cli.InstantRestores;
+
+/// <summary>A start after hydration is complete. It needs neither FUSE nor the vault.</summary>
+internal sealed class FinishedRestore(Invocation run, InstantRestoreRequest request, InstantDirectory directory)
+{
+    private static readonly TimeSpan UnpinLimit = TimeSpan.FromSeconds(10);
+
+    /// <summary>An unreachable vault must not hold up a stop or a failover, so a failure is only a warning.</summary>
+    public static async Task<bool> TryUnpinAsync(Invocation run, string id, Func<CancellationToken, Task> unpinAsync)
+    {
+        using var limit = new CancellationTokenSource(UnpinLimit, run.Surroundings.Time);
+        try
+        {
+            await unpinAsync(limit.Token);
+            return true;
+        }
+        catch (Exception error) when (error is HoldfastException or OperationCanceledException)
+        {
+            var cause = error is HoldfastException ? error.Message : "The vault does not answer.";
+            run.Report.Warn($"{cause} The snapshot is still pinned. Remove the pin later: holdfast vault unpin {id}");
+            return false;
+        }
+    }
+
+    /// <summary>Does what the previous process would have done when it stopped.</summary>
+    public async Task<InstantRecord> FinishAsync(Action<InstantRecord> requireSame)
+    {
+        using var state = StateDirectory.Open(directory.StatePath);
+        var record = directory.Record ?? throw new IOException($"{directory.StatePath} has no record");
+        requireSame(record);
+        if (!directory.IsUnpinned)
+            await TryUnpinAsync(run, record.Id, UnpinAsync);
+        directory.Finish();
+        return record;
+
+        async Task UnpinAsync(CancellationToken cancellationToken)
+        {
+            await using var vault = await request.Access.OpenAsync(run, cancellationToken);
+            await SnapshotPins.RemoveAsync(vault.Repository, record.Id, cancellationToken);
+        }
+    }
+
+    /// <summary>Reports ready. In the foreground it then idles, so that a supervisor needs no special case.</summary>
+    public async Task ServeAsync(InstantRecord record, CancellationToken cancellationToken)
+    {
+        var status = new RecoveryStatus
+        {
+            Id = record.Id,
+            Name = request.Name ?? $"instant-restore-{record.Id[..6]}",
+            Kind = RecoveryKind.InstantRestore,
+            Created = record.Created,
+            StateDirectory = directory.StatePath,
+            Snapshots = [record.Snapshot],
+            Location = directory.Target,
+            ChangedBytes = 0,
+            Progress = new(MountedRestore.CompleteActivity, 0, 0, IsComplete: true),
+            Problems = [],
+        };
+        if (!request.Foreground)
+        {
+            PrintReady(status);
+            return;
+        }
+
+        using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await using var control = RecoveryControlServer.Start(
+            RecoveryLocations.Control(run).SocketOf(record.Id),
+            ReplyAsync
+        );
+        PrintReady(status);
+        await Task.WhenAny(Task.Delay(Timeout.InfiniteTimeSpan, run.Surroundings.Time, stopping.Token));
+
+        async Task<RecoveryReply> ReplyAsync(RecoveryCommand command, CancellationToken _)
+        {
+            if (command is RecoveryCommand.Shutdown)
+                await stopping.CancelAsync();
+            return command is RecoveryCommand.Status or RecoveryCommand.Shutdown
+                ? new() { Status = status }
+                : throw new HoldfastException(
+                    ErrorKind.Invalid,
+                    "recovery.not-supported",
+                    $"The recovery {status.Name} does not support this operation."
+                );
+        }
+    }
+
+    private void PrintReady(RecoveryStatus status)
+    {
+        if (request.PrintReady is { } print)
+            print(status);
+        else if (run.Json)
+            run.Report.JsonLine(status);
+        else
+        {
+            run.Report.Line(
+                $"{run.Report.Name(directory.Target)} is ready. Its restore of snapshot {status.Snapshots[0][..8]} "
+                    + "is already complete, so nothing was restored or mounted."
+            );
+        }
+    }
+}

@@ -1,0 +1,180 @@
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Blocks.Hydration;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Recoveries;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Linux.Fuse;
+using Holdfast.Linux.Processes;
+using Holdfast.Protection.Patterns;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Cli.InstantRestores;
+
+/// <summary>Starts, resumes or finishes an instant restore, depending on what its target holds.</summary>
+internal sealed class InstantRestore(Invocation run, InstantRestoreRequest request, Daemon? daemon)
+{
+    private readonly InstantDirectory _directory = InstantDirectory.Open(request.Target);
+    private readonly NewDirectories _created = new();
+
+    private string Identity => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(request.Identity)));
+
+    /// <summary>Call it before opening the vault: without <c>--foreground</c>, another process does the work.</summary>
+    public static async Task<int> RunAsync(
+        Invocation run,
+        InstantRestoreRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!Environment.IsPrivilegedProcess)
+            throw new UsageException(
+                "root-required",
+                "--instant needs root.",
+                "Use sudo, or restore without --instant."
+            );
+        RawArguments.RequireUtf8(request.Target, "--target");
+        var daemon = request.Foreground ? null : BackgroundServer.Current(run);
+        if (!request.Foreground && daemon is null)
+            return await BackgroundServer.StartAsync(run, cancellationToken);
+
+        try
+        {
+            await new InstantRestore(run, request, daemon).RunAsync(cancellationToken);
+            return (int)ExitCode.Ok;
+        }
+        catch (FuseMountException error)
+        {
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "restore.mount-failed",
+                error.Message,
+                error.Hint,
+                error
+            );
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "restore.write-failed",
+                $"The instant restore at {request.Target} failed: {error.Message.TrimEnd('.')}.",
+                "Check that it is a directory on a writable disk with free space, and run the command again.",
+                error
+            );
+        }
+    }
+
+    private async Task RunAsync(CancellationToken cancellationToken)
+    {
+        var finished = new FinishedRestore(run, request, _directory);
+        if (_directory.IsHydrated)
+            await finished.ServeAsync(await finished.FinishAsync(RequireSame), cancellationToken);
+        else if (_directory.FindFinished() is { } record && IsSame(record))
+            await finished.ServeAsync(record, cancellationToken);
+        else
+            await StartAsync(cancellationToken);
+    }
+
+    private async Task StartAsync(CancellationToken cancellationToken)
+    {
+        RequireSocketsElsewhere();
+        if (!_directory.IsBuilt)
+            _directory.RequireEmpty();
+        else if (_directory.Record is { } record)
+            RequireSame(record);
+        try
+        {
+            _created.Create(_directory.Target);
+            var recovery = new RecoveryRequest(RecoveryKind.InstantRestore, _directory.StatePath)
+            {
+                Name = request.Name,
+                Access = request.Access,
+                SnapshotNames = request.SnapshotNames,
+                Filter = request.Filter,
+                ChooseAsync = request.ChooseAsync,
+            };
+            await using var session = await RecoverySession.OpenAsync(run, recovery, cancellationToken);
+            await ServeAsync(session, cancellationToken);
+        }
+        catch
+        {
+            _created.RemoveIfEmpty();
+            throw;
+        }
+    }
+
+    private async Task ServeAsync(RecoverySession session, CancellationToken cancellationToken)
+    {
+        var isUnused = !_directory.IsBuilt;
+        try
+        {
+            if (isUnused)
+                await BuildAsync(session, cancellationToken);
+            var time = run.Surroundings.Time;
+            await using var server = await InstantServer.MountAsync(_directory, session.Source, session.Problems, time);
+            var serving = new MountedRestore(run, request, session, server);
+            var status = serving.Serve(_directory.Target);
+            isUnused = false;
+            await serving.RunAsync(status, daemon);
+        }
+        catch when (isUnused)
+        {
+            _directory.Abandon();
+            if (!session.IsNew) // A new session discards itself.
+                await session.DiscardAsync();
+            _created.Add(_directory.StatePath);
+            throw;
+        }
+
+        if (_directory.IsHydrated)
+            _directory.Finish();
+        else
+            run.Report.Warn(
+                $"Hydration is incomplete. {_directory.Target} is unusable until you run the command again."
+            );
+    }
+
+    private async Task BuildAsync(RecoverySession session, CancellationToken cancellationToken)
+    {
+        _directory.RequireEmpty(); // Now under the lock: another process may have finished meanwhile.
+        var state = session.State.Record!;
+        var record = new InstantRecord(
+            InstantRecord.NewestVersion,
+            state.Id,
+            state.Created,
+            Identity,
+            state.Snapshots[0].Id
+        );
+        var skeleton = new Skeleton(_directory, record, session.Source.Vault, _created);
+        await request.BuildAsync(session, skeleton, cancellationToken);
+        skeleton.Commit();
+    }
+
+    // A process that uses its own mount can hang for good.
+    private void RequireSocketsElsewhere()
+    {
+        var sockets = Path.GetFullPath(RecoveryLocations.Control(run).SocketDirectory);
+        if (PathParts.IsIn(sockets, _directory.Target))
+            throw new UsageException("invalid", $"--target must not contain {sockets}.", "Choose another directory.");
+    }
+
+    private bool IsSame(InstantRecord record) =>
+        record.Identity == Identity
+        && (
+            request.SnapshotNames is not [var name, ..]
+            || SnapshotChoice.Parse(name) is var choice
+                && (choice.IsLatest || record.Snapshot.StartsWith(choice.Name, StringComparison.OrdinalIgnoreCase))
+        );
+
+    private void RequireSame(InstantRecord record)
+    {
+        if (IsSame(record))
+            return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "recovery.other-snapshot",
+            $"{_directory.Target} holds an instant restore of snapshot {record.Snapshot[..8]} with other arguments.",
+            $"Resume it with its original command, or delete it: holdfast recovery discard {_directory.Target}"
+        );
+    }
+}

@@ -1,0 +1,37 @@
+using Holdfast.Blocks.Hydration;
+using Holdfast.Cli.Recoveries;
+using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Cli.InstantRestores;
+
+/// <summary>The instant restore that a command starts or resumes.</summary>
+internal sealed record InstantRestoreRequest(string Target, VaultAccess Access)
+{
+    public bool Foreground { get; init; }
+
+    /// <inheritdoc cref="RecoveryRequest.Name"/>
+    public string? Name { get; init; }
+
+    /// <summary>Gets the limit of background hydration in bytes per second: null for none, 0 to pause it.</summary>
+    public long? HydrationRate { get; init; }
+
+    /// <inheritdoc cref="RecoveryRequest.SnapshotNames"/>
+    public IReadOnlyList<string> SnapshotNames { get; init; } = [];
+
+    public SnapshotFilter? Filter { get; init; }
+
+    /// <inheritdoc cref="RecoveryRequest.ChooseAsync"/>
+    public Func<VaultRepository, CancellationToken, Task<IReadOnlyList<Snapshot>>>? ChooseAsync { get; init; }
+
+    /// <summary>Gets the other arguments that decide the content. A resume with different ones is refused.</summary>
+    public required string Identity { get; init; }
+
+    /// <summary>Gets what fills a new skeleton. It runs again if it was interrupted, but never after a mount.</summary>
+    public required Func<RecoverySession, Skeleton, CancellationToken, Task> BuildAsync { get; init; }
+
+    /// <summary>Gets what prints the ready line on every start, instead of the default one.</summary>
+    public Action<RecoveryStatus>? PrintReady { get; init; }
+}
