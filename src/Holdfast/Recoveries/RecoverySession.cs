@@ -84,7 +84,9 @@ internal sealed class RecoverySession : IAsyncDisposable
         {
             if (command is RecoveryCommand.Shutdown)
                 await _stopping.CancelAsync();
-            if (command is RecoveryCommand.Status or RecoveryCommand.Shutdown)
+            if (command is RecoveryCommand.Unpin)
+                await UnpinAsync(token);
+            if (command is RecoveryCommand.Status or RecoveryCommand.Shutdown or RecoveryCommand.Unpin)
                 return new() { Status = describe(Status()) };
             return (handle is null ? null : await handle(command, token))
                 ?? throw new HoldfastException(
