@@ -24,6 +24,9 @@ public sealed record RestoredDatabase(string Folder, DatabaseSnapshot Base, Reco
     /// <summary>Gets the shell command that connects to it; null where the source's address applies.</summary>
     public string? ConnectCommand { get; init; }
 
+    /// <summary>Gets how a role runs the server; null unless PostgreSQL's programs and its account are on this machine.</summary>
+    public Postgres.PostgresLaunch? Launch { get; init; }
+
     /// <summary>Gets the values that recovery needs for <see cref="Postgres.RecoveryLimits.All"/>.</summary>
     internal IReadOnlyList<int> Limits { get; init; } = [];
 

@@ -7,7 +7,7 @@ namespace Holdfast.Protection.Databases;
 
 /// <summary>Reads files of a snapshot: one by its path, or a whole folder of a database onto the disk.</summary>
 /// <remarks>Everything that is laid down belongs to one owner: a database server wants its files to be its own.</remarks>
-internal sealed class StoredFiles(IBlobSource source)
+internal sealed class StoredFiles(IBlobSource source, IDeferredFiles? deferred = null)
 {
     private const int FilesAtOnce = 4;
     /// <summary>The node at a path such as <c>data/PG_VERSION</c>, or null.</summary>
@@ -44,6 +44,12 @@ internal sealed class StoredFiles(IBlobSource source)
     {
         List<(Node Node, string Path)> files = [];
         await LayOutAsync(tree, folder, "", files, owner, isWanted, cancellationToken);
+        if (deferred is not null)
+        {
+            foreach (var (node, path) in files) LayDownEmpty(node, path, owner, deferred);
+            return;
+        }
+
         await Parallel.ForEachAsync(files, new ParallelOptions { MaxDegreeOfParallelism = FilesAtOnce, CancellationToken = cancellationToken },
             async (file, token) => await LayDownAsync(file.Node, file.Path, owner, token));
     }
@@ -77,6 +83,14 @@ internal sealed class StoredFiles(IBlobSource source)
     {
         if (new FileInfo(path).LinkTarget is { } elsewhere) throw new HoldfastException(ErrorKind.Conflict, "database.backup-damaged", $"The backup has a symlink to '{elsewhere}' in place of the directory '{path}'.", "Choose another base with --base.");
         MakeFolder(path, owner, mode);
+    }
+
+    private static void LayDownEmpty(Node node, string path, FileOwner owner, IDeferredFiles deferred)
+    {
+        var mode = (UnixFileMode)NodeMode.ToLinux(node.Mode);
+        new FileStream(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode, BufferSize = 0 }).Dispose();
+        owner.Take(path);
+        if (node.Size > 0) deferred.Defer(path, node);
     }
 
     private async Task LayOutAsync(BlobId tree, string folder, string within, List<(Node Node, string Path)> files, FileOwner owner, Func<string, bool>? isWanted, CancellationToken cancellationToken)

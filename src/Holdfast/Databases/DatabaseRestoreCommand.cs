@@ -1,11 +1,14 @@
 using System.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.InstantRestores;
+using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cli.Workers;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Repository;
 
 namespace Holdfast.Cli.Databases;
 
@@ -17,6 +20,7 @@ internal static class DatabaseRestoreCommand
         var access = new VaultAccess();
         var engine = new EngineOptions();
         var point = new TargetOptions();
+        var (instant, role) = (new InstantRestoreOptions(), new RoleOptions());
         var name = new Argument<string>("NAME") { Description = "The database's name in the vault." };
         var target = new Option<string>("--target") { Description = "The new data directory. It must be empty or not exist.", HelpName = "DIRECTORY", Required = true };
         var replace = new Option<bool>("--replace-source") { Description = "The restored server replaces the source and continues its backups. Without this option it is an isolated copy that does not archive WAL." };
@@ -24,30 +28,54 @@ internal static class DatabaseRestoreCommand
         var onDemand = new Option<bool>("--on-demand") { Description = "Fetch WAL from the vault during recovery instead of storing it in the data directory." };
         var dryRun = new Option<bool>("--dry-run") { Description = "Show what would be restored and write nothing." };
         var tablespaces = Arguments.Repeated("--tablespace", "Relocate a tablespace: OID=DIRECTORY or OLD=NEW. The default is TARGET.tablespaces/OID.", "FROM=DIRECTORY");
-        return access.AddTo(point.AddTo(engine.AddProgramsTo(new Verb("restore", "Restore a data directory for point-in-time recovery and print the command that starts it.",
+        return access.AddTo(role.AddTo(instant.AddTo(point.AddTo(engine.AddProgramsTo(new Verb("restore", "Restore a data directory for point-in-time recovery and print the command that starts it.",
             "holdfast database restore orders --target /srv/restored --vault /srv/vault --password-file /etc/vault.password",
             "holdfast database restore orders --target /srv/restored --target-time '2026-11-21 13:05:00' --vault /srv/vault",
-            "holdfast database restore orders --target /srv/restored --tablespace /fast/orders=/srv/fast --immediate --vault /srv/vault") { name, target, replace, pause, onDemand, tablespaces, dryRun })))
+            "holdfast database restore orders --target /srv/restored --tablespace /fast/orders=/srv/fast --immediate --vault /srv/vault",
+            "holdfast database restore orders --target /srv/restored --instant --vault /srv/vault",
+            "holdfast database restore orders --target /srv/orders/postgres --instant --role orders --disk /dev/sdb --address 10.0.0.50/24") { name, target, replace, pause, onDemand, tablespaces, dryRun })))))
             .Does(async (run, cancellationToken) =>
             {
                 var wanted = point.Target(run);
                 if (run.Get(onDemand) && point.Until(run) is not null) throw new UsageException("on-demand", "--on-demand cannot be combined with --until-snapshot.", "Omit --on-demand.");
                 var fetching = run.Get(onDemand) ? FetchOptions(run, access) : null;
-                await using var vault = await access.OpenAsync(run, cancellationToken);
-                var repository = await vault.LockedAsync(run, cancellationToken);
-                var (chain, unreadable) = await point.ChainAsync(run, repository, run.Get(name), cancellationToken);
-                var restored = await engine.Of(run, chain[0].Facts).RestoreAsync(new()
+                var mapping = run.Get(tablespaces).Select(Pair).ToDictionary(pair => pair.From, pair => pair.To, StringComparer.Ordinal);
+                var inRole = role.IsSet(run);
+                if (instant.IsChosen(run) && !run.Get(dryRun))
                 {
-                    Vault = repository, Chain = chain, Folder = run.Get(target), Target = wanted, Base = point.Base(run), Pause = run.Get(pause), DryRun = run.Get(dryRun), ReplaceSource = run.Get(replace),
-                    Tablespaces = run.Get(tablespaces).Select(Pair).ToDictionary(pair => pair.From, pair => pair.To, StringComparer.Ordinal),
-                    FetchCommand = fetching is null ? null : $"{Quote(Environment.ProcessPath ?? "holdfast")} database fetch {Quote(chain[0].Facts.Name)} %f \"%p\" --id {chain[0].Facts.Id} {fetching}",
-                }, cancellationToken);
-                var info = new DatabaseRestoreInfo(run.Get(name), restored.Folder, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, restored.Bytes, run.Get(dryRun),
-                    run.Get(replace), restored.Timeline, restored.Notes, [.. unreadable, .. restored.Warnings], restored.StartCommand, restored.ConnectCommand);
+                    var restore = new InstantDatabaseRestore(run, access, instant, point, RequestAsync)
+                    {
+                        Name = run.Get(name), Target = run.Get(target), Tablespaces = mapping, Programs = engine.Programs(run), Flags = [.. new[] { replace, pause, onDemand }.Where(run.Get).Select(flag => flag.Name)],
+                    };
+                    if (!inRole) return await restore.RunAsync(cancellationToken);
+                    await role.DeclareAsync(run, await restore.PlanForRoleAsync(cancellationToken), cancellationToken);
+                    return (int)ExitCode.Ok;
+                }
+
+                await using var vault = await access.OpenAsync(run, cancellationToken);
+                var (request, unreadable) = await RequestAsync(await vault.LockedAsync(run, cancellationToken), cancellationToken);
+                var restored = await engine.Of(run, request.Chain[0].Facts).RestoreAsync(request, cancellationToken);
                 DatabaseTexts.Warn(run.Report, restored.Warnings);
-                run.Report.Result(info, DatabasesJson.Default.DatabaseRestoreInfo, done => Draw(run.Report, done, run.Surroundings.Environment(CommandWorker.AttemptVariable) is not null));
+                run.Report.Result(Info(run.Get(name), request, restored, unreadable), DatabasesJson.Default.DatabaseRestoreInfo,
+                    done => Draw(run.Report, done, run.Surroundings.Environment(CommandWorker.AttemptVariable) is not null));
+                return (int)ExitCode.Ok;
+
+                async Task<(DatabaseRestoreRequest, IReadOnlyList<string>)> RequestAsync(VaultRepository repository, CancellationToken token)
+                {
+                    var (chain, skipped) = await point.ChainAsync(run, repository, run.Get(name), token);
+                    return (new()
+                    {
+                        Vault = repository, Chain = chain, Folder = run.Get(target), Target = wanted, Base = point.Base(run), Pause = run.Get(pause), DryRun = run.Get(dryRun), ReplaceSource = run.Get(replace),
+                        Tablespaces = mapping,
+                        FetchCommand = fetching is null ? null : $"{Quote(Environment.ProcessPath ?? "holdfast")} database fetch {Quote(chain[0].Facts.Name)} %f \"%p\" --id {chain[0].Facts.Id} {fetching}",
+                    }, skipped);
+                }
             });
     }
+
+    public static DatabaseRestoreInfo Info(string name, DatabaseRestoreRequest request, RestoredDatabase restored, IReadOnlyList<string> unreadable) =>
+        new(name, restored.Folder, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, restored.Bytes, request.DryRun,
+            request.ReplaceSource, restored.Timeline, restored.Notes, [.. unreadable, .. restored.Warnings], restored.StartCommand, restored.ConnectCommand);
 
     private static void Draw(Report report, DatabaseRestoreInfo done, bool isJob)
     {

@@ -44,5 +44,7 @@ internal sealed class EngineOptions
     /// <exception cref="HoldfastException"><c>database.engine-unknown</c></exception>
     public IDatabaseEngine Of(Invocation run, DatabaseFacts facts) => DatabaseEngines.Of(facts, run.Get(_programs), run.Surroundings.Time);
 
+    public string? Programs(Invocation run) => run.Get(_programs);
+
     private string Data(Invocation run) => run.Get(_data) ?? throw new UsageException("option-missing", "--data is required: the server's data directory.", "Find it with: show data_directory");
 }

@@ -57,6 +57,12 @@ internal sealed class TargetOptions
     /// <exception cref="UsageException">Two are named.</exception>
     public RecoveryTarget Target(Invocation run) => DatabaseRecovery.TargetOf(Read(run, name: ""));
 
+    /// <summary>The options that were given, as typed: a time without a date is another time tomorrow.</summary>
+    public IEnumerable<string> AsTyped(Invocation run) =>
+        from option in (Option[])[_time, _place, _transaction, _immediate, _timeline, _base, _until, _id]
+        where run.Has(option)
+        select string.Join(' ', [option.Name, .. run.Parsed.GetResult(option)!.Tokens.Select(token => token.Value)]);
+
     private DatabaseWanted Read(Invocation run, string name) =>
         new(name, run.Get(_id), run.Get(_time), run.Get(_place), run.Get(_transaction), run.Get(_immediate), run.Get(_timeline), UntilSnapshot: Until(run));
 }

@@ -6,6 +6,8 @@ using Holdfast.Cli.Vaults;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Volumes;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.InstantRestores;
@@ -62,9 +64,14 @@ internal sealed class InstantTreeRestore(Invocation run, string directory, Resto
                 : [];
     }
 
-    private async Task BuildAsync(RecoverySession session, Skeleton skeleton, CancellationToken cancellationToken)
+    /// <summary>Finds the directory to restore, and refuses a volume image.</summary>
+    public static async Task<BlobId> FindTreeAsync(
+        VaultRepository vault,
+        Snapshot snapshot,
+        string directory,
+        CancellationToken cancellationToken
+    )
     {
-        var (vault, snapshot) = (session.Source.Vault, session.Snapshots[0]);
         if (directory.Length == 0 && await ImageSnapshot.FindAsync(vault, snapshot, cancellationToken) is not null)
         {
             throw new UsageException(
@@ -74,10 +81,16 @@ internal sealed class InstantTreeRestore(Invocation run, string directory, Resto
             );
         }
 
+        return await TreeRestore.FindAsync(vault, snapshot.Tree, directory, cancellationToken);
+    }
+
+    private async Task BuildAsync(RecoverySession session, Skeleton skeleton, CancellationToken cancellationToken)
+    {
+        var snapshot = session.Snapshots[0];
         FileIssue? loss = null;
         var request = new RestoreRequest
         {
-            Tree = await TreeRestore.FindAsync(session.Source, snapshot.Tree, directory, cancellationToken),
+            Tree = await FindTreeAsync(session.Source.Vault, snapshot, directory, cancellationToken),
             Target = skeleton.Root,
             Selection = selection,
             OnIssue = issue =>

@@ -3,6 +3,7 @@ using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.InstantRestores;
 using Holdfast.Cli.Output;
+using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Protection.Restores;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
@@ -28,17 +29,25 @@ internal static class TreeRestoreCommand
         var dryRun = new Option<bool>("--dry-run", "-n") { Description = "Show what would be done without writing anything." };
         var guards = new RestoreGuards();
         var instant = new InstantRestoreOptions();
-        return filter.AddTo(access.AddTo(instant.AddTo(new Verb("restore", "Restore all or part of a snapshot. Existing files are compared, and only differences are written.",
+        var role = new RoleOptions();
+        return filter.AddTo(access.AddTo(role.AddTo(instant.AddTo(new Verb("restore", "Restore all or part of a snapshot. Existing files are compared, and only differences are written.",
             "holdfast restore --vault /srv/vault --password-file /etc/vault.password --target /tmp/restored latest",
             "holdfast restore --vault /srv/vault --target /srv/shop --include '*.sql' 1a2b3c4d:/srv/shop",
             "holdfast restore --vault /srv/vault --target /srv/shop --instant latest:/srv/shop",
             "holdfast restore --vault /srv/vault --target /dev/vg/shop --path /srv/machines/shop.img latest")
-            { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, verify, delete, noSparse, dryRun, guards.NoOverwrite, guards.Yes })))
+            { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, verify, delete, noSparse, dryRun, guards.NoOverwrite, guards.Yes }))))
             .Does(async (run, cancellationToken) =>
             {
                 // An unset shell variable must not turn the restore of one file into that of everything.
                 if (run.Get(includes).Concat(run.Get(includesIgnoringCase)).Append(run.Get(target)).Contains(""))
                     throw new UsageException("invalid", "--target, --include and --iinclude cannot be empty.", "Nothing was changed.");
+                if (role.IsSet(run))
+                {
+                    var keys = new RestoreKeys(run, access, instant, run.Get(target));
+                    await role.DeclareAsync(run, await keys.ForSnapshotAsync(run.Get(snapshot), filter.Read(run), cancellationToken), cancellationToken);
+                    return (int)ExitCode.Ok;
+                }
+
                 if (instant.IsChosen(run))
                 {
                     var request = InstantTreeRestore.Request(run, run.Get(snapshot), run.Get(target), access, filter.Read(run));

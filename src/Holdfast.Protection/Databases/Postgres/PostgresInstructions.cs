@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Protection.Scanning;
 
 namespace Holdfast.Protection.Databases.Postgres;
 
@@ -11,6 +12,7 @@ internal static class PostgresInstructions
         RestoredDatabase restored,
         string? programs,
         FileOwner owner,
+        RestoredConfiguration configuration,
         bool replacesSource
     )
     {
@@ -26,8 +28,17 @@ internal static class PostgresInstructions
             : ["-o", ShellCommand.Format("-c", "listen_addresses=", "-k", host, "-p", port)];
         var log = Path.Combine(folder, DataFolderFilter.OwnFolder, "server.log");
         var role = PostgresBase.Of(restored.Base).Role;
+        var sockets = configuration.Get("unix_socket_directories");
         return restored with
         {
+            Launch =
+                programs is not null && new AccountNames().User(owner.User) is { Length: > 0 } user
+                    ? new(Path.GetFullPath(programs), user, role, configuration.Get("port") ?? "5432")
+                    {
+                        SocketDirectories = replacesSource && sockets is not "" ? sockets : host,
+                        IsCopy = !replacesSource,
+                    }
+                    : null,
             StartCommand = ShellCommand.As(owner, [Program("pg_ctl"), "-D", folder, "-l", log, .. isolation, "start"]),
             ConnectCommand = replacesSource
                 ? null

@@ -8,13 +8,20 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
     private readonly string _folder = RealPath.Of(request.Folder);
     private readonly List<string> _warnings = [];
 
-    private string OwnFolder => Path.Combine(_folder, DataFolderFilter.OwnFolder);
+    /// <summary>Gets where the files are written. Settings and messages name the final directory.</summary>
+    private string Output => request.Deferred?.Root ?? _folder;
+
+    private string OwnFolder => Path.Combine(Output, DataFolderFilter.OwnFolder);
 
     public async Task<RestoredDatabase> RunAsync(CancellationToken cancellationToken)
     {
         RestoreFiles.RequireEmpty(_folder);
         var chain = await PostgresChain.ReadAsync(request.Vault, request.Chain, cancellationToken);
-        var plan = PostgresRestorePlanner.Plan(chain, request.Target, request.Base);
+        return await RunAsync(chain, PostgresRestorePlanner.Plan(chain, request.Target, request.Base), cancellationToken);
+    }
+
+    public async Task<RestoredDatabase> RunAsync(PostgresChain chain, PostgresRestorePlan plan, CancellationToken cancellationToken)
+    {
         CheckReusedTimelines(chain, plan);
         var next = Math.Max(TimelineReservation.NextTimeline(request.Chain), CheckSpool(chain, plan) + 1);
         var layout = new RestoreLayout(request, plan.Snapshot, _folder, _warnings);
@@ -32,29 +39,35 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
                 Timeline = plan.Timeline.Timeline,
                 Warnings = _warnings,
             },
-            programs, layout.Owner, request.ReplaceSource);
+            programs, layout.Owner, configuration, request.ReplaceSource);
         if (request.DryRun) return restored;
 
         request.Meter?.SetTotal(bytes);
-        var wal = new WalStaging(request, plan, _folder, layout.Owner);
+        var wal = new WalStaging(request, plan, Output, layout.Owner);
         var scan = await StageWalAsync(wal, layout, cancellationToken);
-        await layout.WriteAsync(cancellationToken);
+        await layout.WriteAsync(Output, cancellationToken);
         if (request.ReplaceSource) next = await ReserveAsync(chain, plan, next, cancellationToken);
-        else RestoreFiles.Write(CopyMarker.PathIn(_folder), plan.Snapshot.Facts.Name, layout.Owner);
+        else RestoreFiles.Write(CopyMarker.PathIn(Output), plan.Snapshot.Facts.Name, layout.Owner);
         wal.SetNextTimeline(next);
 
-        var settings = await wal.SettingsAsync(programs, cancellationToken);
+        var settings = await wal.SettingsAsync(scan, programs, cancellationToken);
         var limits = RecoveryLimits.Combine(await ControlDataAsync(layout, programs, cancellationToken), scan.Limits);
         configuration.RaiseLimits(limits);
-        configuration.CheckCertificates(_folder, layout.SkippedLinks);
-        configuration.Write(_folder, settings, layout.Owner);
-        RestoreFiles.Write(Path.Combine(_folder, "recovery.signal"), "", layout.Owner);
+        configuration.CheckCertificates(_folder, layout.SkippedLinks, Output);
+        configuration.Write(Output, settings, layout.Owner);
+        RestoreFiles.Write(Path.Combine(Output, "recovery.signal"), "", layout.Owner);
 
-        // The control file comes last, so that no server starts on an interrupted restore.
+        if (request.Deferred is null) await CommitAsync(layout, cancellationToken);
+        else await layout.WriteControlFileAsync(Output, cancellationToken);
+        return restored with { Settings = settings, Limits = limits, LastRecord = plan.Target is RecoveryTarget.End ? scan.LastRecord : null };
+    }
+
+    /// <summary>The control file comes last, so that no server starts on an interrupted restore.</summary>
+    private async Task CommitAsync(RestoreLayout layout, CancellationToken cancellationToken)
+    {
         await Tool.RunAsync("sync", ["-f", .. layout.Targets], cancellationToken);
         await layout.WriteControlFileAsync(_folder, cancellationToken);
         await Tool.RunAsync("sync", [$"{_folder}/global/pg_control", $"{_folder}/global"], cancellationToken);
-        return restored with { Settings = settings, Limits = limits, LastRecord = plan.Target is RecoveryTarget.End ? scan.LastRecord : null };
     }
 
     private void CheckReusedTimelines(PostgresChain chain, PostgresRestorePlan plan)
@@ -93,7 +106,7 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
     /// <summary>The WAL comes first because it can still refuse the restore, which leaves the target empty.</summary>
     private async Task<WalScan> StageWalAsync(WalStaging wal, RestoreLayout layout, CancellationToken cancellationToken)
     {
-        StoredFiles.MakeFolder(_folder, layout.Owner);
+        StoredFiles.MakeFolder(Output, layout.Owner);
         StoredFiles.MakeFolderWithin(OwnFolder, layout.Owner);
         try
         {
@@ -139,11 +152,20 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
     private async Task<string> ControlDataAsync(RestoreLayout layout, string? programs, CancellationToken cancellationToken)
     {
         if (programs is null) return "";
-        await layout.WriteControlFileAsync(OwnFolder, cancellationToken);
-        var (exit, output, error) = await DatabaseProgram.TryAsync(
-            layout.Owner, Path.Combine(programs, "pg_controldata"), ["-D", OwnFolder], cancellationToken);
-        Directory.Delete(Path.Combine(OwnFolder, "global"), recursive: true);
-        if (exit != 0) _warnings.Add($"The database user cannot read the restored directory: {DatabaseProgram.LastLines(error)}");
-        return output;
+        // The owner cannot reach the backing directory of an instant restore.
+        var directory = request.Deferred is null ? Path.Combine(OwnFolder, "control") : Directory.CreateTempSubdirectory("holdfast-").FullName;
+        try
+        {
+            StoredFiles.MakeFolderWithin(directory, layout.Owner);
+            await layout.WriteControlFileAsync(directory, cancellationToken);
+            var (exit, output, error) = await DatabaseProgram.TryAsync(
+                layout.Owner, Path.Combine(programs, "pg_controldata"), ["-D", directory], cancellationToken);
+            if (exit != 0) _warnings.Add($"The database user cannot read the restored directory: {DatabaseProgram.LastLines(error)}");
+            return output;
+        }
+        finally
+        {
+            if (Directory.Exists(directory)) Directory.Delete(directory, recursive: true);
+        }
     }
 }

@@ -15,7 +15,7 @@ internal sealed class RestoreLayout(
 {
     private const string ControlFile = "global/pg_control";
 
-    private readonly StoredFiles _files = new(request.Source);
+    private readonly StoredFiles _files = new(request.Source, request.Deferred);
     private readonly List<(string Path, BlobId Tree, string Target)> _trees = [];
     private readonly List<(string Id, string Location)> _map = [];
     private readonly HashSet<string> _mapped = [];
@@ -76,12 +76,15 @@ internal sealed class RestoreLayout(
     }
 
     /// <summary>Writes everything except the control file.</summary>
-    public async Task WriteAsync(CancellationToken cancellationToken)
+    /// <param name="output">Where the data directory is written.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public async Task WriteAsync(string output, CancellationToken cancellationToken)
     {
         foreach (var (path, tree, target) in _trees)
         {
-            StoredFiles.MakeFolder(target, Owner);
-            await _files.LayDownAsync(tree, target, Owner, name => IsWritten($"{path}/{name}"), cancellationToken);
+            var directory = target == folder ? output : request.Deferred?.AddTarget(target) ?? target;
+            StoredFiles.MakeFolder(directory, Owner);
+            await _files.LayDownAsync(tree, directory, Owner, name => IsWritten($"{path}/{name}"), cancellationToken);
         }
 
         foreach (
@@ -89,11 +92,11 @@ internal sealed class RestoreLayout(
                 .Emptied.Append("pg_stat")
                 .Where(name => SkippedLinks.ContainsKey("/data/" + name))
         )
-            StoredFiles.MakeFolderWithin(Path.Combine(folder, name), Owner);
+            StoredFiles.MakeFolderWithin(Path.Combine(output, name), Owner);
 
         // The server creates the tablespace symlinks from this file.
         if (_map.Count > 0)
-            RestoreFiles.Write(Path.Combine(folder, "tablespace_map"), TablespaceMap.Format(_map), Owner);
+            RestoreFiles.Write(Path.Combine(output, "tablespace_map"), TablespaceMap.Format(_map), Owner);
     }
 
     /// <summary>Writes the control file below a directory. No server starts without it.</summary>
@@ -123,7 +126,8 @@ internal sealed class RestoreLayout(
             throw DatabaseErrors.Damaged(backup, $"the directory {path} is missing");
         if (Targets.Contains(target))
             throw DatabaseErrors.FolderNotEmpty(target);
-        RestoreFiles.RequireEmpty(target);
+        if (request.Deferred is null) // An instant restore checks its targets when it claims them.
+            RestoreFiles.RequireEmpty(target);
         _trees.Add((path, tree, target));
         return node;
     }

@@ -105,7 +105,8 @@ internal sealed class RestoredConfiguration
     /// <summary>Turns TLS off if a file that it needs is not on this machine: the server would not start.</summary>
     /// <param name="folder">The restored data directory.</param>
     /// <param name="links">The targets of the symlinks that were not restored, by snapshot path.</param>
-    public void CheckCertificates(string folder, IReadOnlyDictionary<string, string> links)
+    /// <param name="output">Where its files are now.</param>
+    public void CheckCertificates(string folder, IReadOnlyDictionary<string, string> links, string output)
     {
         if (Get("ssl")?.ToLowerInvariant() is not ("on" or "true" or "yes" or "1"))
             return;
@@ -121,7 +122,8 @@ internal sealed class RestoredConfiguration
             var file = Get(name) ?? standard;
             if (links.TryGetValue("/data/" + file, out var target))
                 _overrides[name] = file = target;
-            if (file.Length == 0 || File.Exists(Path.Combine(folder, file)))
+            var inside = file.StartsWith(folder + "/", StringComparison.Ordinal) ? file[(folder.Length + 1)..] : file;
+            if (file.Length == 0 || File.Exists(Path.Combine(output, inside)))
                 continue;
             _overrides["ssl"] = "off";
             _warnings.Add($"TLS is turned off in {Auto} because {name} '{file}' does not exist on this machine.");
@@ -158,7 +160,7 @@ internal sealed class RestoredConfiguration
             ? "# Disabled by Holdfast: " + line
             : line;
 
-    private string? Get(string name) =>
+    public string? Get(string name) =>
         (_files[Main] + _files[Auto])
             .Split('\n')
             .Select(ConfigLine.Parse)

@@ -13,7 +13,9 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
     private const int ParameterChange = 0x60,
         Create = 0x00,
         Commit = 0x00,
-        Abort = 0x20;
+        Abort = 0x20,
+        CommitPrepared = 0x30,
+        AbortPrepared = 0x40;
 
     private static readonly DateTimeOffset Epoch = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -24,7 +26,8 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
         _ => null,
     };
 
-    private bool _reachedTarget;
+    /// <summary>Gets whether a record was seen at which recovery stops.</summary>
+    public bool ReachedTarget { get; private set; }
 
     /// <summary>Gets the locations of new tablespaces. Replay writes to exactly these paths.</summary>
     public List<string> NewTablespaces { get; } = [];
@@ -40,7 +43,7 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
 
     public void Add(Lsn position, ReadOnlySpan<byte> record)
     {
-        if (_reachedTarget || position < backup.Start)
+        if (ReachedTarget || position < backup.Start)
             return;
         if (LastRecord is { } last && ReadUInt64LittleEndian(record[8..]) != last.Value)
             BrokenAfter ??= last;
@@ -56,19 +59,24 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
             for (var i = 0; i < Limits.Length; i++)
                 Limits[i] = Math.Max(Limits[i], ReadInt32LittleEndian(data[(i * sizeof(int))..]));
         }
-        else if (manager == Transaction && (type & 0x70) is Commit or Abort && data.Length >= sizeof(long))
+        else if (
+            manager == Transaction
+            && (type & 0x70) is Commit or Abort or CommitPrepared or AbortPrepared
+            && data.Length >= sizeof(long)
+        )
         {
-            _reachedTarget = target switch
+            ReachedTarget = target switch
             {
                 RecoveryTarget.Moment moment => ReadInt64LittleEndian(data)
                     > (moment.Time - Epoch).Ticks / TimeSpan.TicksPerMicrosecond,
-                RecoveryTarget.Transaction wanted => ReadUInt32LittleEndian(record[4..]) == (uint)wanted.Id,
+                RecoveryTarget.Transaction wanted => (type & 0x70) is Commit or Abort
+                    && ReadUInt32LittleEndian(record[4..]) == (uint)wanted.Id,
                 _ => false,
             };
         }
 
-        _reachedTarget |= position >= _stop;
-        if (!_reachedTarget)
+        ReachedTarget |= position >= _stop;
+        if (!ReachedTarget)
             LastRecord = position;
     }
 

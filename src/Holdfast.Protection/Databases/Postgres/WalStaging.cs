@@ -48,6 +48,7 @@ internal sealed class WalStaging(
     }
 
     public async Task<IReadOnlyDictionary<string, string>> SettingsAsync(
+        WalScan scan,
         string? programs,
         CancellationToken cancellationToken
     )
@@ -59,14 +60,18 @@ internal sealed class WalStaging(
             : $"grep -qxF %f {Staged}/{ScannedList} && {fetch}";
         // Exit codes up to 125 mean "end of WAL", which a failed copy is not.
         var command = $"if test -f {Staged}/%f; then cp {Staged}/%f \"%p\" || exit 255; else {otherwise}; fi";
-        var target = await IsEndOfWalAsync(programs, cancellationToken) ? RecoveryTarget.Latest : plan.Target;
+        var target = await IsEndOfWalAsync(scan, programs, cancellationToken) ? RecoveryTarget.Latest : plan.Target;
         return RecoverySettings.For(target, plan.Timeline.Timeline, command, $"rm -rf {Staged}", request.Pause);
     }
 
     /// <summary>PostgreSQL rejects a target time with no commit after it. The end of the WAL is that target.</summary>
-    private async Task<bool> IsEndOfWalAsync(string? programs, CancellationToken cancellationToken)
+    private async Task<bool> IsEndOfWalAsync(WalScan scan, string? programs, CancellationToken cancellationToken)
     {
-        if (plan.Target is not RecoveryTarget.Moment moment || programs is null || request.FetchCommand is not null)
+        if (plan.Target is not RecoveryTarget.Moment moment || request.FetchCommand is not null)
+            return false;
+        if (request.Deferred is not null) // The owner cannot reach these files, and pg_waldump must not run as root.
+            return scan is { ReachedTarget: false, LastRecord: not null };
+        if (programs is null)
             return false;
         var late = plan
             .Log.Where(file => WalSegment.IsName(file.Node.Name) && file.WrittenAt > moment.Time)

@@ -1,0 +1,198 @@
+using System.Globalization;
+using System.Text.Json;
+using Holdfast.Blocks.Hydration;
+using Holdfast.Cli.Client;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.InstantRestores;
+using Holdfast.Cli.Output;
+using Holdfast.Cli.Recoveries;
+using Holdfast.Cli.Roles.InstantRestores;
+using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Protection.Databases;
+using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Cli.Databases;
+
+/// <summary><c>holdfast database restore --instant</c></summary>
+/// <param name="readRequest">Reads the database's chain, and returns the request and the unreadable snapshots.</param>
+internal sealed class InstantDatabaseRestore(
+    Invocation run,
+    VaultAccess access,
+    InstantRestoreOptions instant,
+    TargetOptions point,
+    Func<VaultRepository, CancellationToken, Task<(DatabaseRestoreRequest, IReadOnlyList<string>)>> readRequest
+)
+{
+    private Planned? _planned;
+    private DatabaseRestoreInfo? _written;
+
+    public required string Name { get; init; }
+
+    public required string Target { get; init; }
+
+    public required IReadOnlyDictionary<string, string> Tablespaces { get; init; }
+
+    public required string? Programs { get; init; }
+
+    /// <summary>Gets the other options that change what is written.</summary>
+    public required IReadOnlyList<string> Flags { get; init; }
+
+    private Dictionary<string, string> AbsoluteTablespaces =>
+        Tablespaces.ToDictionary(pair => pair.Key, pair => RestoreKeys.FullPath(pair.Value));
+
+    private PostgresOptions Options =>
+        new()
+        {
+            Name = Name,
+            Programs = Programs,
+            Time = run.Surroundings.Time,
+        };
+
+    /// <summary>Starts or resumes the restore. A resume neither plans nor writes settings: the server owns them.</summary>
+    public Task<int> RunAsync(CancellationToken cancellationToken)
+    {
+        var mapping = AbsoluteTablespaces.Select(pair => $"--tablespace {pair.Key}={pair.Value}");
+        var request = new InstantRestoreRequest(Target, access)
+        {
+            Identity = string.Join(
+                ' ',
+                ["database", Name, .. point.AsTyped(run), .. Flags, .. mapping.Order(StringComparer.Ordinal)]
+            ),
+            ChooseAsync = ChooseAsync,
+            BuildAsync = BuildAsync,
+            PrintReady = PrintReady,
+        };
+        return InstantRestore.RunAsync(run, instant.Apply(run, request), cancellationToken);
+    }
+
+    /// <summary>Validates the restore with a dry run, and fixes everything that could mean something else later.</summary>
+    public async Task<RoleRestore> PlanForRoleAsync(CancellationToken cancellationToken)
+    {
+        var keys = new RestoreKeys(run, access, instant, Target);
+        await using var vault = await access.OpenAsync(run, cancellationToken);
+        var (request, _) = await ReadRequestAsync(await vault.LockedAsync(run, cancellationToken), cancellationToken);
+        var restored = await new PostgresEngine(Options).RestoreAsync(
+            request with
+            {
+                DryRun = true,
+            },
+            cancellationToken
+        );
+        DatabaseTexts.Warn(run.Report, restored.Warnings);
+        var server = restored.Launch
+            ?? throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "database.programs-missing",
+                $"PostgreSQL {restored.Base.Facts.Version} or its account is missing on this node.",
+                "Install Debian's postgresql package on every node, or set its bin directory with --programs."
+            );
+        foreach (var note in restored.Notes)
+            run.Report.Line(note);
+
+        var invariant = CultureInfo.InvariantCulture;
+        keys.Set("database", Name);
+        keys.Set("database-id", restored.Base.Facts.Id);
+        keys.Set("until-snapshot", request.Chain[^1].Snapshot.Id);
+        keys.Set("base", request.Base);
+        keys.Set("timeline", request.Target.Timeline?.ToString(invariant));
+        keys.Set("target-time", (request.Target as RecoveryTarget.Moment)?.Time.ToString("O", invariant));
+        keys.Set("target-lsn", (request.Target as RecoveryTarget.Place)?.Position);
+        keys.Set("target-xid", (request.Target as RecoveryTarget.Transaction)?.Id.ToString(invariant));
+        keys.Set("immediate", request.Target is RecoveryTarget.Consistent ? "yes" : null);
+        keys.Set("replace-source", request.ReplaceSource ? "yes" : null);
+        keys.Set("programs", Programs is null ? null : server.Programs);
+        keys.Set("tablespaces", AbsoluteTablespaces);
+        return keys.ToRestore() with { Server = server, OtherTargets = [.. AbsoluteTablespaces.Values] };
+    }
+
+    private async Task<(DatabaseRestoreRequest Request, IReadOnlyList<string> Unreadable)> ReadRequestAsync(
+        VaultRepository vault,
+        CancellationToken cancellationToken
+    )
+    {
+        var (request, unreadable) = await readRequest(vault, cancellationToken);
+        return request.Chain[0].Facts.Engine == PostgresEngine.EngineName
+            ? (request, unreadable)
+            : throw new HoldfastException(
+                ErrorKind.Invalid,
+                "database.instant-unsupported",
+                $"'{Name}' is a {request.Chain[0].Facts.Engine} database, and --instant supports only PostgreSQL.",
+                "Restore it without --instant."
+            );
+    }
+
+    private async Task<Planned> PlanAsync(VaultRepository vault, Snapshot? pinned, CancellationToken cancellationToken)
+    {
+        var (request, unreadable) = await ReadRequestAsync(vault, cancellationToken);
+        request = request with { Base = pinned?.Id ?? request.Base };
+        return new(await PostgresInstantRestore.PlanAsync(Options, request, cancellationToken), request, unreadable);
+    }
+
+    private async Task<IReadOnlyList<Snapshot>> ChooseAsync(VaultRepository vault, CancellationToken cancellationToken)
+    {
+        _planned = await PlanAsync(vault, pinned: null, cancellationToken);
+        return _planned.Restore.Snapshots;
+    }
+
+    private async Task BuildAsync(RecoverySession session, Skeleton skeleton, CancellationToken cancellationToken)
+    {
+        // There is no plan if an earlier attempt was killed before its first mount. Its base is still the pinned one.
+        var plan = _planned ?? await PlanAsync(session.Source.Vault, session.Snapshots[0], cancellationToken);
+        var restored = await plan.Restore.WriteAsync(new SkeletonFiles(skeleton), session.Source, cancellationToken);
+        DatabaseTexts.Warn(run.Report, restored.Warnings);
+        _written = DatabaseRestoreCommand.Info(Name, plan.Request, restored, plan.Unreadable);
+        _planned = null; // The chain can be large, and this process runs for long.
+    }
+
+    private void PrintReady(RecoveryStatus status)
+    {
+        var report = run.Report;
+        if (report.Json)
+        {
+            var line = JsonSerializer.SerializeToNode(status, RecoveryJson.Default.RecoveryStatus)!;
+            if (_written is not null)
+                line["restore"] = JsonSerializer.SerializeToNode(_written, DatabasesJson.Default.DatabaseRestoreInfo);
+            report.JsonText(line.ToJsonString());
+        }
+        else if (_written is not { } done)
+        {
+            var outcome = status.Progress is { IsComplete: true }
+                ? "Its earlier restore is complete, so nothing was restored or mounted."
+                : $"{status.Name} has resumed its hydration.";
+            report.Line($"'{Name}' is ready in {status.Location}. {outcome} Start the server as before.");
+        }
+        else
+        {
+            report.Line(
+                $"'{Name}' is ready in {done.Folder}: base {done.Base[..8]}, timeline {done.Timeline}, "
+                    + $"{SizeText.Format(done.Bytes)}. {status.Name} hydrates it in the background."
+            );
+            foreach (var note in done.Notes)
+                report.Line(note);
+            report.Line($"Start the server:\n  {done.StartCommand}");
+            if (done.ConnectCommand is { } connect)
+                report.Line($"Connect to it:\n  {connect}");
+        }
+
+        report.Out.Flush();
+    }
+
+    private sealed record Planned(
+        PostgresInstantRestore Restore,
+        DatabaseRestoreRequest Request,
+        IReadOnlyList<string> Unreadable
+    );
+
+    private sealed class SkeletonFiles(Skeleton skeleton) : IDeferredFiles
+    {
+        public string Root => skeleton.Root;
+
+        public string AddTarget(string target) => skeleton.AddTarget(target);
+
+        public void Defer(string path, Node node) => skeleton.Defer(path, node);
+    }
+}
