@@ -8,7 +8,7 @@ namespace Holdfast.Contracts.Recoveries;
 /// <param name="Database">The database of an instant restore, instead of a snapshot.</param>
 /// <param name="Name">The role's name. The default is the kind and a random suffix.</param>
 /// <param name="Target">The directory of an instant restore (required) or of a mount.</param>
-/// <param name="StateDirectory">Where overlays and maps are stored on the node.</param>
+/// <param name="StateDirectory">Where overlays are stored on the node. An instant restore uses its target.</param>
 /// <param name="Inside">Whether a mount shows the file systems in an image.</param>
 public sealed record StartRecoveryRequest(
     RecoveryKind Kind,
@@ -20,13 +20,13 @@ public sealed record StartRecoveryRequest(
     string? Target = null,
     string? StateDirectory = null,
     bool Inside = false,
-    IscsiOptions? Iscsi = null,
-    VmOptions? Vm = null
+    IscsiTargetRequest? Iscsi = null,
+    VirtualMachineRequest? Vm = null
 );
 
 /// <param name="Address">The default is the node's address.</param>
 /// <param name="ChapSecretFile">A file on the node. The secret itself never passes through the API.</param>
-public sealed record IscsiOptions(
+public sealed record IscsiTargetRequest(
     string? Address = null,
     int? Port = null,
     string? Iqn = null,
@@ -37,7 +37,7 @@ public sealed record IscsiOptions(
 );
 
 /// <summary>The keys of the same names of the resource type <c>snapshot-vm</c>.</summary>
-public sealed record VmOptions(
+public sealed record VirtualMachineRequest(
     string? Firmware = null,
     string? Memory = null,
     int? Cpus = null,
