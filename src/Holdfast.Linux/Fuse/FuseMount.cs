@@ -15,6 +15,7 @@ public sealed class FuseMount : IAsyncDisposable
 
     private readonly FuseConnection _connection;
     private readonly MountedFileSystem? _entry;
+    private DetachedMount? _detached;
 
     private FuseMount(string path, FuseConnection connection) =>
         (Path, _connection, _entry) = (path, connection, TopmostAt(path));
@@ -31,22 +32,20 @@ public sealed class FuseMount : IAsyncDisposable
     /// <exception cref="FuseMountException">It could not be mounted.</exception>
     public static async Task<FuseMount> MountAsync(string directory, FuseFileSystem files, FuseOptions options)
     {
-        if (options.Source.Length == 0 || !options.Source.All(c => char.IsAsciiLetterOrDigit(c) || "-_.:".Contains(c)))
-            throw new ArgumentException($"'{options.Source}' cannot be the source of a mount.", nameof(options));
-
         var path = Resolve(directory);
         var mount = new FuseMount(path, new(await FuseMounter.MountAsync(path, options), files, options));
-        try
-        {
-            mount._connection.Start();
-            mount.SetReadAhead(options.ReadAheadBytes);
-            return mount;
-        }
-        catch
-        {
-            await mount.DisposeAsync();
-            throw;
-        }
+        return await mount.StartAsync(options);
+    }
+
+    /// <summary>
+    /// Serves a file system that is in no directory, so that nothing is left if this process is killed. Other
+    /// processes reach it through <see cref="Path"/>. It needs root.
+    /// </summary>
+    /// <exception cref="FuseMountException">It could not be mounted.</exception>
+    public static Task<FuseMount> MountDetachedAsync(FuseFileSystem files, FuseOptions options)
+    {
+        var (detached, device) = FuseMounter.MountDetached(options);
+        return new FuseMount(detached.Path, new(device, files, options)) { _detached = detached }.StartAsync(options);
     }
 
     /// <summary>Tells whether a directory has a Holdfast mount whose process has died.</summary>
@@ -96,6 +95,23 @@ public sealed class FuseMount : IAsyncDisposable
         {
             _connection.Stop();
             await Ended;
+            _detached?.Dispose();
+        }
+    }
+
+    private async Task<FuseMount> StartAsync(FuseOptions options)
+    {
+        try
+        {
+            _connection.Start();
+            if (_entry is not null)
+                SetReadAhead(_entry.DeviceNumber, options.ReadAheadBytes);
+            return this;
+        }
+        catch
+        {
+            await DisposeAsync();
+            throw;
         }
     }
 
@@ -106,12 +122,12 @@ public sealed class FuseMount : IAsyncDisposable
     private static string Resolve(string directory) =>
         MountTable.RealPath(System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(directory)));
 
-    private void SetReadAhead(int bytes)
+    private static void SetReadAhead(string device, int bytes)
     {
         try
         {
             var kibibytes = (bytes >> 10).ToString(CultureInfo.InvariantCulture);
-            File.WriteAllText($"/sys/class/bdi/{_entry?.DeviceNumber}/read_ahead_kb", kibibytes);
+            File.WriteAllText($"/sys/class/bdi/{device}/read_ahead_kb", kibibytes);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

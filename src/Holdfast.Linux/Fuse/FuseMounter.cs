@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Mounts;
 using Holdfast.Linux.Native;
 using Holdfast.Linux.Processes;
 
@@ -16,8 +17,7 @@ internal static class FuseMounter
     /// <summary>Mounts, and returns the descriptor of the connection.</summary>
     public static async Task<int> MountAsync(string path, FuseOptions options)
     {
-        var common =
-            (options.AllowOther ? ",allow_other" : "") + (options.CheckPermissions ? ",default_permissions" : "");
+        var common = CommonOptions(options);
         if (Environment.IsPrivilegedProcess)
             return MountDirectly(path, options, common);
 
@@ -71,19 +71,41 @@ internal static class FuseMounter
         }
     }
 
-    private static int MountDirectly(string path, FuseOptions options, string common)
+    /// <summary>Creates a mount that is in no directory, and returns it with the connection's descriptor.</summary>
+    public static (DetachedMount Mount, int Device) MountDetached(FuseOptions options)
     {
-        var device = LibC.open("/dev/fuse", LibC.ReadWrite | LibC.CloseOnExec);
-        if (device < 0)
+        var device = OpenDevice(options.Source);
+        try
         {
-            throw new FuseMountException(
-                $"{path} cannot be mounted: /dev/fuse: {Marshal.GetLastPInvokeErrorMessage()}.",
+            var text = $"source={options.Source},subtype=holdfast,{KernelOptions(device)}{CommonOptions(options)}";
+            return (DetachedMount.Create("fuse", text.Split(','), options.ReadOnly), device);
+        }
+        catch (Win32Exception error)
+        {
+            _ = LibC.close(device);
+            throw new FuseMountException($"{error.Message}.", "A container needs CAP_SYS_ADMIN.");
+        }
+    }
+
+    private static string CommonOptions(FuseOptions options) =>
+        (options.AllowOther ? ",allow_other" : "") + (options.CheckPermissions ? ",default_permissions" : "");
+
+    private static string KernelOptions(int device) =>
+        $"fd={device},rootmode=40000,user_id={LibC.geteuid()},group_id={LibC.getegid()}";
+
+    private static int OpenDevice(string what) =>
+        LibC.open("/dev/fuse", LibC.ReadWrite | LibC.CloseOnExec) is >= 0 and var device
+            ? device
+            : throw new FuseMountException(
+                $"{what} cannot be mounted: /dev/fuse: {Marshal.GetLastPInvokeErrorMessage()}.",
                 "Run 'modprobe fuse'. A container needs the device /dev/fuse and CAP_SYS_ADMIN."
             );
-        }
 
+    private static int MountDirectly(string path, FuseOptions options, string common)
+    {
+        var device = OpenDevice(path);
         var flags = LibC.MS_NOSUID | LibC.MS_NODEV | (options.ReadOnly ? LibC.MS_RDONLY : 0);
-        var text = $"fd={device},rootmode=40000,user_id={LibC.geteuid()},group_id={LibC.getegid()}{common}";
+        var text = KernelOptions(device) + common;
         if (LibC.mount(options.Source, path, FileSystemType, flags, text) == 0)
             return device;
 

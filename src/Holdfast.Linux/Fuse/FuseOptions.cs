@@ -5,6 +5,11 @@ namespace Holdfast.Linux.Fuse;
 /// <param name="OnError">Called for an unexpected exception from a handler. The request fails with EIO.</param>
 public sealed record FuseOptions(string Source, Action<Exception> OnError)
 {
+    public string Source { get; } =
+        Source.Length > 0 && Source.All(c => char.IsAsciiLetterOrDigit(c) || "-_.:".Contains(c))
+            ? Source
+            : throw new ArgumentException($"'{Source}' cannot be the source of a mount.", nameof(Source));
+
     public bool ReadOnly { get; init; }
 
     /// <summary>Gets whether other users have access. Only root may set it, unless /etc/fuse.conf allows it.</summary>

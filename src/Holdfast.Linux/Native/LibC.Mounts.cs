@@ -10,6 +10,7 @@ public static unsafe partial class LibC
     internal const ulong MS_NOSUID = 2;
     internal const ulong MS_NODEV = 4;
     internal const ulong MS_NOEXEC = 8;
+    internal const ulong MS_REMOUNT = 32;
     internal const int MNT_FORCE = 1;
     internal const int MNT_DETACH = 2;
     internal const int UMOUNT_NOFOLLOW = 8;
@@ -19,6 +20,33 @@ public static unsafe partial class LibC
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = Utf8)]
     internal static partial int umount2(string target, int flags);
+
+    // The mount API of Linux 5.2. The first argument is the number of the system call.
+    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true, StringMarshalling = Utf8)]
+    internal static partial nint fsopen(nint number, string type, nint flags);
+
+    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true, StringMarshalling = Utf8)]
+    internal static partial nint fsconfig(
+        nint number,
+        nint context,
+        nint command,
+        string? key,
+        string? value,
+        nint aux
+    );
+
+    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
+    internal static partial nint fsmount(nint number, nint context, nint flags, nint attributes);
+
+    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true, StringMarshalling = Utf8)]
+    internal static partial nint move_mount(
+        nint number,
+        nint from,
+        string fromPath,
+        nint to,
+        string toPath,
+        nint flags
+    );
 
     [LibraryImport("libc", SetLastError = true)]
     internal static partial nint read(int fd, byte* buffer, nuint count);
