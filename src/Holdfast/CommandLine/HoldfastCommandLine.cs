@@ -76,6 +76,7 @@ internal static class HoldfastCommandLine
             TagCommand.Create(),
             VolumesCommand.Create(),
             MountCommand.Create(),
+            ImageHelperCommand.Create(),
             ExportCommand.Create(),
             IscsiCommands.Create(),
             VmCommands.Create(),

@@ -1,8 +1,75 @@
+using System.CommandLine;
+using Holdfast.Blocks.Mounts;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Vaults;
+using Holdfast.Linux.Fuse;
 
 namespace Holdfast.Cli.Mounts;
 
+/// <summary><c>holdfast mount</c></summary>
 internal static class MountCommand
 {
-    public static Verb Create() => new("mount", "Mount a vault read-only.");
+    public static Verb Create()
+    {
+        var (access, filter) = (new VaultAccess(), new SnapshotChoiceOptions());
+        var directory = new Argument<string>("DIR") { Description = "The mount point: an empty directory." };
+        var snapshot = Arguments.Text(
+            "--snapshot",
+            "Mount only this snapshot, and pin it instead of locking the vault. Append :DIR for one directory.",
+            "SNAPSHOT"
+        );
+        var inside = InsideOption.Create();
+        var state = Arguments.Text(
+            "--state",
+            "Keep the pin and the choice of snapshot in this directory, for the next run.",
+            "DIR"
+        );
+        var name = Arguments.Text("--name", "The name in 'holdfast recovery list'.", "NAME");
+        var allowOther = new Option<bool>("--allow-other")
+        {
+            Description = "Let other users read the files that their permissions allow.",
+        };
+        var verb = new Verb(
+            "mount",
+            "Mount a vault or a snapshot read-only, until Ctrl-C.",
+            "holdfast mount /mnt/vault --vault /srv/vault",
+            "holdfast mount /mnt/disk --snapshot latest --inside --vault /srv/vault"
+        )
+        {
+            directory,
+            snapshot,
+            inside,
+            state,
+            name,
+            allowOther,
+        };
+        return filter.AddTo(access.AddTo(verb)).Does(RunAsync);
+
+        async Task RunAsync(Invocation run, CancellationToken cancellationToken)
+        {
+            if (run.Get(snapshot) is null && new Option[] { inside, state, name }.FirstOrDefault(run.Has) is { } option)
+                throw new UsageException("invalid", $"{option.Name} needs --snapshot.", "Add --snapshot ID.");
+            if (run.Get(state) is "")
+                throw new UsageException("invalid", "--state cannot be empty.", "Name a directory.");
+            RawArguments.RequireUtf8(run.Get(directory), "DIR");
+
+            var mount = new MountRun(run, access, filter) { AllowOther = run.Get(allowOther) };
+            try
+            {
+                var path = await mount.PrepareAsync(run.Get(directory), run.Get(state));
+                if (run.Get(snapshot) is { } chosen)
+                    await mount.ServeSnapshotAsync(
+                        path,
+                        new(chosen, run.Get(inside), run.Get(state), run.Get(name)),
+                        cancellationToken
+                    );
+                else
+                    await mount.ServeVaultAsync(path, cancellationToken);
+            }
+            catch (FuseMountException error)
+            {
+                throw MountErrors.From(error);
+            }
+        }
+    }
 }

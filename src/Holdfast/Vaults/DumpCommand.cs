@@ -1,6 +1,9 @@
 using System.CommandLine;
+using Holdfast.Blocks.ImageFiles;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Mounts;
 using Holdfast.Protection.Scanning;
+using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Browsing;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
@@ -18,7 +21,8 @@ internal static class DumpCommand
         var file = new Argument<string>("FILE") { Description = "A file or directory; / for everything. A directory is written as a tar archive (extract with tar --xattrs --acls)." };
         var target = Arguments.Text("--target", "Write to this file instead of standard output.", "FILE");
         target.Aliases.Add("-t");
-        return filter.AddTo(access.AddTo(new Verb("dump", "Print a file from a snapshot, or a directory as a tar archive.", "holdfast dump latest /etc/hosts --vault /srv/vault", "holdfast dump latest /srv/www --target www.tar --vault /srv/vault") { name, file, target }))
+        var inside = InsideOption.Create();
+        return filter.AddTo(access.AddTo(new Verb("dump", "Print a file from a snapshot, or a directory as a tar archive.", "holdfast dump latest /etc/hosts --vault /srv/vault", "holdfast dump latest /srv/www --target www.tar --vault /srv/vault") { name, file, target, inside }))
             .Does(async (run, cancellationToken) =>
             {
                 await using var opened = await access.OpenAsync(run, cancellationToken);
@@ -26,7 +30,11 @@ internal static class DumpCommand
                 var choice = SnapshotChoice.Parse(run.Get(name));
                 var snapshot = await SnapshotFiles.FindAsync(vault, choice, filter.Read(run), LockedVault.LeftOut(run), cancellationToken);
                 RestoreGuards.CheckCompleteness(run.Report.Warn, choice, snapshot);
-                var node = await TreePath.FindAsync(vault, snapshot.Tree, $"{choice.Path}/{run.Get(file)}", cancellationToken);
+                var wanted = $"{choice.Path}/{run.Get(file)}";
+                await using var image = run.Get(inside) ? await OpenedImage.OpenAsync(vault, snapshot, wanted, run.Report.Warn, run.Surroundings.Time, cancellationToken) : null;
+                var files = image is null ? null : ImageFileTree.ForDump(image, wanted);
+                var (source, root) = (files ?? (IBlobSource)vault, files?.Root ?? snapshot.Tree);
+                var node = await TreePath.FindAsync(source, root, wanted, cancellationToken);
                 if (node is { Type: not (NodeType.File or NodeType.Directory) }) throw new HoldfastException(ErrorKind.Invalid, "dump.no-content", $"'{run.Get(file)}' is neither a file nor a directory.");
                 // An archive would garble the screen, and what a file holds is for whoever asked for it.
                 if (run.Surroundings.OutIsTerminal && run.Get(target) is null && node is not { Type: NodeType.File })
@@ -39,8 +47,8 @@ internal static class DumpCommand
                 var output = new BufferedStream(sink, BufferBytes);
                 try
                 {
-                    if (node is { Type: NodeType.File }) await TreeDump.WriteFileAsync(vault, node, output, cancellationToken);
-                    else await TreeDump.WriteTarAsync(vault, node?.Subtree ?? snapshot.Tree, output, cancellationToken);
+                    if (node is { Type: NodeType.File }) await TreeDump.WriteFileAsync(source, node, output, cancellationToken);
+                    else await TreeDump.WriteTarAsync(source, node?.Subtree ?? root, output, cancellationToken);
                     await output.FlushAsync(cancellationToken);
                 }
                 catch (IOException full) when (run.Get(target) is { } name)

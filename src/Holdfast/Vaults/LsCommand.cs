@@ -1,5 +1,8 @@
 using System.CommandLine;
+using Holdfast.Blocks.ImageFiles;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Mounts;
+using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Browsing;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
@@ -16,7 +19,8 @@ internal static class LsCommand
         var details = new Option<bool>("--long") { Description = "Show permissions, owner, size and modification time." };
         details.Aliases.Add("-l");
         var recursive = new Option<bool>("--recursive") { Description = "Include the subdirectories of DIR." };
-        return filter.AddTo(access.AddTo(new Verb("ls", "List the files in a snapshot.", "holdfast ls latest --vault /srv/vault", "holdfast ls -l latest:/srv/www --vault /srv/vault") { name, directory, details, recursive }))
+        var inside = InsideOption.Create();
+        return filter.AddTo(access.AddTo(new Verb("ls", "List the files in a snapshot.", "holdfast ls latest --vault /srv/vault", "holdfast ls -l latest:/srv/www --vault /srv/vault") { name, directory, details, recursive, inside }))
             .Does(async (run, cancellationToken) =>
             {
                 await using var opened = await access.OpenAsync(run, cancellationToken);
@@ -24,7 +28,10 @@ internal static class LsCommand
                 var choice = SnapshotChoice.Parse(run.Get(name));
                 var snapshot = await SnapshotFiles.FindAsync(vault, choice, filter.Read(run), LockedVault.LeftOut(run), cancellationToken);
                 var path = run.Get(directory) ?? choice.Path;
-                var node = await TreePath.FindAsync(vault, snapshot.Tree, path, cancellationToken);
+                await using var image = run.Get(inside) ? await OpenedImage.OpenAsync(vault, snapshot, path, run.Report.Warn, run.Surroundings.Time, cancellationToken) : null;
+                var files = image is null ? null : ImageFileTree.ForListing(image);
+                var (source, root) = (files ?? (IBlobSource)vault, files?.Root ?? snapshot.Tree);
+                var node = await TreePath.FindAsync(source, root, path, cancellationToken);
                 var at = "/" + path.Trim('/');
                 if (node is { Type: not NodeType.Directory })
                 {
@@ -34,7 +41,7 @@ internal static class LsCommand
 
                 // All of a snapshot is listed when nothing is named in it; its top is a directory like any other when it is.
                 var isAll = node is null && run.Get(directory) is null;
-                await foreach (var found in TreePath.WalkAsync(vault, node?.Subtree ?? snapshot.Tree, at.TrimEnd('/'), isAll || run.Get(recursive), cancellationToken)) NodeText.Show(run, found, run.Get(details));
+                await foreach (var found in TreePath.WalkAsync(source, node?.Subtree ?? root, at.TrimEnd('/'), isAll || run.Get(recursive), cancellationToken)) NodeText.Show(run, found, run.Get(details));
             });
     }
 }

@@ -1,3 +1,4 @@
+using Holdfast.Blocks.ImageFiles;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Protection.Backups;
@@ -6,6 +7,7 @@ using Holdfast.Protection.Images;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
 using Holdfast.Protection.Volumes;
+using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
@@ -46,11 +48,32 @@ internal sealed class SnapshotRestore(
     }
 
     public async Task<RestoreOutcome> RunAsync(SnapshotRestoreOptions options, CancellationToken cancellationToken) =>
+        options.Inside ? await RestoreInsideAsync(options, cancellationToken)
+        :
         // A directory in an image snapshot selects the files that the image consists of.
         directory.Length == 0
         && await ImageSnapshot.FindAsync(vault, snapshot, cancellationToken) is { } image
             ? await RestoreImageAsync(image, options, cancellationToken)
-            : await RestoreFilesAsync(options, cancellationToken);
+        : await RestoreFilesAsync(options, inside: null, cancellationToken);
+
+    private async Task<RestoreOutcome> RestoreInsideAsync(
+        SnapshotRestoreOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        if (options.ConfirmDelete is not null)
+            throw new UsageException("invalid", "--delete cannot be combined with --inside.", "Remove --delete.");
+        await using var image = await OpenedImage.OpenAsync(
+            vault,
+            snapshot,
+            directory,
+            report.Warn,
+            time,
+            cancellationToken
+        );
+        var files = ImageFileTree.ForRestore(image, directory, options.Selection, report.Warn);
+        return await RestoreFilesAsync(options, files, cancellationToken);
+    }
 
     private async Task<RestoreOutcome> RestoreImageAsync(
         StoredImage image,
@@ -104,22 +127,26 @@ internal sealed class SnapshotRestore(
 
     private async Task<RestoreOutcome> RestoreFilesAsync(
         SnapshotRestoreOptions options,
+        ImageFileTree? inside,
         CancellationToken cancellationToken
     )
     {
+        TreeRestore NewRestore() => inside is null ? new(vault, time) : new(inside, time);
+
         FileIssue? firstIssue = null;
         var request = new RestoreRequest
         {
-            Tree = await TreeRestore.FindAsync(vault, snapshot.Tree, directory, cancellationToken),
+            Tree = await TreeRestore.FindAsync(
+                inside ?? (IBlobSource)vault,
+                inside?.Root ?? snapshot.Tree,
+                directory,
+                cancellationToken
+            ),
             Target = options.Target,
-            SourceDirectories = RestoreGuards.SourceDirectoriesIn(options.Target, snapshot),
-            Selection = new()
-            {
-                Excludes = new(options.Excludes),
-                ExcludesIgnoringCase = new(options.ExcludesIgnoringCase, ignoreCase: true),
-                Includes = new(options.Includes),
-                IncludesIgnoringCase = new(options.IncludesIgnoringCase, ignoreCase: true),
-            },
+            SourceDirectories = inside is not null
+                ? new HashSet<string>()
+                : RestoreGuards.SourceDirectoriesIn(options.Target, snapshot),
+            Selection = options.Selection,
             DryRun = options.DryRun is not null,
             DeleteIn = options.ConfirmDelete is null
                 ? null
@@ -138,20 +165,21 @@ internal sealed class SnapshotRestore(
             report.Warn("--delete has no effect: no directory here was backed up as a whole.");
         if (!request.DryRun)
         {
-            var inPlace = BytePaths.Absolute(request.Target) == BytePaths.Absolute("/" + directory);
+            var inPlace = inside is null && BytePaths.Absolute(request.Target) == BytePaths.Absolute("/" + directory);
             await options.ConfirmOverwrite(inPlace, async () =>
-                await new TreeRestore(vault, time).FindConflictAsync(request, cancellationToken) is { } path
+                await NewRestore().FindConflictAsync(request, cancellationToken) is { } path
                     ? request.Target.TrimEnd('/') + path
                     : null
             );
         }
 
-        var (restore, started) = (new TreeRestore(vault, time), time.GetTimestamp());
+        var (restore, started) = (NewRestore(), time.GetTimestamp());
         var result = await report.WhileAsync(() => restore.RunAsync(request, cancellationToken), restore.Meter.Read);
-        ReportUnmatched(report.Warn, snapshot, request, result);
-        var relative = request is { DryRun: true, Target: "/" }
-            ? await RelativeSources.FindAsync(vault, snapshot, cancellationToken)
-            : null;
+        ReportUnmatched(report.Warn, snapshot, request, result, options.Inside ? " --inside" : "");
+        var relative =
+            inside is null && request is { DryRun: true, Target: "/" }
+                ? await RelativeSources.FindAsync(vault, snapshot, cancellationToken)
+                : null;
         var elapsed = time.GetElapsedTime(started);
         return new(
             [.. Summarize(request, result, elapsed)],
@@ -189,7 +217,8 @@ internal sealed class SnapshotRestore(
         Action<string> warn,
         Snapshot snapshot,
         RestoreRequest request,
-        RestoreResult result
+        RestoreResult result,
+        string listOption = ""
     )
     {
         if (request.Selection.IsAll)
@@ -204,7 +233,7 @@ internal sealed class SnapshotRestore(
                 ErrorKind.NotFound,
                 "restore.no-match",
                 message,
-                $"List its paths with 'holdfast ls {snapshot.ShortId}'. With SNAPSHOT:DIR, patterns are relative to DIR."
+                $"List its paths with 'holdfast ls {snapshot.ShortId}{listOption}'. With SNAPSHOT:DIR, patterns are relative to DIR."
             );
         if (result.Unmatched.Count > 0 || result is { Files: 0, Deleted: 0, Failures: 0 })
             warn(message);

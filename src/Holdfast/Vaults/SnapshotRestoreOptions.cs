@@ -17,6 +17,18 @@ internal sealed record SnapshotRestoreOptions
     public bool Verify { get; init; }
     public bool NoSparse { get; init; }
 
+    /// <summary>Gets whether to restore the files inside an image, instead of the image.</summary>
+    public bool Inside { get; init; }
+
+    public RestoreSelection Selection =>
+        new()
+        {
+            Excludes = new(Excludes),
+            ExcludesIgnoringCase = new(ExcludesIgnoringCase, ignoreCase: true),
+            Includes = new(Includes),
+            IncludesIgnoringCase = new(IncludesIgnoringCase, ignoreCase: true),
+        };
+
     /// <summary>Gets the guard for deleting files that are not in the snapshot. Without one, nothing is deleted.</summary>
     public Action? ConfirmDelete { get; init; }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.InstantRestores;
+using Holdfast.Cli.Mounts;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Protection.Restores;
@@ -23,6 +24,7 @@ internal static class TreeRestoreCommand
         var includesIgnoringCase = Arguments.Repeated("--iinclude", "Like --include, but ignore case.", "PATTERN");
         excludes.Aliases.Add("-e");
         includes.Aliases.Add("-i");
+        var inside = InsideOption.Create();
         var verify = new Option<bool>("--verify") { Description = "Read the restored files back and compare them." };
         var delete = new Option<bool>("--delete") { Description = "Delete files that are not in the snapshot from the directories that were backed up. Files that the backup skipped and other mounts are kept." };
         var noSparse = new Option<bool>("--no-sparse") { Description = "Write zeros instead of creating sparse files." };
@@ -35,7 +37,7 @@ internal static class TreeRestoreCommand
             "holdfast restore --vault /srv/vault --target /srv/shop --include '*.sql' 1a2b3c4d:/srv/shop",
             "holdfast restore --vault /srv/vault --target /srv/shop --instant latest:/srv/shop",
             "holdfast restore --vault /srv/vault --target /dev/vg/shop --path /srv/machines/shop.img latest")
-            { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, verify, delete, noSparse, dryRun, guards.NoOverwrite, guards.Yes }))))
+            { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, inside, verify, delete, noSparse, dryRun, guards.NoOverwrite, guards.Yes }))))
             .Does(async (run, cancellationToken) =>
             {
                 // An unset shell variable must not turn the restore of one file into that of everything.
@@ -60,7 +62,7 @@ internal static class TreeRestoreCommand
                 var restore = await SnapshotRestore.FindAsync(vault, SnapshotChoice.Parse(run.Get(snapshot)), filter.Read(run), display, run.Surroundings.Time, cancellationToken);
                 var outcome = await restore.RunAsync(new()
                 {
-                    Target = run.Get(target), Verify = run.Get(verify), NoSparse = run.Get(noSparse),
+                    Target = run.Get(target), Verify = run.Get(verify), NoSparse = run.Get(noSparse), Inside = run.Get(inside),
                     Excludes = run.Get(excludes), ExcludesIgnoringCase = run.Get(excludesIgnoringCase), Includes = run.Get(includes), IncludesIgnoringCase = run.Get(includesIgnoringCase),
                     ConfirmOverwrite = (inPlace, findConflict) => guards.ConfirmOverwriteAsync(run, inPlace, findConflict),
                     ConfirmDelete = run.Get(delete) ? () => guards.ConfirmDelete(run, restore.Snapshot, run.Get(dryRun)) : null,

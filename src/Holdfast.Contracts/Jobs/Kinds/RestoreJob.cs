@@ -41,6 +41,10 @@ public sealed record RestoreJob(
                     "overwrite",
                     "Overwrite existing files that differ: on or off (the default). It applies only to the first attempt of a run."
                 ),
+                Text(
+                    "inside",
+                    "Restore files from inside a volume image: on or off (the default). Partitions are /p1, /p2 and so on."
+                ),
                 SharedKeys.Database,
                 Text("database-id", "The database's system identifier, if several databases share the name."),
                 Text(
@@ -70,11 +74,14 @@ public sealed record RestoreJob(
     /// <summary>Gets the directory of the PostgreSQL binaries; null for the distribution's.</summary>
     public string? Programs { get; init; }
 
+    /// <summary>Gets whether to restore the files inside an image, instead of the image.</summary>
+    public bool Inside { get; init; }
+
     public JobOptionsWriter Write()
     {
         var keys = Vault.Write(Kind).Add("target", Target);
         return Database is not { } database
-            ? keys.Add("snapshot", Snapshot).Add("include", Include).Add("overwrite", Overwrite)
+            ? keys.Add("snapshot", Snapshot).Add("include", Include).Add("overwrite", Overwrite).Add("inside", Inside)
             : keys.Add("database", database.Name)
                 .Add("database-id", database.Id)
                 .Add("target-time", database.Time?.ToString("O", CultureInfo.InvariantCulture))
@@ -127,12 +134,15 @@ public sealed record RestoreJob(
             reader.Required("snapshot", "a restore job needs a snapshot or a database"),
             include,
             reader.Switch("overwrite")
-        );
+        )
+        {
+            Inside = reader.Switch("inside"),
+        };
     }
 
     private static DatabaseWanted ReadDatabase(JobOptionsReader reader)
     {
-        reader.RefuseAny("cannot be combined with database.", "snapshot", "include", "overwrite");
+        reader.RefuseAny("cannot be combined with database.", "snapshot", "include", "overwrite", "inside");
         if (
             RecoveryTargets.Where(key => reader.Text(key) is not (null or "off")).ToList()
             is [var first, var second, ..]

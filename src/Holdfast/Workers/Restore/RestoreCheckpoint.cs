@@ -16,6 +16,7 @@ internal sealed record RestoreCheckpoint(string Request, string Snapshot)
             SHA256.HashData(
                 Encoding.UTF8.GetBytes(
                     string.Join('\0', [job.Vault.Location, job.Snapshot, job.Target, .. job.Include])
+                        + (job.Inside ? "\0\0inside" : "")
                 )
             )
         );

@@ -62,6 +62,7 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
             {
                 Target = job.Target,
                 Includes = job.Include,
+                Inside = job.Inside,
                 Verify = true,
                 ConfirmOverwrite = ConfirmAsync,
             },

@@ -1,0 +1,71 @@
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Blocks.ImageFiles;
+
+internal enum HelperOperation : byte
+{
+    /// <summary>Names the image file.</summary>
+    Open,
+
+    /// <summary>Mounts a range of the image as a directory of this name. The argument is the file system type.</summary>
+    Mount,
+
+    /// <summary>Shows the file systems on a directory of the host. The argument is the mode of a parent of them.</summary>
+    Attach,
+
+    /// <summary>Returns a directory as a tree, without content or subtrees.</summary>
+    List,
+
+    /// <summary>Returns the SHA-256 of each chunk of a file.</summary>
+    Hash,
+
+    /// <summary>Returns a range of a file.</summary>
+    Read,
+}
+
+/// <summary>A request to <see cref="ImageHelper"/>. The reply is a success flag and bytes: the result or a message.</summary>
+internal sealed record HelperRequest(
+    HelperOperation Operation,
+    string Path,
+    long Offset = 0,
+    long Length = 0,
+    string Argument = ""
+)
+{
+    public const int ChunkBytes = 1 << 20;
+
+    /// <exception cref="EndOfStreamException">The other process has ended.</exception>
+    public static HelperRequest ReadFrom(BinaryReader input) =>
+        new(
+            (HelperOperation)input.ReadByte(),
+            ByteText.Decode(ReadBytes(input)),
+            input.ReadInt64(),
+            input.ReadInt64(),
+            input.ReadString()
+        );
+
+    public static byte[] ReadBytes(BinaryReader input)
+    {
+        var bytes = GC.AllocateUninitializedArray<byte>(input.ReadInt32());
+        input.BaseStream.ReadExactly(bytes);
+        return bytes;
+    }
+
+    public static void WriteBytes(BinaryWriter output, ReadOnlySpan<byte> bytes)
+    {
+        output.Write(bytes.Length);
+        output.BaseStream.Write(bytes);
+    }
+
+    public byte[] ToBytes()
+    {
+        using var buffer = new MemoryStream();
+        using var output = new BinaryWriter(buffer);
+        output.Write((byte)Operation);
+        WriteBytes(output, ByteText.Encode(Path));
+        output.Write(Offset);
+        output.Write(Length);
+        output.Write(Argument);
+        return buffer.ToArray();
+    }
+}

@@ -1,0 +1,70 @@
+using Holdfast.Blocks.ImageFiles;
+using Holdfast.Linux.Fuse;
+using Holdfast.Protection.Scanning;
+
+namespace Holdfast.Blocks.Mounts;
+
+/// <summary>Checks the directory that something is to be mounted on.</summary>
+public static class MountPoint
+{
+    /// <summary>Removes what a killed mount left there, and returns the directory without symbolic links.</summary>
+    /// <param name="needed">The directories that the mounting process uses, and their descriptions.</param>
+    /// <exception cref="HoldfastException"><c>mount.bad-directory</c>, <c>mount.overlap</c>.</exception>
+    public static async Task<string> PrepareAsync(
+        string directory,
+        IEnumerable<(string Path, string What)> needed,
+        Action<string> warn
+    )
+    {
+        var path = directory.Length > 0 ? Resolve(directory) : throw BadDirectory("''", "is not a directory");
+        if (await FuseMount.ClearDeadAsync(path) || ImageMounts.ClearDead(path))
+            warn($"Removed the dead mount that a killed process left on {path}.");
+
+        // A process that reads its own mount can hang for good.
+        foreach (var (other, what) in needed)
+        {
+            var resolved = Resolve(other);
+            if (Contains(path, resolved) || Contains(resolved, path))
+            {
+                throw new HoldfastException(
+                    ErrorKind.Invalid,
+                    "mount.overlap",
+                    $"The mount point {path} overlaps {what} {other}.",
+                    "Choose a directory outside it."
+                );
+            }
+        }
+
+        RequireEmpty(path);
+        return path;
+    }
+
+    /// <exception cref="HoldfastException"><c>mount.bad-directory</c>.</exception>
+    public static void RequireEmpty(string path)
+    {
+        try
+        {
+            if (!Directory.Exists(path))
+                throw BadDirectory(path, Path.Exists(path) ? "is not a directory" : "does not exist");
+            if (Directory.EnumerateFileSystemEntries(path).Any())
+                throw BadDirectory(path, "is not empty");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw BadDirectory(path, $"cannot be read: {error.Message.TrimEnd('.')}");
+        }
+    }
+
+    private static bool Contains(string directory, string path) =>
+        (path + "/").StartsWith(directory.TrimEnd('/') + "/", StringComparison.Ordinal);
+
+    // Also for a path whose last components do not exist yet.
+    private static string Resolve(string path)
+    {
+        path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        return BytePaths.Resolve(path) ?? Path.Join(Resolve(Path.GetDirectoryName(path)!), Path.GetFileName(path));
+    }
+
+    private static HoldfastException BadDirectory(string path, string cause) =>
+        new(ErrorKind.Invalid, "mount.bad-directory", $"The mount point {path} {cause}.", "Choose an empty directory.");
+}

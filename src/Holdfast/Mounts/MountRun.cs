@@ -1,0 +1,170 @@
+using System.Text.Json.Serialization;
+using Holdfast.Blocks.ImageFiles;
+using Holdfast.Blocks.Mounts;
+using Holdfast.Blocks.State;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Recoveries;
+using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Linux.Fuse;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Cli.Mounts;
+
+internal sealed record SnapshotMountOptions(string Snapshot, bool Inside, string? State, string? Name);
+
+/// <summary>One run of <c>holdfast mount</c>. It ends on a signal, or when someone unmounts the directory.</summary>
+internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoiceOptions filter)
+{
+    public bool AllowOther { get; init; }
+
+    private TimeProvider Time => run.Surroundings.Time;
+
+    public Task<string> PrepareAsync(string directory, string? state)
+    {
+        List<(string, string)> needed = [];
+        if (VaultUrl.Parse(access.Url(run)) is VaultUrl.Directory vault)
+            needed.Add((vault.Path, "the vault"));
+        if (state is not null)
+            needed.Add((state, "the state directory"));
+        return MountPoint.PrepareAsync(directory, needed, run.Report.Warn);
+    }
+
+    public async Task ServeVaultAsync(string path, CancellationToken cancellationToken)
+    {
+        await using var opened = await access.OpenAsync(run, cancellationToken);
+        var vault = await opened.LockedAsync(run, cancellationToken);
+        var problems = new ProblemLog(Time, run.Report.Warn);
+        MountPoint.RequireEmpty(path); // Again: the cache may have been created there.
+        var mounts = new VaultMounts(new(vault, problems), problems, AllowOther);
+        await using var mount = await mounts.MountVaultAsync(path, () => filter.Read(run), Time, cancellationToken);
+        if (run.Json)
+            run.Report.JsonLine(
+                new(RecoveryKind.Mount, vault.Backend.Location, path),
+                MountJson.Default.VaultMountLine
+            );
+        else
+            run.Report.Line($"Mounted the vault on {run.Report.Name(path)}. Press Ctrl-C to unmount it.");
+        await UnmountWhenStoppedAsync(mount, cancellationToken);
+    }
+
+    public async Task ServeSnapshotAsync(string path, SnapshotMountOptions options, CancellationToken cancellationToken)
+    {
+        var temporary = options.State is null ? new TemporaryMountState(run, path) : null;
+        var request = new RecoveryRequest(RecoveryKind.Mount, options.State ?? temporary!.NewPath())
+        {
+            Name = options.Name,
+            Access = access,
+            SnapshotNames = [options.Snapshot],
+            Filter = filter.Read(run),
+        };
+        await using var session = await RecoverySession.OpenAsync(run, request, cancellationToken);
+        try
+        {
+            if (temporary is not null)
+                await temporary.DiscardAbandonedAsync(session.Source.Vault, cancellationToken);
+            MountPoint.RequireEmpty(path);
+            var directory = SnapshotChoice.Parse(options.Snapshot).Path;
+            await (
+                options.Inside ? ServeInsideAsync(session, path, directory) : ServeFilesAsync(session, path, directory)
+            );
+        }
+        finally
+        {
+            if (temporary is not null)
+                await session.DiscardAsync();
+        }
+    }
+
+    private async Task ServeFilesAsync(RecoverySession session, string path, string directory)
+    {
+        var mounts = new VaultMounts(session.Source, session.Problems, AllowOther);
+        await using var mount = await mounts.MountSnapshotAsync(
+            path,
+            session.Snapshots[0],
+            directory,
+            session.Stopping
+        );
+        Announce(session, path);
+        await UnmountWhenStoppedAsync(mount, session.Stopping);
+    }
+
+    private async Task ServeInsideAsync(RecoverySession session, string path, string partition)
+    {
+        await using var image = await OpenedImage.OpenAsync(
+            session.Source,
+            session.Problems,
+            session.Snapshots[0],
+            partition,
+            run.Report.Warn,
+            Time,
+            session.Stopping
+        );
+        if (partition.Trim('/') is { Length: > 0 } name && !image.Partitions.Contains(name))
+        {
+            throw new UsageException(
+                "invalid",
+                $"'{partition}' is not a partition of the image.",
+                "With --inside, mount the whole snapshot or one partition, as in SNAPSHOT:/p2."
+            );
+        }
+
+        if (!AllowOther && image.Partitions.Count == 0 && IsReachableByOthers(path))
+        {
+            run.Report.Warn(
+                "Other users can read the files that the permissions in the image allow. "
+                    + "To prevent that, mount it below a directory that only root can enter."
+            );
+        }
+
+        await image.AttachAsync(path, AllowOther, session.Stopping);
+        Announce(session, path);
+        try
+        {
+            await image.WaitForUnmountAsync(session.Stopping);
+        }
+        catch (OperationCanceledException) when (session.Stopping.IsCancellationRequested)
+        {
+            // The usual end.
+        }
+    }
+
+    private static bool IsReachableByOthers(string path) =>
+        Path.GetDirectoryName(path) is not { } parent
+        || (
+            (File.GetUnixFileMode(parent) & (UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0
+            && IsReachableByOthers(parent)
+        );
+
+    private void Announce(RecoverySession session, string path)
+    {
+        var status = session.Serve(status => status with { Location = path });
+        if (run.Json)
+            run.Report.JsonLine(status, RecoveryJson.Default.RecoveryStatus);
+        else
+            run.Report.Line(
+                $"Mounted snapshot {session.Snapshots[0].ShortId} on {run.Report.Name(path)}. Press Ctrl-C to unmount it."
+            );
+    }
+
+    private async Task UnmountWhenStoppedAsync(FuseMount mount, CancellationToken stop)
+    {
+        await Task.WhenAny(mount.Ended.WaitAsync(stop));
+        try
+        {
+            await mount.UnmountAsync();
+        }
+        catch (FuseMountException error) when (error.IsBusy)
+        {
+            run.Report.Warn($"{mount.Path} is still in use. It is detached, and its open files can no longer be read.");
+        }
+    }
+}
+
+/// <summary>The ready line of a mounted vault, which is no recovery and has no status.</summary>
+internal sealed record VaultMountLine(RecoveryKind Kind, string Vault, string Location);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(VaultMountLine))]
+internal sealed partial class MountJson : JsonSerializerContext;
