@@ -4,5 +4,6 @@ namespace Holdfast.Cli.Iscsi;
 
 internal static class IscsiCommands
 {
-    public static VerbGroup Create() => new("iscsi", "Serve snapshots and image files over iSCSI.");
+    public static VerbGroup Create() =>
+        new("iscsi", "Serve snapshots and image files over iSCSI.") { IscsiServeCommand.Create() };
 }

@@ -1,0 +1,53 @@
+using Holdfast.Blocks.Devices;
+using Holdfast.Blocks.State;
+
+namespace Holdfast.Blocks.Scsi;
+
+/// <param name="Id">Determines the serial numbers, so it must stay the same across restarts.</param>
+/// <param name="StatePath">The directory for persistent reservations.</param>
+public sealed record ScsiTargetOptions(string Id, string StatePath, ProblemLog Problems)
+{
+    /// <summary>Gets whether every write is flushed before it is acknowledged.</summary>
+    public bool WriteThrough { get; init; }
+}
+
+/// <summary>Block devices as SCSI disks, numbered from LUN 0. The caller keeps ownership of the devices.</summary>
+public sealed class ScsiTarget
+{
+    public const int MaxLuns = 256;
+
+    /// <exception cref="HoldfastException"><c>iscsi.state-*</c>.</exception>
+    public ScsiTarget(IReadOnlyList<IBlockDevice> devices, ScsiTargetOptions options)
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(devices.Count);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(devices.Count, MaxLuns);
+        Units = [.. devices.Select((device, lun) => new LogicalUnit(this, lun, device, options))];
+    }
+
+    internal IReadOnlyList<LogicalUnit> Units { get; }
+
+    /// <summary>Finds a unit by its 8-byte LUN, in peripheral or flat addressing (SAM-5, 4.7).</summary>
+    internal LogicalUnit? Find(ulong lun)
+    {
+        var number = (int)(lun >> 48) & ~0x4000;
+        return lun << 16 == 0 && number < Units.Count ? Units[number] : null;
+    }
+
+    /// <summary>Starts a session in place of the port's previous one, and waits for that one's writes.</summary>
+    internal Task AttachAsync(Nexus nexus) => Task.WhenAll(Units.Select(unit => unit.Access.AttachAsync(nexus)));
+
+    /// <summary>Ends a session, and waits for its writes.</summary>
+    internal Task DetachAsync(Nexus nexus) => Task.WhenAll(Units.Select(unit => unit.Access.DetachAsync(nexus)));
+
+    internal ValueTask<ScsiResult> ExecuteAsync(ScsiRequest request) =>
+        request.Unit?.ExecuteAsync(request) ?? new(ExecuteWithoutUnit(request));
+
+    private ScsiResult ExecuteWithoutUnit(ScsiRequest request) =>
+        request.Cdb[0] switch
+        {
+            0x03 => ReportCommands.RequestSense(null, request),
+            0x12 => InquiryCommand.Run(null, request),
+            0xA0 => ReportCommands.ReportLuns(Units[0], request),
+            _ => Sense.LogicalUnitNotSupported,
+        };
+}

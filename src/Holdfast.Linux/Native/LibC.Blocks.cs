@@ -1,0 +1,35 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+#pragma warning disable CA1401, CA1707 // Public bindings, named as in their manual pages.
+
+namespace Holdfast.Linux.Native;
+
+public static unsafe partial class LibC
+{
+    /// <summary>RWF_NOWAIT: a read returns only what is in the page cache.</summary>
+    public const int ReadWithoutWaiting = 8;
+
+    [LibraryImport("libc", SetLastError = true)]
+    public static partial nint preadv2(SafeFileHandle file, BufferVector* buffers, int count, long offset, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    public static partial int fdatasync(SafeFileHandle file);
+
+    [LibraryImport("libc", SetLastError = true)]
+    public static partial int eventfd(uint initial, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    public static partial int eventfd_read(int fd, out ulong value);
+
+    [LibraryImport("libc", SetLastError = true)]
+    public static partial int eventfd_write(int fd, ulong value);
+
+    /// <summary><c>struct iovec</c>.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    public struct BufferVector
+    {
+        public byte* Start;
+        public nuint Length;
+    }
+}

@@ -1,0 +1,136 @@
+using System.CommandLine;
+using Holdfast.Blocks.Devices;
+using Holdfast.Blocks.Iscsi;
+using Holdfast.Blocks.Scsi;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Recoveries;
+using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Recoveries;
+
+namespace Holdfast.Cli.Iscsi;
+
+/// <summary><c>holdfast iscsi serve</c></summary>
+internal sealed class IscsiServeCommand
+{
+    private readonly VaultAccess _vault = new();
+    private readonly SnapshotChoiceOptions _filter = new();
+    private readonly IscsiAccessOptions _access = new();
+    private readonly Argument<string[]> _snapshots = SnapshotChoiceOptions.Several();
+    private readonly Option<string[]> _images = Arguments.Repeated(
+        "--image",
+        "A raw image file or block device to serve after the snapshots. Initiators write to it directly.",
+        "FILE"
+    );
+    private readonly Option<string> _state = new("--state")
+    {
+        Description = "The directory for overlays and reservations. Use the same one to resume.",
+        HelpName = "DIR",
+        Required = true,
+    };
+    private readonly Option<string?> _name = Arguments.Text("--name", "The name in 'holdfast recovery list'.", "NAME");
+    private readonly Option<bool> _writeThrough = new("--write-through")
+    {
+        Description = "Flush every write before acknowledging it, so that initiators can continue after a crash.",
+    };
+
+    public static Verb Create() => new IscsiServeCommand().Build();
+
+    private Verb Build()
+    {
+        var verb = new Verb(
+            "serve",
+            "Serve volume snapshots and image files as writable iSCSI disks.",
+            "holdfast iscsi serve latest --listen 127.0.0.1:3260 --iqn iqn.2026-01.com.example:disks --state /srv/iscsi",
+            "holdfast iscsi serve --image /srv/disk.img --listen 192.0.2.10 --iqn iqn.2026-01.com.example:disks "
+                + "--state /srv/iscsi --chap-user backup --chap-secret-file /etc/holdfast/chap"
+        )
+        {
+            _snapshots,
+            _images,
+            _state,
+            _name,
+            _writeThrough,
+        };
+        return _filter.AddTo(_vault.AddTo(_access.AddTo(verb))).Does(RunAsync);
+    }
+
+    private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
+    {
+        var (options, time) = (_access.Read(run), run.Surroundings.Time);
+        await using var session = await RecoverySession.OpenAsync(run, ReadRequest(run), cancellationToken);
+        List<string> paths = [.. run.Get(_images).Select(path => Path.GetFullPath(path))];
+        List<IBlockDevice> images = [];
+        try
+        {
+            foreach (var path in paths)
+                images.Add(FileBlockDevice.Open(path, session.Problems, time));
+            ImageList.Ensure(session.State.DataPath, paths);
+            var target = new ScsiTarget(
+                images,
+                new(session.State.Record!.Id, session.State.DataPath, session.Problems)
+                {
+                    WriteThrough = run.Get(_writeThrough),
+                }
+            );
+            await using (var server = new IscsiServer(target, options, time, run.Report.Warn))
+            {
+                var url = $"iscsi://{server.Portals[0]}/{options.TargetName}";
+                var status = session.Serve(one => one with { Location = url });
+                ReportReady(run, status, images.Count);
+                await Task.WhenAny(Task.Delay(Timeout.InfiniteTimeSpan, time, session.Stopping));
+            }
+
+            await FlushAsync(images);
+        }
+        finally
+        {
+            foreach (var image in images)
+                await image.DisposeAsync();
+        }
+    }
+
+    private RecoveryRequest ReadRequest(Invocation run)
+    {
+        var (snapshots, images) = (run.Get(_snapshots), run.Get(_images));
+        if (snapshots.Length + images.Length is 0 or > ScsiTarget.MaxLuns)
+        {
+            throw new UsageException(
+                "luns-invalid",
+                $"A target needs 1 to {ScsiTarget.MaxLuns} disks.",
+                "Name snapshots, or image files with --image."
+            );
+        }
+
+        if (images.Append(run.Get(_state)).Any(path => path.Length == 0))
+            throw new UsageException("path-empty", "--image and --state cannot be empty.");
+        return new(RecoveryKind.Iscsi, run.Get(_state))
+        {
+            Name = run.Get(_name),
+            Access = snapshots.Length > 0 ? _vault : null,
+            SnapshotNames = snapshots,
+            Filter = _filter.Read(run),
+        };
+    }
+
+    private static void ReportReady(Invocation run, RecoveryStatus status, int luns)
+    {
+        if (run.Json)
+            run.Report.JsonLine(status, RecoveryJson.Default.RecoveryStatus);
+        else
+            run.Report.Line($"Serving {(luns == 1 ? "LUN 0" : $"LUNs 0 to {luns - 1}")} at {status.Location}");
+        run.Report.Out.Flush();
+    }
+
+    private static async Task FlushAsync(List<IBlockDevice> images)
+    {
+        try
+        {
+            await Task.WhenAll(images.Select(image => image.FlushAsync(default).AsTask()));
+        }
+        catch (BlockDeviceException error)
+        {
+            const string Hint = "Writes since the last successful flush may be lost. Check the image's disk.";
+            throw new HoldfastException(ErrorKind.Unavailable, "image.io-error", error.Message, Hint, error);
+        }
+    }
+}
