@@ -14,6 +14,7 @@ public sealed class ChildProcess : IDisposable
     private const int SignalTerminate = 15;
 
     private readonly Process _process;
+    private readonly TaskCompletionSource _disposed = new();
 
     private ChildProcess(Process process) => _process = process;
 
@@ -42,6 +43,42 @@ public sealed class ChildProcess : IDisposable
         };
         spec.ApplyTo(start);
         return new(Process.Start(start)!);
+    }
+
+    /// <summary>
+    /// Starts a program that the kernel kills when this process dies. It has its own session, so Ctrl-C at the terminal
+    /// does not reach it. A program that cannot be executed exits with code 126 or 127.
+    /// </summary>
+    /// <exception cref="Win32Exception">setpriv could not be started.</exception>
+    public static ChildProcess StartTethered(ProcessSpec spec)
+    {
+        // The shell closes the race in which this process dies before setpriv has asked for the signal.
+        var script = $"test $PPID = {Environment.ProcessId} && exec setsid -- \"$@\"";
+        var tethered = spec with
+        {
+            Program = ProcessUser.Setpriv,
+            Arguments = ["--pdeathsig=KILL", "--", "/bin/sh", "-c", script, "sh", spec.Program, .. spec.Arguments],
+        };
+
+        // The signal is sent when the thread that forked ends, so that thread must live as long as the child.
+        var started = new TaskCompletionSource<ChildProcess>();
+        new Thread(StartAndWait) { IsBackground = true, Name = "Child tether" }.Start();
+        return started.Task.GetAwaiter().GetResult();
+
+        void StartAndWait()
+        {
+            try
+            {
+                var child = Start(tethered);
+                var exit = child.WaitForExitAsync(CancellationToken.None);
+                started.SetResult(child);
+                Task.WaitAny(exit, child._disposed.Task);
+            }
+            catch (Exception error)
+            {
+                started.TrySetException(error);
+            }
+        }
     }
 
     /// <summary>Passes on each line of output and error, from two threads, until both pipes end.</summary>
@@ -96,5 +133,6 @@ public sealed class ChildProcess : IDisposable
     {
         using (_process)
             Kill();
+        _disposed.TrySetResult();
     }
 }
