@@ -1,0 +1,190 @@
+using System.Runtime.InteropServices;
+using Holdfast.Linux.Files;
+using Holdfast.Linux.Native;
+using Microsoft.Win32.SafeHandles;
+
+namespace Holdfast.Blocks.Overlays;
+
+/// <summary>The device or file that a disk is mirrored to. While it is open, a device cannot be mounted.</summary>
+internal sealed class MirrorTarget : IDisposable
+{
+    private const int TypeMask = 0xF000;
+    private const int BlockDeviceType = 0x6000;
+    private const int RegularFileType = 0x8000;
+    private const uint OwnerOnly = 0x180; // 0600
+    private const uint BirthTime = 0x800;
+    private const int SeekEnd = 2;
+    private const int SampleBytes = 1 << 20;
+    private const int Samples = 64;
+
+    private readonly SafeFileHandle _handle;
+
+    private MirrorTarget(string path, SafeFileHandle handle, LibC.Statx status)
+    {
+        (Path, _handle, IsDevice) = (path, handle, (status.Mode & TypeMask) == BlockDeviceType);
+        Identity = IsDevice ? DeviceIdentity.Of(status) : $"inode {status.Inode} {status.Born.TotalNanoseconds}";
+    }
+
+    public string Path { get; }
+
+    public bool IsDevice { get; }
+
+    /// <summary>Gets what tells it from another with the same path; null for a device without a serial number.</summary>
+    public string? Identity { get; }
+
+    private long Length => LibC.lseek(_handle, 0, SeekEnd);
+
+    /// <summary>Validates a path that the user gave, and returns it normalized.</summary>
+    /// <param name="overlays">The directory that a discard deletes, so that no target may be in it.</param>
+    public static string Resolve(string path, string overlays)
+    {
+        if (!path.StartsWith('/') || path.Any(char.IsControl))
+            throw Unusable(path, "it must be an absolute path without control characters");
+        path = System.IO.Path.GetFullPath(path);
+        var file = File.Exists(path) ? File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path : path;
+        for (var parent = Directory.GetParent(file); parent is not null; parent = parent.Parent)
+        {
+            if (InodeOf(parent.FullName) == InodeOf(overlays))
+                throw Unusable(path, "it is among the overlays, which a discard deletes");
+        }
+
+        return path;
+
+        static (uint, uint, ulong)? InodeOf(string directory) =>
+            LibC.statx(LibC.AtCurrentDirectory, directory, 0, LibC.BasicStats, out var status) == 0
+                ? (status.DeviceMajor, status.DeviceMinor, status.Inode)
+                : null;
+    }
+
+    /// <summary>Opens the target of a new mirror. A missing or empty file is given the disk's length.</summary>
+    public static MirrorTarget OpenNew(string path, long length, bool overwrite) =>
+        Open(
+            path,
+            create: !path.StartsWith("/dev/", StringComparison.Ordinal), // A mistyped device must not become a file.
+            target =>
+            {
+                target.RequireUnused();
+                if (!target.IsDevice && target.Length == 0)
+                    RandomAccess.SetLength(target._handle, length);
+                target.RequireLength(length);
+                if (!overwrite && target.HoldsData())
+                    throw Refused("mirror.target-not-empty", $"{path} holds data.", "To destroy it, add --overwrite.");
+                if (!target.IsDevice)
+                    DurableFolder.Sync(System.IO.Path.GetDirectoryName(path)!, ifSupported: true);
+            }
+        );
+
+    /// <summary>Opens the target of an interrupted mirror. It will be overwritten, so it must be the same.</summary>
+    public static MirrorTarget OpenInterrupted(DiskRecord record, long length) =>
+        Open(record.Target!, create: false, target =>
+        {
+            if (target.Identity is null || target.Identity != record.TargetIdentity)
+                throw Changed(record);
+            target.RequireUnused();
+            target.RequireLength(length);
+        });
+
+    /// <summary>Opens the target that a disk has moved to. A file may have been restored, so any inode will do.</summary>
+    public static MirrorTarget OpenMoved(DiskRecord record, long length) =>
+        Open(record.Target!, create: false, target =>
+        {
+            if (target.IsDevice && target.Identity != record.TargetIdentity)
+                throw Changed(record);
+            target.RequireLength(length);
+        });
+
+    public void Dispose() => _handle.Dispose();
+
+    private static MirrorTarget Open(string path, bool create, Action<MirrorTarget> check)
+    {
+        // On a device, O_EXCL without O_CREAT fails if it or a partition is mounted, or held by LVM or RAID.
+        const int Flags = LibC.ReadWrite | LibC.Exclusive | LibC.CloseOnExec | LibC.NonBlocking;
+        var exists = LibC.statx(LibC.AtCurrentDirectory, path, 0, LibC.BasicStats, out var status) == 0;
+        if (exists && (status.Mode & TypeMask) is not (BlockDeviceType or RegularFileType))
+            throw Unusable(path, "it is neither a block device nor a file");
+        var descriptor = LibC.open(path, Flags | (create && !exists ? LibC.Create : 0), OwnerOnly);
+        if (descriptor < 0)
+        {
+            throw Marshal.GetLastPInvokeError() == Errno.Busy
+                ? InUse(path)
+                : Unusable(path, Marshal.GetLastPInvokeErrorMessage());
+        }
+
+        var handle = new SafeFileHandle(descriptor, ownsHandle: true);
+        try
+        {
+            if (LibC.statx(handle, "", LibC.AtEmptyPath, LibC.BasicStats | BirthTime, out status) != 0)
+                throw new IOException(Marshal.GetLastPInvokeErrorMessage());
+            var target = new MirrorTarget(path, handle, status);
+            check(target);
+            return target;
+        }
+        catch (Exception error)
+        {
+            handle.Dispose();
+            if (error is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
+                throw Unusable(path, error.Message);
+            throw;
+        }
+    }
+
+    private void RequireLength(long length)
+    {
+        if (Length < length)
+            throw Refused(
+                "mirror.target-too-small",
+                $"{Path} has {Length} bytes, but the disk needs {length}.",
+                "Choose a larger target."
+            );
+    }
+
+    /// <summary>The kernel grants a write lease only on a file that no other program or loop device has open.</summary>
+    private void RequireUnused()
+    {
+        const int SetSignal = 10,
+            SetLease = 1024,
+            WriteLease = 1,
+            NoLease = 2,
+            IgnoredSignal = 23; // SIGURG
+        if (IsDevice)
+            return;
+        var descriptor = (int)_handle.DangerousGetHandle();
+        _ = LibC.fcntl(descriptor, SetSignal, IgnoredSignal); // By default, a broken lease would kill this process.
+        if (LibC.fcntl(descriptor, SetLease, WriteLease) == 0)
+            _ = LibC.fcntl(descriptor, SetLease, NoLease);
+        else if (Marshal.GetLastPInvokeError() == Errno.WouldBlock && !IsOnNetwork())
+            throw InUse(Path);
+    }
+
+    // NFS and SMB also refuse a lease when the server has not delegated the file.
+    private bool IsOnNetwork() => new DriveInfo(Path).DriveType == DriveType.Network;
+
+    /// <summary>A device is only sampled: at both ends, where signatures are, and at even distances between.</summary>
+    private bool HoldsData()
+    {
+        if (!IsDevice)
+            return LibC.lseek(_handle, 0, LibC.SeekData) >= 0 || Marshal.GetLastPInvokeError() != Errno.NoSuchAddress;
+
+        var (buffer, last) = (new byte[SampleBytes], Math.Max(0, Length - SampleBytes));
+        return Enumerable
+            .Range(0, Samples + 1)
+            .Select(sample => RandomAccess.Read(_handle, buffer, last * sample / Samples))
+            .Any(count => buffer.AsSpan(0, count).ContainsAnyExcept((byte)0));
+    }
+
+    private static HoldfastException InUse(string path) =>
+        Refused("mirror.target-in-use", $"{path} is mounted or in use.", "Release it, or choose another target.");
+
+    private static HoldfastException Changed(DiskRecord record) =>
+        Refused(
+            "mirror.target-changed",
+            $"{record.Target} cannot be identified as the original target.",
+            "Check which disk has this name now."
+        );
+
+    private static HoldfastException Unusable(string path, string cause) =>
+        Refused("mirror.target-unusable", $"{path} cannot be used: {cause.TrimEnd('.')}.", "Check the path.");
+
+    private static HoldfastException Refused(string code, string message, string hint) =>
+        new(ErrorKind.Conflict, code, message, hint);
+}

@@ -1,0 +1,76 @@
+using Holdfast.Protection.Backups;
+using Holdfast.Protection.Images;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Blocks.Overlays;
+
+/// <summary>
+/// Names the backup chain of one disk of a recovery. It shares no host, path, volume or tag with the original, whose
+/// backups, retention and RPO must not count what a recovery wrote.
+/// </summary>
+public sealed record OverlayChain(string RecoveryId, string RecoveryName, int Disk)
+{
+    public string Host => $"recovery-{RecoveryName}";
+
+    public string Path => $"/recovery/{RecoveryId}/disk-{Disk}.img";
+
+    public string Volume => $"recovery-{RecoveryId}-{Disk}";
+}
+
+/// <summary>Saves a disk that is in use as a new image snapshot in the vault that it is based on.</summary>
+public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
+{
+    public async Task<(Snapshot Snapshot, ImageBackupResult Result)> RunAsync(
+        OverlayDisk disk,
+        Snapshot original,
+        OverlayChain chain,
+        CancellationToken cancellationToken
+    )
+    {
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, disk.Closing);
+
+        // The served index may list blobs that were pruned since. Deduplicating against it would lose data.
+        await using var vault = served.Reopen(new() { Time = time });
+        await using var held = await VaultLock.ShareAsync(vault, time, linked.Token);
+        return await held.WhileHeldAsync(
+            async token =>
+            {
+                await vault.LoadIndexAsync(token);
+                var isOriginalKept = (await SnapshotFiles.ListAsync(vault, (_, _) => { }, token)).Any(one =>
+                    one.Tree == original.Tree
+                );
+                var started = time.GetLocalNow();
+                var result = await disk.BackUpAsync(new(vault, vault, new()), isOriginalKept, token);
+                var root = await ImagePlace.SaveAsync(vault, chain.Path, result.Tree, token);
+                var snapshot = NewSnapshot.Of(started, root, parent: null) with
+                {
+                    Hostname = chain.Host,
+                    Paths = [chain.Path],
+                    Tags = original.HasTag(ReservedTags.Repaired) ? [ReservedTags.Repaired] : [],
+                    Summary = new()
+                    {
+                        BackupStart = started,
+                        BackupEnd = time.GetLocalNow(),
+                        FilesNew = 1,
+                        DataAdded = result.NewBytes,
+                        DataAddedPacked = result.AddedBytes,
+                        TotalFilesProcessed = 1,
+                        TotalBytesProcessed = disk.Length,
+                    },
+                    Facts = new()
+                    {
+                        Type = result.KeptBytes == 0 ? SnapshotType.Full : SnapshotType.Incremental,
+                        DeltaBytes = result.NewBytes,
+                        UsedBytes = original.Facts.UsedBytes,
+                        Node = HostName.Current,
+                        Volumes = [chain.Volume],
+                    },
+                };
+                return (await new SnapshotRecorder().WriteAsync(vault, held, snapshot, token), result);
+            },
+            linked.Token
+        );
+    }
+}

@@ -1,0 +1,209 @@
+using Holdfast.Blocks.Devices;
+using Holdfast.Blocks.Nbd;
+using Holdfast.Blocks.State;
+using Holdfast.Linux.Native;
+using Holdfast.Protection.Images;
+
+namespace Holdfast.Blocks.Overlays;
+
+/// <summary>
+/// A writable disk: a qcow2 overlay on an image in a vault, or the target that it was mirrored to. Every request
+/// passes through this class, also those on <see cref="NbdSocket"/>.
+/// </summary>
+public sealed partial class OverlayDisk : IBlockDevice
+{
+    private const string FullCode = "overlay.full";
+    private const long FreeBytesToRecover = 4 << 20;
+    private static readonly TimeSpan MonitorInterval = TimeSpan.FromMilliseconds(250);
+
+    private readonly OverlayFiles _files;
+    private readonly ProblemLog _problems;
+    private readonly TimeProvider _time;
+    private readonly RequestGate _gate = new();
+    private readonly CancellationTokenSource _closing = new();
+    private readonly TaskCompletionSource<HoldfastException> _failure = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
+
+    // Set while opening; null in DisposeAsync if that failed.
+    private SocketDirectory _sockets = null!;
+    private NbdServer _baseServer = null!;
+    private StorageDaemon _daemon = null!;
+    private NbdClient _client = null!;
+    private NbdServer _server = null!;
+    private string _node = "";
+
+    /// <summary>Null once the disk has moved to <see cref="_movedTo"/>.</summary>
+    private volatile ChangeBitmap? _changes;
+    private volatile MirrorTarget? _movedTo;
+    private ScratchDirectory? _temporary;
+    private Task _monitoring = Task.CompletedTask;
+    private volatile bool _isFull;
+    private int _isDisposed;
+
+    private OverlayDisk(StoredImage image, OverlayFiles files, ProblemLog problems, TimeProvider time) =>
+        (Image, _files, _problems, _time, Length) = (image, files, problems, time, ImageDevice.PaddedLength(image));
+
+    public StoredImage Image { get; }
+
+    /// <summary>Gets the image's length, rounded up to a multiple of 512.</summary>
+    public long Length { get; }
+
+    /// <summary>Gets the Unix socket on which the disk is the default NBD export.</summary>
+    public string NbdSocket => _server.Path;
+
+    /// <summary>Gets the size of the changes that exist only in the overlay, in whole 64 KiB clusters.</summary>
+    public long ChangedBytes => _changes?.ChangedBytes ?? 0;
+
+    /// <summary>Gets a task that completes only if the disk has failed for good.</summary>
+    public Task<HoldfastException> Failure => _failure.Task;
+
+    /// <summary>Gets the file or device that receives the writes.</summary>
+    public string StoragePath => _movedTo?.Path ?? _files.Overlay;
+
+    internal int DaemonId => _daemon.Process.Id;
+
+    internal CancellationToken Closing => _closing.Token;
+
+    public async ValueTask ReadAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        await _gate.EnterAsync(cancellationToken);
+        await CompleteAsync(_client.ReadAsync(offset, buffer, cancellationToken));
+    }
+
+    public async ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> data, CancellationToken cancellationToken)
+    {
+        _changes?.Mark(offset, data.Length); // Before the write, so that a backup never misses it.
+        await _gate.EnterAsync(cancellationToken);
+        await CompleteAsync(_client.WriteAsync(offset, data, cancellationToken));
+    }
+
+    public async ValueTask ZeroAsync(long offset, long length, CancellationToken cancellationToken)
+    {
+        _changes?.Mark(offset, length);
+        await _gate.EnterAsync(cancellationToken);
+        await CompleteAsync(_client.ZeroAsync(offset, length, cancellationToken));
+    }
+
+    public async ValueTask FlushAsync(CancellationToken cancellationToken)
+    {
+        await _gate.EnterAsync(cancellationToken);
+        await CompleteAsync(_client.FlushAsync(cancellationToken));
+    }
+
+    /// <summary>Flushes and closes the disk. An unfinished mirror restarts when the disk is next opened.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) == 1)
+            return;
+        await _closing.CancelAsync();
+
+        // The base goes first, so that no request waits for an unreachable vault.
+        if (_baseServer is not null)
+            await _baseServer.DisposeAsync();
+        if (_server is not null)
+            await _server.DisposeAsync();
+        await _monitoring;
+        await _operation.WaitAsync(); // Never released: later commands are cancelled.
+        if (_client is not null)
+            await CloseClientAsync();
+        if (_daemon is not null)
+            await _daemon.DisposeAsync();
+        _mirror?.Target.Dispose();
+        _movedTo?.Dispose();
+        _sockets?.Dispose();
+        _temporary?.Dispose();
+    }
+
+    private async Task CloseClientAsync()
+    {
+        try
+        {
+            await _client.FlushAsync(CancellationToken.None);
+        }
+        catch (BlockDeviceException error) when (!Failure.IsCompleted)
+        {
+            _problems.Report(
+                new(
+                    ErrorKind.Unavailable,
+                    "overlay.flush-failed",
+                    $"{StoragePath} could not be flushed: {error.Message.TrimEnd('.')}.",
+                    "Writes since the last successful flush may be lost."
+                )
+            );
+        }
+        catch (BlockDeviceException)
+        {
+            // The failure has been reported.
+        }
+
+        await _client.DisposeAsync();
+    }
+
+    private async ValueTask CompleteAsync(ValueTask request)
+    {
+        try
+        {
+            await request;
+        }
+        catch (BlockDeviceException error) when (error.Errno == Errno.NoSpace)
+        {
+            _problems.Report(
+                new(
+                    ErrorKind.Unavailable,
+                    FullCode,
+                    $"The file system of {StoragePath} is full, so writes to disk {_files.Disk} fail.",
+                    "Free some space there. Writes then succeed again."
+                )
+            );
+            _isFull = true;
+            throw;
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
+    private async Task MonitorAsync()
+    {
+        using var timer = new PeriodicTimer(MonitorInterval, _time);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(_closing.Token))
+            {
+                if (_daemon.Process.Exited.IsCompleted)
+                    throw _daemon.Process.ExitError();
+
+                // A successful write proves nothing: one to an allocated cluster needs no space.
+                if (_isFull && HasFreeSpace())
+                {
+                    _isFull = false;
+                    _problems.Resolve(FullCode);
+                }
+
+                await PollMirrorAsync();
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // Disposed.
+        }
+        catch (HoldfastException error)
+        {
+            _failure.TrySetResult(error);
+        }
+    }
+
+    private bool HasFreeSpace()
+    {
+        try
+        {
+            return new DriveInfo(StoragePath).AvailableFreeSpace >= FreeBytesToRecover;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

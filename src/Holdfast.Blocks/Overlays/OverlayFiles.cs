@@ -1,0 +1,107 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Holdfast.Linux.Files;
+
+namespace Holdfast.Blocks.Overlays;
+
+/// <summary>The content of a disk's JSON files.</summary>
+/// <param name="Image">The tree of the image under the overlay.</param>
+/// <param name="Target">The path of a mirror's target.</param>
+/// <param name="TargetIdentity">What tells the target from another with the same path, if anything does.</param>
+internal sealed record DiskRecord(int Version, string Image, string? Target = null, string? TargetIdentity = null)
+{
+    public const int NewestVersion = 1;
+}
+
+/// <summary>The files of one disk in a state directory. The README describes their states.</summary>
+public sealed record OverlayFiles(string Directory, int Disk)
+{
+    private const string Prefix = "disk-";
+
+    internal string Overlay => Named("qcow2");
+
+    /// <summary>Gets the record that the overlay was created, so that a missing one is not replaced.</summary>
+    internal string Created => Named("json");
+
+    internal string Mirroring => Named("mirror.json");
+
+    /// <summary>Gets the name to which <see cref="Mirroring"/> is renamed when the disk moves to the target.</summary>
+    internal string Moved => Named("moved.json");
+
+    internal string BackupScratch => Named("backup.qcow2");
+
+    /// <summary>Returns the bytes that deleting a stopped recovery's overlays would lose; null if unknown.</summary>
+    public static long? ChangedBytesIn(string directory)
+    {
+        try
+        {
+            return System
+                .IO.Directory.GetFiles(directory, $"{Prefix}*.qcow2")
+                .Where(path => !path.EndsWith(".backup.qcow2", StringComparison.Ordinal))
+                .Where(path => !File.Exists(Path.ChangeExtension(path, "moved.json")))
+                .Sum(path => ChangeBitmap.ReadQcow2(path).ChangedBytes);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return 0;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns null only if the file does not exist.</summary>
+    internal static DiskRecord? Read(string path)
+    {
+        try
+        {
+            var record = JsonSerializer.Deserialize(File.ReadAllBytes(path), DiskRecordJson.Default.DiskRecord);
+            return (record ?? throw new JsonException()).Version <= DiskRecord.NewestVersion
+                ? record
+                : throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "recovery.state-too-new",
+                    $"{path} has format version {record.Version}; this release supports {DiskRecord.NewestVersion}.",
+                    "Use a newer release of Holdfast."
+                );
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+        catch (JsonException)
+        {
+            throw Damaged(path, "it is malformed");
+        }
+    }
+
+    internal static void Write(string path, DiskRecord record) =>
+        DurableFile.Write(
+            path,
+            JsonSerializer.SerializeToUtf8Bytes(record, DiskRecordJson.Default.DiskRecord),
+            UnixFileMode.UserRead | UnixFileMode.UserWrite
+        );
+
+    internal static HoldfastException Damaged(string path, string cause) =>
+        new(
+            ErrorKind.Conflict,
+            "overlay.damaged",
+            $"{path} cannot be used: {cause}.",
+            "Restore the file, or start from the snapshot with another state directory. Nothing was changed."
+        );
+
+    private string Named(string extension) =>
+        Path.Join(Directory, string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Disk}.{extension}"));
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    WriteIndented = true
+)]
+[JsonSerializable(typeof(DiskRecord))]
+internal sealed partial class DiskRecordJson : JsonSerializerContext;
