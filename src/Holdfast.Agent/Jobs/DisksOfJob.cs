@@ -6,17 +6,18 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Linux.Mounts;
 
 namespace Holdfast.Agent.Jobs;
 
-/// <summary>Which disks of roles a job reads, and whether they are mounted on this node. Only looks.</summary>
+/// <summary>Which disks of roles a job reads or writes, and whether they are mounted on this node. Only looks.</summary>
 internal static class DisksOfJob
 {
     /// <summary>Looks: at those of the roles that the job goes with, and at any other that its paths are on and that this node may have.</summary>
     public static async Task<ImmutableArray<NeededDisk>> FindAsync(ClusterView view, RoleSpec job, ResourceSpec resource, NodeName node, CancellationToken cancellationToken)
     {
-        var read = ReadBy(resource).ToList();
+        var read = JobKinds.OptionsOf(job.Name.Value, resource)?.DataPaths().ToList() ?? [];
         var found = ImmutableArray.CreateBuilder<NeededDisk>();
         foreach (var role in read.Count == 0 ? [] : view.Roles.Values.Select(role => role.Value))
         {
@@ -30,16 +31,6 @@ internal static class DisksOfJob
         }
 
         return found.DrainToImmutable();
-    }
-
-    /// <summary>What is read or restored where it is: a command is asked by nobody what it reads.</summary>
-    private static IEnumerable<string> ReadBy(ResourceSpec job)
-    {
-        var volumes = job.Map("volumes");
-        var trees = job.List("paths").Concat(volumes.Where(volume => volume.Value == "in").Select(volume => volume.Key)).Except(volumes.Where(volume => volume.Value == "out").Select(volume => volume.Key));
-        // A restore to a bare mount point would be hidden by the next mount.
-        var restored = job.Text("target") is { } target ? job.Phrases("include").Select(path => Path.Join(target.TrimEnd('/'), path)).Append(target) : [];
-        return trees.Concat(restored).Concat(new[] { job.Text("path"), job.Text("data"), job.Text("spool") }.OfType<string>());
     }
 
     // On a client machine, or where the role never is, the folder is one like any other.

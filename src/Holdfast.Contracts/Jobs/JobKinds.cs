@@ -21,6 +21,7 @@ public static class JobKinds
         RestoreJob.Kind,
         CopyJob.Kind,
         RepairJob.Kind,
+        ExportJob.Kind,
     ];
 
     public static JobKind? Find(string? name) => All.FirstOrDefault(kind => kind.Name == name);
@@ -60,6 +61,8 @@ public static class JobKinds
                 RecordFormat.RequireKey($"run: {kind.Name}", kind.SinceFormat, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey("allow-empty"))
                 RecordFormat.RequireKey("allow-empty", 2, format, $"Job {role.Name}");
+            if (job.Properties.ContainsKey("boot"))
+                RecordFormat.RequireKey("boot", 2, format, $"Job {role.Name}");
         }
     }
 }

@@ -12,6 +12,12 @@ public abstract record JobOptions
     public virtual IEnumerable<string> Servers() =>
         Vaults().Select(vault => vault.Location).Where(VaultPlace.IsOnServer).Distinct();
 
+    /// <summary>
+    /// The paths of the data that the job reads or writes. If one is on a role's disk, the job runs only while that is
+    /// mounted: it would find an empty mount point, or write what the next mount hides.
+    /// </summary>
+    public virtual IEnumerable<string> DataPaths() => [];
+
     /// <summary>The host name of the snapshots that the job creates. Null unless it is a backup.</summary>
     public virtual string? SnapshotHost() => null;
 }

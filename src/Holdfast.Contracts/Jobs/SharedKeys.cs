@@ -23,6 +23,18 @@ internal static class SharedKeys
         "programs",
         "The directory of the PostgreSQL binaries. The default is the distribution's location for that version."
     );
+    public static readonly PropertyRule Target = Text(
+        "target",
+        "Absolute path to restore to: a directory, the file or device for an image, or a new file for a dump or an export. A database needs a new or empty directory."
+    );
+    public static readonly PropertyRule Snapshot = Text(
+        "snapshot",
+        "The snapshot to restore or export: an ID or latest. A restore also accepts :DIR after it. Restored files are read back and compared."
+    );
+    public static readonly PropertyRule Overwrite = Text(
+        "overwrite",
+        "Overwrite existing files that differ: on or off (the default). It applies only to the first attempt of a run."
+    );
     public static readonly PropertyRule Snapshots = List(
         "snapshots",
         "IDs of the snapshots to copy or repair. The default is all."

@@ -1,8 +1,64 @@
+using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Vaults;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Disks;
 
+/// <summary><c>holdfast export</c></summary>
 internal static class ExportCommand
 {
-    public static Verb Create() => new("export", "Write a volume image as a virtual disk file.");
+    public static Verb Create()
+    {
+        var (access, filter) = (new VaultAccess(), new SnapshotChoiceOptions());
+        var name = new Argument<string>("SNAPSHOT") { Description = "An image snapshot's ID or ID prefix, or latest." };
+        var format = new Option<string>("--format")
+        {
+            Description = "The file's format: raw, qcow2 (QEMU), vhdx (Hyper-V) or vmdk (VMware, VirtualBox).",
+            HelpName = "raw|qcow2|vhdx|vmdk",
+            Required = true,
+        };
+        format.AcceptOnlyFromAmong("raw", "qcow2", "vhdx", "vmdk");
+        var target = new Option<string>("--target", "-t")
+        {
+            Description = "The file to create. It appears only when it is complete.",
+            HelpName = "FILE",
+            Required = true,
+        };
+        var overwrite = new Option<bool>("--overwrite") { Description = "Replace the file if it exists." };
+        var verb = new Verb(
+            "export",
+            "Write a volume image as a virtual disk file.",
+            "holdfast export latest --format qcow2 --target web.qcow2 --vault /srv/vault"
+        )
+        {
+            name,
+            format,
+            target,
+            overwrite,
+        };
+        return filter
+            .AddTo(access.AddTo(verb))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var path = run.Get(target)!;
+                    RawArguments.RequireUtf8(path, "--target");
+                    if (path.Length == 0)
+                        throw new UsageException("target-missing", "--target is empty.", "Name the file to create.");
+
+                    await using var opened = await access.OpenAsync(run, cancellationToken);
+                    var vault = await opened.LockedAsync(run, cancellationToken);
+                    var summary = await new SnapshotExport(vault, new RunDisplay(run), run.Surroundings.Time).RunAsync(
+                        SnapshotChoice.Parse(run.Get(name)),
+                        filter.Read(run),
+                        new(run.Get(format)!, Path.GetFullPath(path), run.Get(overwrite)),
+                        cancellationToken
+                    );
+                    run.Report.Result(summary, ExportJson.Default.ExportSummary, _ =>
+                        run.Report.Line(summary.Describe())
+                    );
+                }
+            );
+    }
 }

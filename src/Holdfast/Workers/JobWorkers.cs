@@ -19,6 +19,7 @@ internal static class JobWorkers
             new RestoreWorker(time),
             new CopyWorker(time),
             new RepairWorker(time),
+            new ExportWorker(time),
         ];
 
     public static IWorker? Find(string kind, TimeProvider time) =>

@@ -45,6 +45,9 @@ public sealed record BackupJob(
             Read
         );
 
+    public override IEnumerable<string> DataPaths() =>
+        Paths.Union(Volumes.Keys).Where(path => Volumes.GetValueOrDefault(path) != "out");
+
     public override string SnapshotHost() => Host;
 
     private static BackupJob Read(JobOptionsReader reader)

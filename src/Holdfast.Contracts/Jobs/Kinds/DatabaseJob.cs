@@ -41,6 +41,8 @@ public sealed record DatabaseJob(
             Read
         );
 
+    public override IEnumerable<string> DataPaths() => [Directory];
+
     // A database's chain belongs to its name, wherever it runs.
     public override string SnapshotHost() => Name;
 

@@ -20,6 +20,8 @@ public sealed record ImageJob(JobVault Vault, BackupSettings Settings, string Ho
             Read
         );
 
+    public override IEnumerable<string> DataPaths() => [Path];
+
     public override string SnapshotHost() => Host;
 
     private static ImageJob Read(JobOptionsReader reader) =>

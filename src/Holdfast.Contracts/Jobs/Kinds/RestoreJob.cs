@@ -25,22 +25,13 @@ public sealed record RestoreJob(
             "restore",
             [
                 .. JobVault.Properties,
-                Text(
-                    "target",
-                    "Absolute path to restore to: a directory, the file or device for an image, or a new file for a dump. A database needs a new or empty directory."
-                ),
-                Text(
-                    "snapshot",
-                    "The snapshot to restore: an ID or latest, optionally followed by :DIR. Restored files are read back and compared."
-                ),
+                SharedKeys.Target,
+                SharedKeys.Snapshot,
                 Phrases(
                     "include",
                     "Restore only the paths that match these patterns; a backslash makes [, * or ? literal. Required if the target is /."
                 ),
-                Text(
-                    "overwrite",
-                    "Overwrite existing files that differ: on or off (the default). It applies only to the first attempt of a run."
-                ),
+                SharedKeys.Overwrite,
                 Text(
                     "inside",
                     "Restore files from inside a volume image: on or off (the default). Partitions are /p1, /p2 and so on."
@@ -76,6 +67,9 @@ public sealed record RestoreJob(
 
     /// <summary>Gets whether to restore the files inside an image, instead of the image.</summary>
     public bool Inside { get; init; }
+
+    public override IEnumerable<string> DataPaths() =>
+        Include.Select(path => Path.Join(Target.TrimEnd('/'), path)).Append(Target);
 
     public JobOptionsWriter Write()
     {
