@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Blocks.Devices;
 
-/// <summary>A raw image file or a block device, locked by this process. No request blocks its caller's thread.</summary>
+/// <summary>A raw image file or a block device, locked by this process. No request blocks its caller.</summary>
 public sealed class FileBlockDevice : IBlockDevice
 {
     private const string FullCode = "image.disk-full";
@@ -18,7 +18,10 @@ public sealed class FileBlockDevice : IBlockDevice
     private readonly string _path;
     private readonly ProblemLog _problems;
     private readonly TimeProvider _time;
-    private readonly Lock _flushLock = new();
+    private readonly SemaphoreSlim _flushing = new(1);
+
+    // A slow disk must leave pool threads for other disks and for the control socket.
+    private readonly SemaphoreSlim _threads = new(16);
     private long _flushesStarted;
     private long _lastFullAt;
     private int _flushErrno;
@@ -47,10 +50,20 @@ public sealed class FileBlockDevice : IBlockDevice
     public ValueTask ZeroAsync(long offset, long length, CancellationToken cancellationToken) =>
         RunAsync("written", () => Zero(offset, length));
 
-    public ValueTask FlushAsync(CancellationToken cancellationToken)
+    public async ValueTask FlushAsync(CancellationToken cancellationToken)
     {
         var startedEarlier = Volatile.Read(ref _flushesStarted);
-        return RunAsync("flushed", () => Flush(startedEarlier));
+        await _flushing.WaitAsync(cancellationToken);
+        try
+        {
+            // A flush that began after this one was requested has covered its writes.
+            if (_flushErrno != 0 || _flushesStarted == startedEarlier)
+                await RunAsync("flushed", Flush);
+        }
+        finally
+        {
+            _flushing.Release();
+        }
     }
 
     public ValueTask DisposeAsync()
@@ -98,26 +111,20 @@ public sealed class FileBlockDevice : IBlockDevice
             Write(offset + done, Zeroes.AsSpan(0, (int)Math.Min(Zeroes.Length, length - done)));
     }
 
-    private void Flush(long startedEarlier)
+    private void Flush()
     {
-        lock (_flushLock)
-        {
-            // A flush that began after this one was requested has covered its writes.
-            if (_flushErrno == 0 && _flushesStarted == startedEarlier)
-            {
-                Interlocked.Increment(ref _flushesStarted);
-                if (LibC.fdatasync(_file) != 0)
-                    _flushErrno = Marshal.GetLastPInvokeError();
-            }
+        Interlocked.Increment(ref _flushesStarted);
+        if (LibC.fdatasync(_file) != 0)
+            _flushErrno = Marshal.GetLastPInvokeError();
 
-            // Linux reports a failed writeback once and drops the data, so a later success would be false.
-            if (_flushErrno != 0)
-                throw new IOException(Marshal.GetPInvokeErrorMessage(_flushErrno), _flushErrno);
-        }
+        // Linux reports a failed writeback once and drops the data, so a later success would be false.
+        if (_flushErrno != 0)
+            throw new IOException(Marshal.GetPInvokeErrorMessage(_flushErrno), _flushErrno);
     }
 
     private async ValueTask RunAsync(string verb, Action request)
     {
+        await _threads.WaitAsync();
         try
         {
             await Task.Run(request);
@@ -135,6 +142,10 @@ public sealed class FileBlockDevice : IBlockDevice
                     : new(ErrorKind.Unavailable, "image.io-error", message, "Check its disk, then restart the target.")
             );
             throw new BlockDeviceException(errno, message, error);
+        }
+        finally
+        {
+            _threads.Release();
         }
     }
 }

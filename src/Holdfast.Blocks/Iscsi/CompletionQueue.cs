@@ -3,7 +3,7 @@ using Holdfast.Linux.Native;
 
 namespace Holdfast.Blocks.Iscsi;
 
-/// <summary>Brings the results of asynchronous work back to a connection's thread, which alone calls its methods.</summary>
+/// <summary>Returns the results of asynchronous work to a connection's thread, its only caller.</summary>
 internal sealed class CompletionQueue : IDisposable
 {
     private const short Readable = 1;

@@ -11,7 +11,7 @@ public static class IscsiName
         && name[..4].ToLowerInvariant() is "iqn." or "eui." or "naa."
         && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or ':' or '-' or '_');
 
-    /// <summary>Checks a name that an initiator sent. Some do not conform, so it only has to be safe to print.</summary>
+    /// <summary>Checks an initiator's own name. Some do not conform, so it only has to be safe to print.</summary>
     internal static bool IsAcceptable(string name) =>
         name.Length is > 0 and <= MaxLength && name.All(c => c is > ' ' and <= '~' and not ',');
 

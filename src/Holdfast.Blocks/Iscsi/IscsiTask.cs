@@ -60,6 +60,9 @@ internal sealed class IscsiTask
 
     public int BurstEnd { get; private set; }
 
+    /// <summary>Gets whether a DataSN was wrong, which fails the command after its burst (RFC 7143, 7.9).</summary>
+    public bool HasSequenceError { get; private set; }
+
     private uint NextDataSN { get; set; }
 
     public void RentBuffer(ReadOnlySpan<byte> immediateData)
@@ -82,18 +85,18 @@ internal sealed class IscsiTask
         R2TCount++;
     }
 
-    /// <summary>Stores a Data-Out PDU. Data must arrive in order, so no byte of the pooled buffer stays unwritten.</summary>
+    /// <summary>Stores a Data-Out PDU. A gap is refused: it would expose old bytes of the pooled buffer.</summary>
     public void Receive(Pdu pdu)
     {
         if (
             Stage != TaskStage.ReceivingData
             || pdu.Header.Get32(20) != TransferTag
-            || pdu.Header.Get32(36) != NextDataSN++
             || pdu.Header.Get32(40) != ReceivedBytes
             || pdu.Data.Length > BurstEnd - ReceivedBytes
         )
             throw new IscsiProtocolException("write data is unsolicited or out of order");
 
+        HasSequenceError |= pdu.Header.Get32(36) != NextDataSN++;
         pdu.Data.CopyTo(Buffer.AsSpan(ReceivedBytes));
         ReceivedBytes += pdu.Data.Length;
     }

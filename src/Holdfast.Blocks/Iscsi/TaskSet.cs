@@ -52,7 +52,11 @@ internal sealed class TaskSet(
         if (!_tasks.TryGetValue(pdu.TaskTag, out var task))
             return;
         task.Receive(pdu);
-        if (task.ReceivedBytes == task.BurstEnd)
+        if (task.ReceivedBytes < task.BurstEnd)
+            return;
+        if (task.HasSequenceError)
+            Finish(task, Sense.ProtocolServiceCrcError);
+        else
             Continue(task);
     }
 
@@ -65,7 +69,7 @@ internal sealed class TaskSet(
         }
     }
 
-    /// <summary>Drops tasks without a response, and returns how many. A running one keeps its buffer until it ends.</summary>
+    /// <summary>Drops tasks without a response, and returns how many. A running one keeps its buffer.</summary>
     public int Abort(Func<IscsiTask, bool> filter)
     {
         var aborted = _tasks.Values.Where(filter).ToList();

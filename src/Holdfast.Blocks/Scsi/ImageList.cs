@@ -8,7 +8,7 @@ internal sealed record SavedImages(int Version, IReadOnlyList<string> Images);
 /// </summary>
 public static class ImageList
 {
-    /// <summary>Records absolute paths. The list may only grow at its end.</summary>
+    /// <summary>Records absolute paths. Images may be added or left out only at the end.</summary>
     /// <exception cref="HoldfastException"><c>iscsi.other-images</c> or <c>iscsi.state-*</c>.</exception>
     public static void Ensure(string statePath, IReadOnlyList<string> images)
     {
@@ -16,7 +16,7 @@ public static class ImageList
         var type = TargetStateJson.Default.SavedImages;
         const string Hint = "Restore the file, or delete it and list the images in their original order.";
         var saved = TargetStateFile.Load(path, type, _ => true, Hint)?.Images ?? [];
-        if (!images.Take(saved.Count).SequenceEqual(saved))
+        if (images.Zip(saved).Any(pair => pair.First != pair.Second))
         {
             throw new HoldfastException(
                 ErrorKind.Conflict,

@@ -1,6 +1,6 @@
 namespace Holdfast.Blocks.Scsi;
 
-/// <summary>A write that was admitted and may still change the disk. Its task completes when it no longer can.</summary>
+/// <summary>An admitted write that may still change the disk. Its task completes when it no longer can.</summary>
 internal sealed class PendingWrite(string port, bool isAtomic, Task turn)
     : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
 {

@@ -5,7 +5,7 @@ namespace Holdfast.Blocks.Scsi;
 /// <summary>Thin provisioning (SBC-3, 4.7). Unmapped blocks read as zeroes.</summary>
 internal static class ProvisioningCommands
 {
-    public const uint MaxWriteSameBlocks = 65536;
+    public const uint MaxWriteSameBlocks = 32768;
     public const uint MaxUnmapBlocks = 1 << 20;
     public const int MaxUnmapDescriptors = 256;
 

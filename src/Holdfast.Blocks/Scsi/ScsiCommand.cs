@@ -27,7 +27,7 @@ internal delegate ValueTask<ScsiResult> CommandHandler(LogicalUnit unit, ScsiReq
 /// <summary>A supported command.</summary>
 internal sealed class ScsiCommand(string usage, CommandAccess access, CommandHandler run)
 {
-    /// <summary>Gets the CDB usage data (SPC-4, 6.35.3): the operation code, then a mask of the supported bits.</summary>
+    /// <summary>Gets the CDB usage data (SPC-4, 6.35.3): the operation code, then the supported bits.</summary>
     public byte[] Usage { get; } = Convert.FromHexString(usage.Replace(" ", "", StringComparison.Ordinal));
 
     public byte OperationCode => Usage[0];

@@ -8,6 +8,7 @@ internal sealed record Sense(byte Key, ushort Code)
     private const byte IllegalRequest = 5;
     private const byte UnitAttention = 6;
     private const byte DataProtect = 7;
+    private const byte AbortedCommand = 11;
     private const byte MiscompareKey = 14;
 
     public static readonly Sense None = new(0, 0);
@@ -30,6 +31,7 @@ internal sealed record Sense(byte Key, ushort Code)
     public static readonly Sense ReservationsReleased = new(UnitAttention, 0x2A04);
     public static readonly Sense RegistrationsPreempted = new(UnitAttention, 0x2A05);
     public static readonly Sense SpaceAllocationFailed = new(DataProtect, 0x2707);
+    public static readonly Sense ProtocolServiceCrcError = new(AbortedCommand, 0x4705);
 
     public int? Information { get; private init; }
 

@@ -41,7 +41,7 @@ internal sealed class UnitAccess(ReservationState reservations)
         }
     }
 
-    /// <summary>Returns why a command must not run, or null. An admitted write must be passed to <see cref="End"/>.</summary>
+    /// <summary>Returns why a command must not run, or null. Pass an admitted write to <see cref="End"/>.</summary>
     public ScsiResult? Admit(ScsiCommand command, ScsiRequest request, out PendingWrite? write)
     {
         write = null;
@@ -108,7 +108,7 @@ internal sealed class UnitAccess(ReservationState reservations)
         }
     }
 
-    /// <summary>Aborts the commands of all initiators. A reset also ends a RESERVE (6), but no persistent one.</summary>
+    /// <summary>Aborts all commands. A reset also ends a RESERVE (6), but no persistent one.</summary>
     public Task AbortAllAsync(bool isReset)
     {
         lock (_lock)

@@ -3,6 +3,7 @@ using Holdfast.Blocks.Devices;
 using Holdfast.Blocks.Iscsi;
 using Holdfast.Blocks.Scsi;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Disks;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Recoveries;
@@ -40,7 +41,7 @@ internal sealed class IscsiServeCommand
         var verb = new Verb(
             "serve",
             "Serve volume snapshots and image files as writable iSCSI disks.",
-            "holdfast iscsi serve latest --listen 127.0.0.1:3260 --iqn iqn.2026-01.com.example:disks --state /srv/iscsi",
+            "holdfast iscsi serve latest --listen 127.0.0.1 --iqn iqn.2026-01.com.example:disks --state /srv/iscsi",
             "holdfast iscsi serve --image /srv/disk.img --listen 192.0.2.10 --iqn iqn.2026-01.com.example:disks "
                 + "--state /srv/iscsi --chap-user backup --chap-secret-file /etc/holdfast/chap"
         )
@@ -65,8 +66,9 @@ internal sealed class IscsiServeCommand
             foreach (var path in paths)
                 images.Add(FileBlockDevice.Open(path, session.Problems, time));
             ImageList.Ensure(session.State.DataPath, paths);
+            await using var disks = await RecoveryDisks.OpenAsync(run, session, cancellationToken);
             var target = new ScsiTarget(
-                images,
+                [.. disks.Disks, .. images],
                 new(session.State.Record!.Id, session.State.DataPath, session.Problems)
                 {
                     WriteThrough = run.Get(_writeThrough),
@@ -75,9 +77,9 @@ internal sealed class IscsiServeCommand
             await using (var server = new IscsiServer(target, options, time, run.Report.Warn))
             {
                 var url = $"iscsi://{server.Portals[0]}/{options.TargetName}";
-                var status = session.Serve(one => one with { Location = url });
-                ReportReady(run, status, images.Count);
-                await Task.WhenAny(Task.Delay(Timeout.InfiniteTimeSpan, time, session.Stopping));
+                var status = session.Serve(one => disks.Describe(one) with { Location = url }, disks.HandleAsync);
+                ReportReady(run, status, disks.Disks.Count + images.Count);
+                await disks.WaitAsync(session.Stopping);
             }
 
             await FlushAsync(images);

@@ -3,7 +3,7 @@ using Holdfast.Blocks.Scsi;
 
 namespace Holdfast.Blocks.Iscsi.Pdus;
 
-/// <summary>Numbers and sends PDUs. Small ones are batched until <see cref="Flush"/>; large data is not copied.</summary>
+/// <summary>Numbers and sends PDUs. Small ones are batched until a flush; large data is not copied.</summary>
 internal sealed class PduWriter(Socket socket, CommandWindow window)
 {
     private const int BatchBytes = 48 * 1024;
