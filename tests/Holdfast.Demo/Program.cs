@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Demo;
 using Holdfast.Demo.Faults;
+using Holdfast.Demo.Scenarios;
 
 var faults = new Option<string>("--faults")
 {
@@ -14,8 +15,10 @@ faults.Validators.Add(result =>
         result.AddError($"there is no fault '{name}'; available: {string.Join(", ", FaultCatalog.Names)}");
     }
 });
+var scenario = new Option<string?>("--scenario") { Description = "Run a scenario instead of the faults." };
+scenario.AcceptOnlyFromAmong([.. ScenarioRun.All.Keys]);
 var runs = new Option<int>("--runs") { Description = "The number of runs of each fault.", DefaultValueFactory = _ => 1 };
-var json = new Option<bool>("--json") { Description = "Print one line of JSON for each fault and role." };
+var json = new Option<bool>("--json") { Description = "Print one line of JSON for each fault and role, or for the scenario." };
 var table = new Option<string?>("--table") { Description = "Write the table of results into this document, between its markers." };
 var keep = new Option<bool>("--keep") { Description = "Leave the cluster up at the end, and print commands to try." };
 var profile = new Option<string?>("--profile") { Description = "The timing profile. By default, stalls run on standard and all other faults on lan." };
@@ -24,7 +27,7 @@ var store = new Option<StoreChoice>("--store") { Description = "The cluster stor
 var leader = new Option<LeaderChoice>("--etcd-leader") { Description = "Where to place the etcd leader before a fault: any, lost (on the failing node) or elsewhere." };
 var root = new Option<string>("--root") { Description = "The directory of the checkout.", DefaultValueFactory = _ => Directory.GetCurrentDirectory() };
 
-var command = new RootCommand("Builds a cluster from namespaces on this machine, injects faults and measures the outage that clients see.") { faults, store, runs, json, table, keep, profile, leader, root };
+var command = new RootCommand("Builds a cluster from namespaces on this machine, injects faults and measures the outage that clients see.") { faults, scenario, store, runs, json, table, keep, profile, leader, root };
 command.Validators.Add(result =>
 {
     if (result.GetResult(faults) is not { Implicit: false } || result.GetValue(faults) is "all" or "stalls") return; // Then those without a meaning are left out, which is said.
@@ -32,6 +35,12 @@ command.Validators.Add(result =>
     {
         if (FaultCatalog.Names.Contains(name) && FaultCatalog.WhyNot(name, result.GetValue(store)) is { } why) result.AddError($"'{name}' does not apply to this store: {why}");
     }
+});
+command.Validators.Add(result =>
+{
+    Option[] forFaults = [faults, store, runs, table, keep, leader];
+    if (result.GetResult(scenario) is not null && forFaults.FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } other)
+        result.AddError($"--scenario cannot be combined with {other.Name}");
 });
 command.SetAction(async (parsed, cancellationToken) =>
 {
@@ -49,6 +58,7 @@ command.SetAction(async (parsed, cancellationToken) =>
     };
     try
     {
+        if (parsed.GetValue(scenario) is { } name) return await ScenarioRun.RunAsync(name, options);
         return await new DemoRun(options).RunAsync(cancellationToken);
     }
     catch (Exception exception) when (exception is InvalidOperationException or TimeoutException or IOException)

@@ -1,0 +1,6 @@
+namespace Holdfast.Demo.Scenarios;
+
+/// <param name="Recovery">How long the client had no service.</param>
+/// <param name="AcknowledgedLost">The acknowledged writes that are missing at the end.</param>
+/// <param name="DoubleActive">The moments at which two nodes held something of the role.</param>
+internal sealed record ScenarioResult(TimeSpan Recovery, int AcknowledgedLost, int DoubleActive);

@@ -1,0 +1,41 @@
+using System.Text.Json.Nodes;
+using Holdfast.Lab;
+
+namespace Holdfast.Demo.Scenarios;
+
+/// <summary>Runs one scenario in a lab of its own, and prints its result as the last line.</summary>
+internal static class ScenarioRun
+{
+    public static IReadOnlyDictionary<string, IScenario> All { get; } =
+        typeof(IScenario)
+            .Assembly.GetTypes()
+            .Where(type => type.IsClass && type.IsAssignableTo(typeof(IScenario)))
+            .Select(type => (IScenario)Activator.CreateInstance(type)!)
+            .ToDictionary(scenario => scenario.Name);
+
+    /// <returns>The exit code: 1 if a write was lost or two nodes were active.</returns>
+    public static async Task<int> RunAsync(string name, DemoOptions options)
+    {
+        if (await LabRequirements.CheckAsync(withServices: true) is { } problem)
+            throw new InvalidOperationException(problem);
+
+        ScenarioResult result;
+        await using (var site = await ScenarioSite.CreateAsync(options))
+            result = await All[name].RunAsync(site);
+
+        var recoveryMs = Math.Round(result.Recovery.TotalMilliseconds, 1);
+        Console.WriteLine(
+            options.Json
+                ? new JsonObject
+                {
+                    ["scenario"] = name,
+                    ["recoveryMs"] = recoveryMs,
+                    ["acknowledgedLost"] = result.AcknowledgedLost,
+                    ["doubleActive"] = result.DoubleActive,
+                }.ToJsonString()
+                : $"{name}: client's outage {recoveryMs} ms, acknowledged lost {result.AcknowledgedLost}, "
+                    + $"double active {result.DoubleActive}"
+        );
+        return result is { AcknowledgedLost: 0, DoubleActive: 0 } ? 0 : 1;
+    }
+}

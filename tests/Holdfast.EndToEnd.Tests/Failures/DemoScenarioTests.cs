@@ -1,0 +1,39 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using Holdfast.EndToEnd.Tests.Labs;
+using Xunit;
+
+namespace Holdfast.EndToEnd.Tests.Failures;
+
+/// <summary>Runs the scenarios of <c>./demo</c>. Each checks its own steps and exits with 1 if one fails.</summary>
+public sealed class DemoScenarioTests
+{
+    [ClusterFact]
+    public Task An_instant_restore_keeps_every_commit_through_a_power_cut_and_drops_fuse_at_a_move() =>
+        AssertLosesNothingAsync("instant-restore");
+
+    private static async Task AssertLosesNothingAsync(string scenario)
+    {
+        var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
+        var output = AppContext.BaseDirectory.Replace("Holdfast.EndToEnd.Tests", "Holdfast.Demo");
+        string[] arguments = [Path.Join(output, "holdfast-demo.dll"), "--root", Repository.Root, "--json"];
+        using var demo = Process.Start(
+            new ProcessStartInfo(dotnet, [.. arguments, "--scenario", scenario])
+            {
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            }
+        )!;
+
+        var printed = await Task.WhenAll(demo.StandardOutput.ReadToEndAsync(), demo.StandardError.ReadToEndAsync());
+        await demo.WaitForExitAsync();
+
+        Assert.True(demo.ExitCode == 0, string.Concat(printed));
+        var result = JsonSerializer.Deserialize<JsonElement>(printed[0].TrimEnd().Split('\n')[^1]);
+        Assert.Equal(scenario, result.GetProperty("scenario").GetString());
+        Assert.True(result.GetProperty("recoveryMs").GetDouble() > 0);
+        Assert.Equal(0, result.GetProperty("acknowledgedLost").GetInt32());
+        Assert.Equal(0, result.GetProperty("doubleActive").GetInt32());
+    }
+}
