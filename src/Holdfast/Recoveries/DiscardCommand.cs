@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Holdfast.Blocks.State;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
@@ -33,7 +32,7 @@ internal sealed class DiscardCommand
     public static Verb Create()
     {
         var command = new DiscardCommand();
-        command._client.Name.Description = "The recovery's name, ID or role, or the path of its state directory.";
+        command._client.Name.Description = "The recovery's name, ID or role, or its state or target directory.";
         command._access.Vault.Description = "The vault of a stopped recovery. Default: the one it was started with.";
         var verb = new Verb(
             "discard",
@@ -54,34 +53,12 @@ internal sealed class DiscardCommand
         var list = await _client.ListAsync(run, cancellationToken);
         var isPath =
             name.Contains('/', StringComparison.Ordinal)
-            || (StateDirectory.Exists(name) && !list.Recoveries.Any(one => name == one.Name || name == one.Role));
-        var recovery = isPath ? FindByPath(list, name) : list.Find(name);
+            || (Directory.Exists(name) && !list.Recoveries.Any(one => name == one.Name || name == one.Role));
+        var recovery = isPath ? _client.FindRunningAt(list, name) : list.Find(name);
         run.Report.Done(
             recovery is null ? await DiscardStoppedAsync(run, name, cancellationToken)
             : _client.IsDirect(recovery) ? await DiscardRunningAsync(run, recovery, cancellationToken)
             : await DiscardInClusterAsync(run, recovery, cancellationToken)
-        );
-    }
-
-    // The same path on another node is another directory, so the recovery's ID has to match too.
-    private static RecoveryInfo? FindByPath(RecoveryList list, string path)
-    {
-        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        if (!StateDirectory.Exists(full))
-        {
-            throw new HoldfastException(
-                ErrorKind.NotFound,
-                "recovery.not-found",
-                $"{full} is not the state directory of a recovery.",
-                "Use the directory that was given as --state. 'holdfast vault pins' lists them."
-            );
-        }
-
-        var record = File.ReadAllText(Path.Join(full, "recovery.json"));
-        return list.Recoveries.FirstOrDefault(one =>
-            one.Status is { } status
-            && status.StateDirectory == full
-            && record.Contains(status.Id, StringComparison.Ordinal)
         );
     }
 
@@ -107,9 +84,19 @@ internal sealed class DiscardCommand
         if (recovery.MayHaveChanges)
             Confirm(run, recovery.Name, recovery.Status?.ChangedBytes);
         var pin = await UnpinAsync(run, recovery.Id, recovery.Vault, AskRecoveryAsync);
-        await RecoveryStopCommands.StopAsync(run, _client, recovery, cancellationToken);
-        using var state = StateDirectory.Open(recovery.StateDirectory);
-        return new($"Stopped {recovery.Name}. {Delete(state)}{pin}");
+        try
+        {
+            await RecoveryStopCommands.StopAsync(run, _client, recovery, cancellationToken);
+        }
+        catch (WaitTimeoutException error)
+        {
+            throw new WaitTimeoutException(error.Message + pin, "Close its open files, then repeat the command.");
+        }
+
+        using var stopped = StoppedRecovery.Open(recovery.StateDirectory);
+        var deleted = stopped?.Delete()
+            ?? (recovery.Kind == RecoveryKind.InstantRestore ? "Its restored files are kept." : "It left no state.");
+        return new($"Stopped {recovery.Name}. {deleted}{pin}");
 
         async Task<bool> AskRecoveryAsync()
         {
@@ -123,12 +110,18 @@ internal sealed class DiscardCommand
 
     private async Task<Done> DiscardStoppedAsync(Invocation run, string path, CancellationToken cancellationToken)
     {
-        using var state = StateDirectory.Open(path);
-        var record = state.Record!;
-        if (record.Kind != "mount")
-            Confirm(run, state.Path, changedBytes: null);
+        using var stopped = StoppedRecovery.Open(path)
+            ?? throw new HoldfastException(
+                ErrorKind.NotFound,
+                "recovery.not-found",
+                $"{path} is neither the state directory of a recovery nor the target of an unfinished restore.",
+                "'holdfast vault pins' lists the state directories."
+            );
+        var (record, changedBytes) = (stopped.Record, stopped.MeasureChanges());
+        if (changedBytes != 0)
+            Confirm(run, stopped.Path, changedBytes);
         var pin = await UnpinAsync(run, record.Id, record.Vault, OpenAndUnpinAsync);
-        return new(Delete(state) + pin);
+        return new(stopped.Delete() + pin);
 
         async Task<bool> OpenAndUnpinAsync()
         {
@@ -182,34 +175,5 @@ internal sealed class DiscardCommand
                 error
             );
         }
-    }
-
-    private static string Delete(StateDirectory state)
-    {
-        try
-        {
-            state.Delete();
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "recovery.discard-failed",
-                $"The state in {state.Path} cannot be deleted: {error.Message.TrimEnd('.')}.",
-                $"Fix the cause, then run: holdfast recovery discard {state.Path}",
-                error
-            );
-        }
-
-        try
-        {
-            Directory.Delete(state.Path);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            // It is gone, is a mount point, or holds files that are not the recovery's.
-        }
-
-        return $"Deleted the recovery's state and changes in {state.Path}.";
     }
 }

@@ -20,6 +20,8 @@ internal sealed class RecoveryClient
         Description = "Use only this machine's control sockets, without the cluster.",
     };
 
+    private IReadOnlyList<RecoveryStatus> _runningHere = [];
+
     public Argument<string> Name { get; } = new("RECOVERY") { Description = "The recovery's name, ID or role." };
 
     public static Task PauseAsync(Invocation run, CancellationToken cancellationToken) =>
@@ -40,6 +42,7 @@ internal sealed class RecoveryClient
     {
         // The agent is asked last, so that it also lists a recovery that has just started.
         var survey = await RecoveryLocations.Control(run).SurveyAsync(run.Surroundings.Time, cancellationToken);
+        _runningHere = survey.Running;
         var cluster = await ListClusterAsync(run, cancellationToken);
         var direct = survey
             .Running.Where(status => !cluster.Recoveries.Any(one => one.Status?.Id == status.Id || Runs(one, status)))
@@ -62,6 +65,15 @@ internal sealed class RecoveryClient
     public async Task<RecoveryInfo> FindAsync(Invocation run, CancellationToken cancellationToken) =>
         (await ListAsync(run, cancellationToken)).Find(run.Get(Name));
 
+    /// <summary>Finds a listed recovery by a directory of this machine; null if none runs there.</summary>
+    public RecoveryInfo? FindRunningAt(RecoveryList list, string path)
+    {
+        path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        return _runningHere.FirstOrDefault(one => one.StateDirectory == path || one.Location == path) is { } status
+            ? list.Recoveries.FirstOrDefault(one => one.Status?.Id == status.Id)
+            : null;
+    }
+
     /// <summary>Lists a recovery again. Returns null if it has ended.</summary>
     public async Task<RecoveryInfo?> RefreshAsync(
         Invocation run,
@@ -70,7 +82,11 @@ internal sealed class RecoveryClient
     )
     {
         var list = await ListAsync(run, cancellationToken);
-        var isInDoubt = list.Warnings.Any(warning => warning.Node is null || warning.Node == recovery.Node);
+        var isInDoubt = list.Warnings.Any(warning =>
+            IsDirect(recovery)
+                ? warning == RecoveryWarning.Unresponsive(recovery.Id, node: null)
+                : warning.Node is null || warning.Node == recovery.Node
+        );
         return list.Recoveries.FirstOrDefault(one => one.Id == recovery.Id)
             ?? (isInDoubt ? recovery with { State = RecoveryState.Unknown, Status = null } : null);
     }

@@ -61,7 +61,7 @@ internal static class RecoveryStopCommands
             await run.Agent.CallAsync(RecoveryApi.Stop.At(recovery.Id), cancellationToken);
 
         var start = run.Surroundings.Time.GetTimestamp();
-        while (isDirect ? IsLocked(recovery.StateDirectory) : !await HasStoppedAsync())
+        while (!await HasStoppedAsync() || (isDirect && IsLocked(recovery.StateDirectory)))
         {
             if (run.Surroundings.Time.GetElapsedTime(start) >= StopLimit)
             {
@@ -90,7 +90,7 @@ internal static class RecoveryStopCommands
         }
         catch (HoldfastException error) when (error.Code is "recovery.not-running" or "recovery.command-failed")
         {
-            // It ended before it could reply. The lock of its state directory decides.
+            // It ended before it could reply. The wait decides.
         }
     }
 
@@ -98,11 +98,7 @@ internal static class RecoveryStopCommands
     {
         try
         {
-            if (!StateDirectory.Exists(stateDirectory))
-                return false;
-            using var state = StateDirectory.Open(stateDirectory);
-            if (state.Record is null)
-                state.Delete(); // The recovery removed its directory just before this created it again.
+            StoppedRecovery.Open(stateDirectory)?.Dispose();
             return false;
         }
         catch (HoldfastException error) when (error.Code == "recovery.running")
