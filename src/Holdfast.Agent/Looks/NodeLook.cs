@@ -14,7 +14,7 @@ internal static class NodeLook
     public static async Task<byte[]> HereAsync(LookRequest request, string runDirectory, VaultLogins logins, TimeProvider time, CancellationToken cancellationToken)
     {
         var (answer, warnings) = await OwnCommand.RunAsync(ArgumentsOf(request, runDirectory), logins, time, cancellationToken);
-        if (request.Kind == LookKind.Snapshots) RequireAll(warnings);
+        if (request is { Kind: LookKind.Snapshots, Snapshot: null }) RequireAll(warnings);
         return answer;
     }
 
@@ -24,20 +24,21 @@ internal static class NodeLook
     {
         if (request.Kind == LookKind.Volumes) return ["volumes", "--json", "--run-dir", runDirectory];
         string[] vault = ["--json", "--vault", Given(request.Vault, "vault"), "--password-file", Given(request.PasswordFile, "passwordFile")];
+        string[] inside = request.Inside ? ["--inside"] : [];
         return request.Kind switch
         {
-            LookKind.Snapshots => ["snapshots", "--trash", .. vault],
+            LookKind.Snapshots => ["snapshots", "--trash", .. vault, .. request.Snapshot is { } only ? (string[])["--", only] : []],
             LookKind.Databases => ["database", "list", .. vault],
             LookKind.Find => ["find", .. vault, "--", Given(request.Path, "path")],
             LookKind.Differences => ["diff", .. vault, "--", Given(request.Other, "other"), Given(request.Snapshot, "snapshot")],
             LookKind.Keys => ["vault", "key", "list", .. vault],
             LookKind.WorkPreview when request.Work is { } work => [.. work.Command(vault, rehearse: true)],
             LookKind.Statistics => ["stats", .. vault],
-            LookKind.Files => ["ls", .. vault, "--", Given(request.Snapshot, "snapshot"), request.Path ?? "/"],
+            LookKind.Files => ["ls", .. vault, .. inside, "--", Given(request.Snapshot, "snapshot"), request.Path ?? "/"],
             LookKind.RestorePreview when request.Database is { } database => [.. database.Command(Given(request.Target, "target")), .. vault, "--dry-run", .. database.Names()],
             LookKind.RestorePreview =>
             [
-                "restore", .. vault, "--dry-run", "--target", Given(request.Target, "target"),
+                "restore", .. vault, .. inside, "--dry-run", "--target", Given(request.Target, "target"),
                 .. (request.Paths ?? []).SelectMany(path => (string[])["--include", path]), "--", Given(request.Snapshot, "snapshot"),
             ],
             _ => throw new HoldfastException(ErrorKind.Invalid, "look.invalid", "kind: is not supported."),

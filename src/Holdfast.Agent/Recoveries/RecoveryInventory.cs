@@ -79,7 +79,7 @@ internal static class RecoveryInventory
             Node = summary.Owner ?? (role.PossibleOwners is [var only] ? only.Value : null),
             Role = role.Name.Value,
             Resource = resource.Name.Value,
-            StateDirectory = Text(resource, "state") ?? "",
+            StateDirectory = Text(resource, "state") ?? Text(resource, "target") ?? "",
             Vault = Text(resource, "vault"),
             Snapshots = status?.Snapshots ?? snapshots,
             Status = status,

@@ -173,7 +173,9 @@ internal sealed class RecoveryLifecycle(
         }
         catch (HoldfastException error) when (error.Code == "recovery.not-found")
         {
-            return $"There was no state in {recovery.StateDirectory} on {node}.";
+            return recovery.Kind == RecoveryKind.InstantRestore
+                ? $"No restore is in progress in {recovery.StateDirectory} on {node}; its files are kept."
+                : $"There was no state in {recovery.StateDirectory} on {node}.";
         }
     }
 }

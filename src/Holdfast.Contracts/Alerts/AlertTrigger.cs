@@ -49,4 +49,7 @@ public enum AlertTrigger
 
     /// <summary>Messages of a channel are not delivered.</summary>
     [JsonStringEnumMemberName("channel-failing")] ChannelFailing,
+
+    /// <summary>A mount, instant restore, iSCSI target or virtual machine reports a problem. Needs record format 2.</summary>
+    [JsonStringEnumMemberName("recovery-problem")] RecoveryProblem,
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Holdfast.Contracts.Nodes;
 
 /// <summary>What can be looked at on a node.</summary>
@@ -51,6 +53,10 @@ public sealed record LookRequest(
     LookKind Kind, string? Vault = null, string? PasswordFile = null, string? Snapshot = null, string? Path = null, IReadOnlyList<string>? Paths = null, string? Target = null, DatabaseWanted? Database = null, string? Other = null,
     VaultWork? Work = null)
 {
+    /// <summary>Gets whether paths are those of the file systems inside an image.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Inside { get; init; }
+
     /// <summary>What commands say on standard error between the name of something that they cannot read and why: then their list is not the whole.</summary>
     public const string LeftOut = " is left out: ";
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Holdfast.Contracts.Nodes;
 
 /// <summary>What can be done to a vault itself, at once.</summary>
@@ -33,4 +35,9 @@ public sealed record VaultActRequest(
 /// <param name="PasswordFile">The file on that node with its password.</param>
 /// <param name="Snapshot">The snapshot's id.</param>
 /// <param name="Path">The file or folder.</param>
-public sealed record DumpRequest(string Vault, string PasswordFile, string Snapshot, string Path);
+public sealed record DumpRequest(string Vault, string PasswordFile, string Snapshot, string Path)
+{
+    /// <summary>Gets whether the path is one of the file systems inside an image.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Inside { get; init; }
+}

@@ -37,6 +37,7 @@ public sealed record RecoveryInfo
 
     public string? Resource { get; init; }
 
+    /// <summary>Gets where its changes are; for the resource of an instant restore, its target.</summary>
     public required string StateDirectory { get; init; }
 
     public string? Vault { get; init; }

@@ -17,4 +17,5 @@ namespace Holdfast.Contracts.Recoveries;
 [JsonSerializable(typeof(RecoveryStarted))]
 [JsonSerializable(typeof(ExportRequest))]
 [JsonSerializable(typeof(ExportStarted))]
+[JsonSerializable(typeof(SnapshotKindInfo))]
 public sealed partial class RecoveryJson : JsonSerializerContext;

@@ -1,4 +1,5 @@
 using Holdfast.Contracts.History;
+using Holdfast.Contracts.Recoveries;
 using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
 
@@ -12,6 +13,10 @@ public static class SnapshotApi
 
     private static readonly ApiGroup Group = new(ApiArea.Vaults, ApiServers.Rest);
     private static readonly (string, string) InVault = ("vault", "Vault name or location.");
+    private static readonly (string, string) InImage = (
+        "inside",
+        "If true, the path is in the file systems inside a volume image."
+    );
 
     public static Contract<Page<SnapshotRow>> List =>
         new(Group, "/snapshots", "Lists the snapshots in the catalog of all vaults.")
@@ -30,7 +35,14 @@ public static class SnapshotApi
     public static Contract<IReadOnlyList<SnapshotFile>> ListFiles =>
         new(Group, "/snapshots/{id}/files", "Lists a directory of a snapshot.", Operator)
         {
-            Query = [InVault, ("path", "Directory to list. Default: /.")],
+            Query = [InVault, ("path", "Directory to list. Default: /."), InImage],
+        };
+
+    public static Contract<SnapshotKindInfo> GetKind =>
+        new(Group, "/snapshots/{id}/kind", "Tells whether a snapshot holds files, an image or a database.", Operator)
+        {
+            Query = [InVault],
+            IsAudited = false,
         };
 
     // Reading a file discloses as much as restoring it.
@@ -42,7 +54,12 @@ public static class SnapshotApi
             Admin
         )
         {
-            Query = [InVault, ("path", "File or directory. With a trailing slash, the download is named .tar.")],
+            Query =
+            [
+                InVault,
+                ("path", "File or directory. With a trailing slash, the download is named .tar."),
+                InImage,
+            ],
         };
 
     public static Contract<IReadOnlyList<DifferentFile>> Compare =>

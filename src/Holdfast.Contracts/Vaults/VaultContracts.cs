@@ -53,7 +53,8 @@ public sealed record VaultFigures(long Snapshots, long RestoreBytes, long Restor
 /// <param name="DryRun">Only says what would be done.</param>
 /// <param name="Database">The database, and to which point; null for files.</param>
 /// <param name="Overwrite">Confirms that files in the target may be overwritten. The default is true only for the target /.</param>
-public sealed record RestoreAsked(string Vault, string? Snapshot, IReadOnlyList<string>? Paths, string Target, string Node, bool DryRun = false, DatabaseWanted? Database = null, bool? Overwrite = null);
+/// <param name="Inside">Whether the paths are those of the file systems inside a volume image.</param>
+public sealed record RestoreAsked(string Vault, string? Snapshot, IReadOnlyList<string>? Paths, string Target, string Node, bool DryRun = false, DatabaseWanted? Database = null, bool? Overwrite = null, bool Inside = false);
 
 /// <summary>GET /api/v1/databases: a database in a vault.</summary>
 /// <param name="Name">What its server is called.</param>

@@ -32,6 +32,7 @@ public static class DefaultAlertRules
         Rule("disk-nearly-full", AlertTrigger.DiskLow, AlertSeverity.Critical) with { Threshold = 3 },
         Rule("database-down", AlertTrigger.DatabaseDown, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(1) },
         Rule("channel-failing", AlertTrigger.ChannelFailing, AlertSeverity.Warning),
+        Rule("recovery-problem", AlertTrigger.RecoveryProblem, AlertSeverity.Critical),
     ];
 
     private static AlertRule Rule(string name, AlertTrigger trigger, AlertSeverity severity) => new() { Name = name, Trigger = trigger, Severity = severity, Escalation = [new EscalationStep(TimeSpan.Zero, [Channel])] };

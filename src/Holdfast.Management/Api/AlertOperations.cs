@@ -4,6 +4,7 @@ using Holdfast.Contracts.History;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts;
+using Holdfast.Management.Recoveries;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Queries;
 using static Holdfast.Management.Api.ListQueries;
@@ -11,7 +12,7 @@ using static Holdfast.Management.Api.ListQueries;
 namespace Holdfast.Management.Api;
 
 /// <summary>Alerts, and what makes and carries them.</summary>
-internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, RepositoryDatabase repository)
+internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, RepositoryDatabase repository, FormatGuard format)
 {
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
@@ -27,6 +28,7 @@ internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, Repos
         AlertApi.ListRules.HandledBy((_, _) => Task.FromResult<ImmutableArray<AlertRule>>([.. desk.Rules.Select(AlertDesk.Numbered).Select(alerts.Report().Annotate)])),
         AlertApi.PutRule.HandledBy(async (http, by, rule) =>
         {
+            if (rule.Trigger == AlertTrigger.RecoveryProblem) await format.RequireAsync("A rule with the trigger recovery-problem", http.RequestAborted);
             await desk.PutRuleAsync(NodeApi.Part(http, "name"), rule, by, http.RequestAborted);
             return new Done($"Rule {rule.Name} saved. {alerts.Report().Annotate(rule).Problem}".TrimEnd());
         }),

@@ -32,7 +32,7 @@ internal sealed class VaultOperations(VaultDesk desk, SnapshotDesk snapshots, Re
         VaultApi.RefreshCatalog.HandledBy(async (http, _) =>
             $"Catalog refreshed. Snapshots: {await desk.CatalogueAsync(NodeApi.Part(http, "name"), http.RequestAborted)}."),
         SnapshotApi.ListFiles.HandledBy((http, _) =>
-            restores.FilesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "path") ?? "/", http.RequestAborted)),
+            restores.FilesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "path") ?? "/", IsInside(http), http.RequestAborted)),
         SnapshotApi.Download.StreamedBy(ReadAsync),
         SnapshotApi.Compare.HandledBy((http, _) =>
             restores.DifferencesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "from") ?? "", http.RequestAborted)),
@@ -54,7 +54,7 @@ internal sealed class VaultOperations(VaultDesk desk, SnapshotDesk snapshots, Re
     private async Task ReadAsync(HttpContext http, Person by)
     {
         var path = Text(http, "path") ?? throw new HoldfastException(ErrorKind.Invalid, "request.invalid", "path: is missing.", "List paths with GET /api/v1/snapshots/ID/files.");
-        using var content = await restores.ReadAsync(VaultOf(http), NodeApi.Part(http, "id"), path, by, http.RequestAborted);
+        using var content = await restores.ReadAsync(VaultOf(http), NodeApi.Part(http, "id"), path, IsInside(http), by, http.RequestAborted);
         await NodeApi.FileAsync(http, async begin =>
         {
             // Never shown in the browser, whatever it is: it would speak with this page's rights.
@@ -69,6 +69,9 @@ internal sealed class VaultOperations(VaultDesk desk, SnapshotDesk snapshots, Re
         var name = (path.TrimEnd('/') is { Length: > 0 } inside ? inside[(inside.LastIndexOf('/') + 1)..] : "snapshot") + (path.EndsWith('/') ? ".tar" : "");
         return new ContentDispositionHeaderValue("attachment") { FileName = $"\"{string.Concat(name.Select(letter => char.IsAscii(letter) && !char.IsControl(letter) && letter is not ('"' or '\\') ? letter : '_'))}\"", FileNameStar = name }.ToString();
     }
+
+    private static bool IsInside(HttpContext http) => Text(http, "inside") is { } text
+        && (Booleans.Parse(text) ?? throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"inside: is '{text}'; it must be true or false."));
 
     private static string VaultOf(HttpContext http) => Text(http, "vault") ?? "";
 

@@ -4,6 +4,7 @@ using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Recoveries;
 using Holdfast.Contracts.Settings;
 using Holdfast.Contracts.Users;
 using Holdfast.Contracts.Vaults;
@@ -30,6 +31,12 @@ internal sealed class ActJudge(PolicyDesk policies, PeopleDesk people, SettingsD
             return (acts[0].Sentence, backup.DryRun ? [] : acts);
         if (request.BodyFor(SnapshotApi.Restore) is { } restore)
             return ($"Restore {(restore.Database is { } database ? $"database {database.Name}" : restore.Snapshot)} from {restore.Vault} to {restore.Target} on {restore.Node}{(restore.Overwrite == true ? ", overwriting existing files" : "")}", restore.DryRun ? [] : acts);
+        if (request.BodyFor(RecoveryApi.Start) is { } start)
+            return ($"Instantly restore {start.Database?.Name ?? start.Snapshot} from {start.Vault} to {start.Target} on {start.Node}", start.Kind == RecoveryKind.InstantRestore ? acts : []);
+        if (request.BodyFor(RecoveryApi.Export) is { } export)
+            return ($"Export {export.Snapshot} from {export.Vault} to {export.Target} on {export.Node}", acts);
+        if (request.BodyFor(RecoveryApi.Mirror) is { } mirror)
+            return ($"Mirror disk {mirror.Disk} of {request.Name("recovery")} to {mirror.Target}{(mirror.Overwrite ? ", overwriting it" : "")}", acts);
         if (request.BodyFor(VaultApi.Forget) is { } forget)
         {
             // Without a rule it is refused, which nobody has to approve.

@@ -6,6 +6,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Recoveries;
 using Holdfast.Contracts.Settings;
 using Holdfast.Contracts.Users;
 using Holdfast.Contracts.Vaults;
@@ -41,6 +42,14 @@ internal sealed class ActSubjects(AgentLink agent, PolicyDesk policies, VaultDes
             return Of(Vault(request.Name("name")));
         if (request.BodyFor(SnapshotApi.Restore) is { } restore)
             return Of(Vault(restore.Vault));
+        if ((request.BodyFor(RecoveryApi.Start)?.Vault ?? request.BodyFor(RecoveryApi.Export)?.Vault) is { } source)
+            return Of(Vault(source));
+        if (request.Is(RecoveryApi.Discard, RecoveryApi.Mirror))
+        {
+            var recovery = await agent.CallAsync(RecoveryApi.Get.At(request.Name("recovery")), cancellationToken);
+            return Of($"{recovery.Id} {recovery.Node} {recovery.StateDirectory}");
+        }
+
         if (request.Is(UserApi.Put, UserApi.Delete))
             return Of(people.Find(request.Name("name")) is { } person ? person.ToString() : throw new HoldfastException(ErrorKind.NotFound, "person.not-found", $"User {request.Name("name")} does not exist.", "List users with GET /api/v1/users."));
         return request.Is(SettingsApi.Put) ? settings.Numbered.Revision : null;

@@ -11,6 +11,7 @@ using Holdfast.Management.Link;
 using Holdfast.Management.Machines;
 using Holdfast.Management.People;
 using Holdfast.Management.Policies;
+using Holdfast.Management.Recoveries;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Settings;
 using Holdfast.Management.Vaults;
@@ -69,6 +70,9 @@ internal sealed class ServiceParts : IAsyncDisposable
         _alerts = new AlertService(
             new AlertStore(documents, _repository, row => _follower.Tell(StreamEvent.Of("alert", row, RestJson.Default.AlertRow))), sender, () => alertDesk.Settings, time, loggers.CreateLogger<AlertService>());
         var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, time, loggers.CreateLogger<AlertWatch>());
+        var format = new FormatGuard(agent);
+        var recoveries = new RecoveryService(agent, vaults, jobs, _follower, format, RecoveryDirectories.Beside(options.StateDirectory));
+        var recoveryWatch = new RecoveryWatch(agent, _alerts, vaults, time, loggers.CreateLogger<RecoveryWatch>());
 
         // What needs a second person is one of the operations, carried out later.
         List<Operation> operations = [];
@@ -84,10 +88,11 @@ internal sealed class ServiceParts : IAsyncDisposable
             RoleApi.ListResourceTypes.HandledBy((_, _) => Task.FromResult(schema.ResourceTypes)),
             .. new HistoryOperations(_repository, vaults.LocationOf, time).All(),
             .. new MachineOperations(machines, _follower).All(),
-            .. new VaultOperations(vaults, new SnapshotDesk(agent, vaults, loggers.CreateLogger<SnapshotDesk>()), new RestoreDesk(agent, vaults, jobs, _follower)).All(),
+            .. new VaultOperations(vaults, new SnapshotDesk(agent, vaults, loggers.CreateLogger<SnapshotDesk>()), new RestoreDesk(agent, vaults, jobs, _follower, format)).All(),
+            .. new RecoveryOperations(recoveries, vaults).All(),
             .. new VaultWorkOperations(new KeyDesk(agent, vaults), _work).All(),
             .. new PolicyOperations(policies, compliance).All(),
-            .. new AlertOperations(_alerts, alertDesk, _repository).All(),
+            .. new AlertOperations(_alerts, alertDesk, _repository, format).All(),
             .. new SettingsOperations(settings, _repository, new DatabaseTest(time)).All(),
             .. new ApprovalOperations(_approvals, () => settings.Current.SecondPerson, time).All(),
         ]);
@@ -97,7 +102,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         _loops =
         [
             _follower.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, machines.RunAsync, sightKeeper.RunAsync, certificates.RunAsync, compliance.RunAsync, _alerts.RunAsync, alertWatch.RunAsync, keeper.RunAsync,
-            catalogue.RunAsync, _approvals.RunAsync, _jobs.RunAsync,
+            catalogue.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync,
         ];
     }
 

@@ -15,7 +15,10 @@ internal static class JobTranslation
             Paths: job.Include,
             Target: job.Target,
             Database: job.Database
-        );
+        )
+        {
+            Inside = job.Inside,
+        };
 
     public static VaultWork ToWork(this CopyJob job) =>
         new(

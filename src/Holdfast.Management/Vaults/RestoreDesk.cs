@@ -11,11 +11,12 @@ using Holdfast.Management.Hosting;
 using Holdfast.Management.Jobs;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
+using Holdfast.Management.Recoveries;
 
 namespace Holdfast.Management.Vaults;
 
 /// <summary>What can be brought back from vaults, and bringing it back: a node says what that would do, and does it as a job.</summary>
-internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk jobs, ClusterFollower follower)
+internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk jobs, ClusterFollower follower, FormatGuard format)
 {
     private const int MostChanges = 1000;
 
@@ -23,17 +24,21 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     private const string EngineWithLog = "postgresql";
 
     /// <summary>One folder of a snapshot.</summary>
-    public async Task<IReadOnlyList<SnapshotFile>> FilesAsync(string vault, string snapshot, string path, CancellationToken cancellationToken) =>
+    public async Task<IReadOnlyList<SnapshotFile>> FilesAsync(string vault, string snapshot, string path, bool inside, CancellationToken cancellationToken) =>
     [
-        .. Lines(await vaults.LookAsync(vaults.Require(vault), null, new LookRequest(LookKind.Files, Snapshot: snapshot, Path: path), cancellationToken)).Select(line => JsonSerializer.Deserialize(line, MachineJson.Default.ListedFile)!)
+        .. Lines(await vaults.LookAsync(vaults.Require(vault), null, new LookRequest(LookKind.Files, Snapshot: snapshot, Path: path) { Inside = await MayLookInsideAsync(inside, cancellationToken) }, cancellationToken)).Select(line => JsonSerializer.Deserialize(line, MachineJson.Default.ListedFile)!)
             .Select(file => new SnapshotFile(file.Path[(file.Path.LastIndexOf('/') + 1)..], file.Type, file.Size, file.ModifiedAt, file.Mode is { } mode ? Convert.ToString(mode, 8) : null, $"{file.Uid}:{file.Gid}")),
     ];
 
     /// <summary>Reads a file out of a snapshot, or a folder as a tar archive.</summary>
     /// <returns>The node's answer, as it comes.</returns>
     /// <exception cref="HoldfastException">What the vault says.</exception>
-    public Task<HttpResponseMessage> ReadAsync(string name, string snapshot, string path, Person by, CancellationToken cancellationToken) => vaults.Require(name) is var vault
-        ? agent.OpenAsync(NodeVaultApi.Dump.At(vaults.NodeFor(vault)), new DumpRequest(vault.Location, vault.PasswordFile, snapshot, path), cancellationToken, by.Caller) : null!;
+    public async Task<HttpResponseMessage> ReadAsync(string name, string snapshot, string path, bool inside, Person by, CancellationToken cancellationToken)
+    {
+        var vault = vaults.Require(name);
+        var request = new DumpRequest(vault.Location, vault.PasswordFile, snapshot, path) { Inside = await MayLookInsideAsync(inside, cancellationToken) };
+        return await agent.OpenAsync(NodeVaultApi.Dump.At(vaults.NodeFor(vault)), request, cancellationToken, by.Caller);
+    }
 
     /// <summary>Files in all snapshots of a vault.</summary>
     /// <param name="pattern">Names with <c>*</c> and <c>?</c>; with a slash, whole paths.</param>
@@ -63,6 +68,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     {
         var vault = vaults.Require(asked.Vault);
         RequirePlace(asked);
+        await MayLookInsideAsync(asked.Inside, cancellationToken);
         if (follower.Status?.Nodes.All(known => known.Name != NodeName.Normalize(asked.Node)) != false) throw Invalid($"node: there is no node '{asked.Node}'.", "GET /api/v1/nodes lists them.");
         if (asked.DryRun) return await PreviewAsync(vault, asked, cancellationToken);
         // What is missing for a database is known before anything is written: a job that can only fail is not begun.
@@ -75,6 +81,8 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     internal static void RequirePlace(RestoreAsked asked)
     {
         if (asked.Target is not { } target || !target.StartsWith('/')) throw Invalid("target: must be an absolute path.", "Use a separate directory, or / for the original location.");
+        if (asked.Inside && asked.Database is not null) throw Invalid("inside: cannot be combined with database.", "Nothing was changed.");
+        if (asked.Inside && !target.Contains('\0') && IsRoot(target)) throw Invalid("target: cannot be / for files inside an image.", "Use a separate directory, or the mount point of the image's file system.");
         if (asked.Database is { } database)
         {
             if (database.WhyNot() is { } reason) throw Invalid($"database.{reason.Field}: {reason.Reason}", "Nothing was changed.");
@@ -99,6 +107,13 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
            select new DatabaseInVault(all.Key.Database, all.Key.Engine, all.Key.Id, all.Max(backup => backup.Time), all.Key.Engine == EngineWithLog,
                [.. all.Where(backup => backup.Type != "log").OrderByDescending(backup => backup.Time).Select(backup => new DatabaseBase(backup.Snapshot, backup.Time, backup.Bytes))]),
     ];
+
+    // An older node would ignore the field, and return or restore the image's own files.
+    private async Task<bool> MayLookInsideAsync(bool inside, CancellationToken cancellationToken)
+    {
+        if (inside) await format.RequireAsync("Access to files inside an image", cancellationToken);
+        return inside;
+    }
 
     private async Task<RestoreAnswer> PreviewAsync(VaultRecord vault, RestoreAsked asked, CancellationToken cancellationToken)
     {
@@ -167,7 +182,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     }
 
     private static RestoreJob JobOf(VaultRecord vault, RestoreAsked asked) =>
-        new(vault.ToJobVault(), asked.Target, asked.Snapshot, [.. (asked.Paths ?? []).Select(PatternOf)], asked.Overwrite ?? IsRoot(asked.Target), asked.Database);
+        new(vault.ToJobVault(), asked.Target, asked.Snapshot, [.. (asked.Paths ?? []).Select(PatternOf)], asked.Overwrite ?? IsRoot(asked.Target), asked.Database) { Inside = asked.Inside };
 
     // Paths are literal, and nodes of every version take patterns.
     private static string PatternOf(string path) => string.Concat(path.Select(character => character is '\\' or '*' or '?' or '[' ? $"\\{character}" : $"{character}"));

@@ -1,0 +1,117 @@
+using System.Security.Cryptography;
+using Holdfast.Cluster.Naming;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Management.Hosting;
+using Holdfast.Management.Jobs;
+using Holdfast.Management.Link;
+using Holdfast.Management.People;
+using Holdfast.Management.Vaults;
+
+namespace Holdfast.Management.Recoveries;
+
+/// <summary>
+/// Starts recoveries as roles and exports as one-time jobs. The node reads the snapshot first, so that a mistake is
+/// an error of the request and not a role that keeps failing.
+/// </summary>
+internal sealed class RecoveryService(
+    AgentLink agent,
+    VaultDesk vaults,
+    JobDesk jobs,
+    ClusterFollower follower,
+    FormatGuard format,
+    RecoveryDirectories directories
+)
+{
+    private const int IscsiPort = 3260;
+
+    public async Task<RecoveryStarted> StartAsync(
+        StartRecoveryRequest request,
+        Person by,
+        CancellationToken cancellationToken
+    )
+    {
+        RecoveryDeclaration.Validate(request);
+        await format.RequireAsync("A recovery in a role", cancellationToken);
+        var (vault, node) = (vaults.Require(request.Vault), RequireNode(request.Node));
+        var resource = RecoveryDeclaration.ResourceNameOf(request.Kind);
+        var role = request.Name ?? $"{resource}-{RandomNumberGenerator.GetHexString(6, lowercase: true)}";
+        EntityName.Require(role, "role");
+        request = request with { Node = node.Name };
+        await CheckSourceAsync(vault, request, cancellationToken);
+        if (request.Kind == RecoveryKind.Iscsi)
+            request = request with { Iscsi = await CompleteAsync(request.Iscsi ?? new(), node, cancellationToken) };
+
+        var yaml = RecoveryDeclaration.Write(role, request, vault.ToJobVault(), directories);
+        var plan = await agent.CallAsync(ClusterApi.Apply.With("dryRun", true), yaml, cancellationToken, by.Caller);
+        if (plan.Changes is not [{ Action: "create" }])
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recovery.name-taken",
+                $"name: a role or job named {role} already exists.",
+                "Choose another name, or omit it."
+            );
+        }
+
+        await agent.CallAsync(ClusterApi.Apply, yaml, cancellationToken, by.Caller);
+        return new($"{role}.{resource}", role, $"Role {role} is starting on {node.Name}.");
+    }
+
+    public async Task<ExportStarted> ExportAsync(ExportRequest request, Person by, CancellationToken cancellationToken)
+    {
+        RecoveryDeclaration.RequireId(request.Snapshot);
+        RecoveryDeclaration.RequirePath("target", request.Target);
+        await format.RequireAsync("An export job", cancellationToken);
+        var (vault, node) = (vaults.Require(request.Vault), RequireNode(request.Node).Name);
+        await RequireImageAsync(vault, node, request.Snapshot, cancellationToken);
+        var options = new ExportJob(vault.ToJobVault(), request.Snapshot, request.Format, request.Target, false);
+        var (operation, job) = await jobs.BeginAsync("export", node, options, by, cancellationToken);
+        return new(operation, job, $"Export job {job} started on {node}.");
+    }
+
+    private NodeStatus RequireNode(string name) =>
+        follower.Status?.Nodes.FirstOrDefault(node => node.Name == NodeName.Normalize(name))
+        ?? throw RecoveryDeclaration.Invalid($"node: there is no node '{name}'.");
+
+    private async Task CheckSourceAsync(VaultRecord vault, StartRecoveryRequest request, CancellationToken token)
+    {
+        if (request.Kind is RecoveryKind.Iscsi or RecoveryKind.Vm || request.Inside)
+        {
+            await RequireImageAsync(vault, request.Node, request.Snapshot!, token);
+            return;
+        }
+
+        var source = request.Snapshot?.Split(':', 2);
+        LookRequest look = source is null
+            ? new(LookKind.RestorePreview, Target: request.Target, Database: request.Database)
+            : new(LookKind.Files, Snapshot: source[0], Path: source is [_, var directory] ? directory : "/");
+        await vaults.LookAsync(vault, request.Node, look, token);
+    }
+
+    private async Task RequireImageAsync(VaultRecord vault, string node, string id, CancellationToken token)
+    {
+        if (!await vaults.IsImageAsync(vault, node, id, token))
+            throw RecoveryDeclaration.Invalid($"snapshot: {id} holds files, but this needs the image of a volume.");
+    }
+
+    /// <summary>Adds the node's address, and the first port that no running target on it uses.</summary>
+    private async Task<IscsiTargetRequest> CompleteAsync(
+        IscsiTargetRequest options,
+        NodeStatus node,
+        CancellationToken token
+    )
+    {
+        var recoveries = (await agent.CallAsync(RecoveryApi.List, token)).Recoveries;
+        var locations = recoveries
+            .Where(one => one.Node == node.Name)
+            .Select(one => one.Status?.Location ?? "")
+            .ToList();
+        var free = Enumerable
+            .Range(IscsiPort, locations.Count + 1)
+            .First(port => !locations.Any(location => location.Contains($":{port}/", StringComparison.Ordinal)));
+        return options with { Address = options.Address ?? node.Address, Port = options.Port ?? free };
+    }
+}

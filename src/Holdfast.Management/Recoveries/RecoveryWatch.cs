@@ -1,0 +1,66 @@
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Management.Alerts;
+using Holdfast.Management.Link;
+using Holdfast.Management.Vaults;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Management.Recoveries;
+
+/// <summary>
+/// Polls the recoveries for problems and for new snapshots. It is a loop of its own, so that a slow node delays no
+/// other alert.
+/// </summary>
+internal sealed partial class RecoveryWatch(
+    AgentLink agent,
+    AlertService alerts,
+    VaultDesk vaults,
+    TimeProvider time,
+    ILogger<RecoveryWatch> logger
+)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    private HashSet<string> _cataloged = [];
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.Delay(Interval, time, cancellationToken);
+            try
+            {
+                var list = await agent.CallAsync(RecoveryApi.List, cancellationToken);
+                var open = alerts
+                    .State.Alerts.Values.Where(alert => alert.Holds && alert.Source == RecoverySignals.Source)
+                    .Select(alert => alert.Signal);
+                var signals = RecoverySignals.Of(list, open);
+                await alerts.TellAsync(new AlertInput.Observed(RecoverySignals.Source, signals), cancellationToken);
+                RefreshCatalogs(list);
+            }
+            catch (HoldfastException error)
+            {
+                Log.NotListed(logger, error.Message);
+            }
+        }
+    }
+
+    private void RefreshCatalogs(RecoveryList list)
+    {
+        var backedUp = list.Recoveries.Where(recovery => recovery.Backup?.Snapshot is not null).ToList();
+        foreach (var recovery in backedUp.Where(recovery => !_cataloged.Contains(recovery.Backup!.Snapshot!)))
+        {
+            foreach (
+                var vault in vaults.All.Where(vault => vault.Location.TrimEnd('/') == recovery.Vault?.TrimEnd('/'))
+            )
+                vaults.Outdate(vault.Name);
+        }
+
+        _cataloged = [.. backedUp.Select(recovery => recovery.Backup!.Snapshot!)];
+    }
+
+    private static partial class Log // Event ids 6700-6719: recoveries.
+    {
+        [LoggerMessage(6700, LogLevel.Warning, "Cannot check the recoveries for problems: {Reason}")]
+        public static partial void NotListed(ILogger logger, string reason);
+    }
+}

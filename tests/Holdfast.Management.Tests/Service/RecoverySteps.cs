@@ -1,0 +1,62 @@
+using System.Diagnostics;
+using System.Text.Json;
+
+namespace Holdfast.Management.Tests.Service;
+
+/// <summary>What the tests of recoveries share, through the API and in the browser.</summary>
+internal static class RecoverySteps
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+
+    /// <summary>Backs up a disk that boots and halts, with an ext4 file system that holds <c>/note.txt</c>.</summary>
+    public static async Task<string> BackUpImageAsync(this KnownVault vault)
+    {
+        var files = Directory.CreateDirectory(Path.Join(vault.Folder, "files")).FullName;
+        var image = Path.Join(vault.Folder, "disk.img");
+        await File.WriteAllTextAsync(Path.Join(files, "note.txt"), "inside");
+        await RunAsync("/usr/sbin/mkfs.ext4", "-q", "-d", files, image, "8M");
+        using (var disk = File.OpenHandle(image, access: FileAccess.Write))
+        {
+            RandomAccess.Write(disk, [0xFA, 0xF4, 0xEB, 0xFD], 0); // cli; hlt; jmp
+            RandomAccess.Write(disk, [0x55, 0xAA], 510);
+        }
+
+        await vault.RunAsync("backup", "--image", image);
+        return (await vault.ListAsync())[0].GetProperty("id").GetString()!;
+    }
+
+    public static async Task RunAsync(string program, params string[] arguments)
+    {
+        using var process = Process.Start(program, arguments);
+        await process.WaitForExitAsync().WaitAsync(Limit);
+        Assert.Equal(0, process.ExitCode);
+    }
+
+    /// <summary>Repeats a GET request until its response meets a condition.</summary>
+    public static async Task<JsonElement> WaitForAsync(
+        this ApiClient api,
+        string path,
+        Func<JsonElement, bool> condition
+    )
+    {
+        var start = TimeProvider.System.GetTimestamp();
+        while (true)
+        {
+            var answer = await api.GetAsync(path);
+            if (condition(answer))
+                return answer;
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < Limit, $"{path} still returns {answer}");
+            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System);
+        }
+    }
+
+    public static Task<JsonElement> WaitForStateAsync(this ApiClient api, string recovery, string state) =>
+        api.WaitForAsync($"recoveries/{recovery}", answer =>
+        {
+            Assert.False(answer.Text("state") == "failed", answer.ToString());
+            return answer.Text("state") == state;
+        });
+
+    public static string? Text(this JsonElement json, string name) =>
+        json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value) ? value.GetString() : null;
+}

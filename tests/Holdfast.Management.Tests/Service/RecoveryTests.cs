@@ -1,0 +1,173 @@
+using System.Net;
+using System.Text.Json;
+
+namespace Holdfast.Management.Tests.Service;
+
+[Collection(DevCollection.Name)]
+public sealed class RecoveryTests(DevService dev)
+{
+    private ApiClient Api => dev.Admin;
+
+    [RootFact]
+    public async Task A_target_keeps_its_changes_until_their_discard_is_confirmed()
+    {
+        await using var vault = await KnownVault.CreateAsync(dev, "luns");
+        var request = await RequestAsync("iscsi", vault, await vault.BackUpImageAsync(), "lun");
+        request["iscsi"] = new
+        {
+            address = "127.0.0.1",
+            port = dev.Address.Port ^ 0x4000,
+            noAuth = true,
+        };
+        await Api.PostAsync("recoveries", request);
+        var running = await Api.WaitForStateAsync("lun", "running");
+        var url = $"{running.GetProperty("status").Text("location")}/0";
+        await RecoverySteps.RunAsync("qemu-io", "-f", "raw", "-c", "write -q -P 7 4M 64k", url);
+
+        Assert.Equal("recovery.name-taken", (await Api.RefusedAsync(HttpMethod.Post, "recoveries", request)).Code);
+        await Api.PostAsync("recoveries/lun/stop");
+        await Api.WaitForStateAsync("lun", "stopped");
+        Assert.Equal((HttpStatusCode.Conflict, "recovery.has-changes"), await RefusedAsync(Api, "lun/discard"));
+        await Api.PostAsync("recoveries/lun/resume");
+        await Api.WaitForStateAsync("lun", "running");
+        await RecoverySteps.RunAsync("qemu-io", "-f", "raw", "-c", "read -q -P 7 4M 64k", url);
+        await Api.PostAsync("recoveries/lun/backup", new { disk = 0 });
+        var saved = await Api.WaitForAsync("recoveries/lun", one =>
+            one.GetProperty("backup").Text("state") != "running"
+        );
+        await Api.PostAsync("recoveries/lun/discard", new { discardChanges = true });
+
+        Assert.Contains(await vault.ListAsync(), one => one.Text("id") == saved.GetProperty("backup").Text("snapshot"));
+        Assert.False(Directory.Exists(running.Text("stateDirectory")));
+        Assert.Equal("[]", (await vault.RunAsync("vault", "pins", "--json")).Trim());
+        await Api.WaitForAsync("roles", roles => roles.EnumerateArray().All(role => role.Text("name") != "lun"));
+    }
+
+    [RootFact]
+    public async Task A_mount_that_cannot_read_its_data_raises_an_alert_until_it_is_gone()
+    {
+        await using var vault = await KnownVault.CreateAsync(dev, "damaged");
+        var snapshot = await vault.BackUpImageAsync();
+        await Api.PostAsync("recoveries", await RequestAsync("mount", vault, snapshot, "broken-mount"));
+        var location = (await Api.WaitForStateAsync("broken-mount", "running")).GetProperty("status").Text("location");
+        foreach (var pack in Directory.GetFiles(Path.Join(vault.Location, "data"), "*", SearchOption.AllDirectories))
+            await File.WriteAllBytesAsync(pack, new byte[new FileInfo(pack).Length]);
+
+        await RecoverySteps.RunAsync("sh", "-c", "! find \"$0\" -type f -exec cksum {} + 2>/dev/null", location!);
+
+        await Api.WaitForAsync("alerts", alerts => StateOfAlert(alerts) == "open");
+        await Api.PostAsync("recoveries/broken-mount/discard", new { });
+        await Api.WaitForAsync("alerts", alerts => StateOfAlert(alerts) != "open");
+
+        static string? StateOfAlert(JsonElement alerts) =>
+            alerts
+                .GetProperty("items")
+                .EnumerateArray()
+                .FirstOrDefault(alert => alert.Text("subject") == "recovery:broken-mount.mount")
+                .Text("state");
+    }
+
+    [RootFact]
+    public async Task An_image_is_exported_and_its_files_are_listed_downloaded_and_restored()
+    {
+        await using var vault = await KnownVault.CreateAsync(dev, "images");
+        var (snapshot, node) = (await vault.BackUpImageAsync(), await NodeAsync());
+        var (exported, target) = (Path.Join(vault.Folder, "disk.qcow2"), Path.Join(vault.Folder, "restored"));
+        string[] paths = ["/note.txt"];
+
+        var files = await Api.GetAsync($"snapshots/{snapshot}/files?vault=images&inside=true");
+        var note = await Api.Http.GetStringAsync(
+            $"api/v1/snapshots/{snapshot}/content?vault=images&inside=true&path=/note.txt"
+        );
+        await RunJobAsync(
+            "restores",
+            new
+            {
+                vault = vault.Name,
+                snapshot,
+                node,
+                paths,
+                target,
+                inside = true,
+            }
+        );
+        await RunJobAsync(
+            "exports",
+            new
+            {
+                vault = vault.Name,
+                snapshot,
+                node,
+                format = "qcow2",
+                target = exported,
+            }
+        );
+
+        Assert.Contains(files.EnumerateArray(), file => file.Text("name") == "note.txt");
+        Assert.Equal(("inside", "inside"), (note, await File.ReadAllTextAsync(Path.Join(target, "note.txt"))));
+        await RecoverySteps.RunAsync("qemu-img", "compare", "-q", exported, Path.Join(vault.Folder, "disk.img"));
+    }
+
+    [Fact]
+    public async Task A_request_that_cannot_work_declares_no_role()
+    {
+        await using var vault = await KnownVault.CreateAsync(dev, "plain");
+        await vault.RunAsync("backup", Path.Join(vault.Folder, "key"));
+        var snapshot = (await vault.ListAsync())[0].Text("id")!;
+
+        Assert.Equal("files", (await Api.GetAsync($"snapshots/{snapshot}/kind?vault=plain")).Text("kind"));
+        foreach (var (kind, id) in new[] { ("vm", snapshot), ("mount", "latest"), ("instantRestore", snapshot) })
+        {
+            var refused = await Api.RefusedAsync(
+                HttpMethod.Post,
+                "recoveries",
+                await RequestAsync(kind, vault, id, "no")
+            );
+            Assert.Equal((HttpStatusCode.BadRequest, "recovery.invalid"), refused);
+        }
+
+        Assert.Equal(
+            (HttpStatusCode.NotFound, "recovery.not-found"),
+            await Api.RefusedAsync(HttpMethod.Get, "recoveries/no")
+        );
+    }
+
+    [Fact]
+    public async Task An_operator_can_neither_see_nor_change_the_data_of_a_recovery()
+    {
+        using var client = await dev.WithTokenAsync("operator", "cluster", "vaults");
+
+        Assert.Equal("access.denied", (await client.RefusedAsync(HttpMethod.Get, "recoveries/any/screen")).Code);
+        foreach (var operation in (string[])["keys", "discard", "backup", "mirror", "mirror/finish"])
+            Assert.Equal("access.denied", (await RefusedAsync(client, $"any/{operation}")).Code);
+    }
+
+    private static Task<(HttpStatusCode Status, string? Code)> RefusedAsync(ApiClient client, string path) =>
+        client.RefusedAsync(HttpMethod.Post, $"recoveries/{path}", new { });
+
+    private async Task<string> NodeAsync() => (await Api.GetAsync("nodes"))[0].Text("name")!;
+
+    private async Task<Dictionary<string, object>> RequestAsync(
+        string kind,
+        KnownVault vault,
+        string snapshot,
+        string name
+    ) =>
+        new()
+        {
+            ["kind"] = kind,
+            ["vault"] = vault.Name,
+            ["snapshot"] = snapshot,
+            ["name"] = name,
+            ["node"] = await NodeAsync(),
+        };
+
+    private async Task RunJobAsync(string path, object request)
+    {
+        var job = (await Api.PostAsync(path, request)).Text("job");
+        var runs = await Api.WaitForAsync($"operations?job={job}", page =>
+            page.GetProperty("items") is var items && items.GetArrayLength() > 0 && items[0].Text("ended") is not null
+        );
+        Assert.True(runs.GetProperty("items")[0].Text("state") == "completed", runs.ToString());
+    }
+}
