@@ -35,6 +35,7 @@ export const sections: { title: string; pages: PageEntry[] }[] = [
       { to: '/jobs', text: 'Jobs', icon: icons.JobsIcon, needs: 'GET /jobs' },
       { to: '/schedules', text: 'Schedules', icon: icons.SchedulesIcon, needs: 'GET /schedulers' },
       { to: '/snapshots', text: 'Snapshots', icon: icons.SnapshotsIcon, needs: 'GET /snapshots' },
+      { to: '/recoveries', text: 'Recoveries', icon: icons.RestoreIcon, needs: 'GET /recoveries' },
       { to: '/vaults', text: 'Vaults', icon: icons.VaultIcon, needs: 'GET /vaults' },
     ],
   },

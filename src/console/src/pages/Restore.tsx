@@ -1,8 +1,8 @@
-import { Anchor, Breadcrumbs, Button, Checkbox, Group, Radio, Stack, Stepper, Text, TextInput } from '@mantine/core';
+import { Anchor, Breadcrumbs, Button, Checkbox, Group, Radio, SegmentedControl, Stack, Stepper, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { path } from '../api/client';
 import { useCan } from '../api/features';
-import { usePaged } from '../api/hooks';
+import { useGet, usePaged } from '../api/hooks';
 import type { FileEntry } from '../api/management';
 import { DataTable } from '../parts/DataTable';
 import { Download, downloads } from '../parts/Download';
@@ -10,7 +10,8 @@ import { bytes, count, moment } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { RestoreNode, RestoreRehearsal } from '../parts/RestoreRehearsal';
-import { go } from '../parts/router';
+import { go, setQuery, usePlace } from '../parts/router';
+import { StartRecoveryDialog } from '../parts/StartRecoveryDialog';
 import { useDraft } from '../parts/drafts';
 import { below, folderOf, isFolder, joinPath, toggled } from './paths';
 
@@ -23,23 +24,41 @@ interface Choice {
 
 /** Brings something back: what, where to, what would change, go. */
 export function Restore({ vault, snapshot }: { vault: string; snapshot: string }) {
+  const inside = usePlace().query.get('inside') === 'true';
+  return <Steps key={String(inside)} vault={vault} snapshot={snapshot} inside={inside} />;
+}
+
+function Steps({ vault, snapshot, inside }: { vault: string; snapshot: string; inside: boolean }) {
   const [step, setStep] = useState(0);
-  const [choice, setChoice, clear] = useDraft<Choice>(`restore.${vault}.${snapshot}`, { paths: [], inPlace: false, target: '', node: '' });
+  const [instant, setInstant] = useState(false);
+  const [choice, setChoice, clear] = useDraft<Choice>(`restore.${vault}.${snapshot}${inside ? '.inside' : ''}`, { paths: [], inPlace: false, target: '', node: '' });
   const can = useCan();
+  const kind = useGet(can('GET /snapshots/{id}/kind') ? '/snapshots/{id}/kind' : null, { id: snapshot, vault }).data?.kind;
   const placed = choice.node !== '' && (choice.inPlace || choice.target.startsWith('/'));
   return (
     <PageFrame title={`Restore from ${snapshot.slice(0, 8)}`} trail={[{ to: '/snapshots', text: 'Snapshots' }]} lead={`Snapshot in vault ${vault}. Nothing is written before the last step.`}
-      actions={can('GET /databases') && <Button variant="default" onClick={() => go(path`/restore-database/${vault}`)}>Restore a database…</Button>}>
+      actions={<>
+        {kind === 'files' && can('POST /recoveries') && <Button variant="default" onClick={() => setInstant(true)}>Instant restore…</Button>}
+        {can('GET /databases') && <Button variant="default" onClick={() => go(path`/restore-database/${vault}`)}>Restore a database…</Button>}
+      </>}>
+      {instant && (
+        <StartRecoveryDialog kind="instantRestore" source={{ vault, snapshot }} onClose={() => setInstant(false)}
+          initial={{ node: choice.node, target: choice.target, directory: choice.paths.length === 1 ? choice.paths[0] : '' }} />
+      )}
       <Panel title="Restore">
         <Stepper active={step} onStepClick={to => { if (to < 1 || choice.paths.length > 0) setStep(to === 2 && !placed ? 1 : to); }} size="xs" mb="md">
           <Stepper.Step label="Source" description={choice.paths.length > 0 ? count(choice.paths.length, 'item') : undefined} />
           <Stepper.Step label="Destination" />
           <Stepper.Step label="Dry run" />
         </Stepper>
-        {step === 0 && <Browse vault={vault} snapshot={snapshot} chosen={choice.paths} onChange={paths => setChoice({ ...choice, paths })} />}
-        {step === 1 && <Where choice={choice} onChange={setChoice} />}
+        {step === 0 && (kind === 'image' || inside) && (
+          <SegmentedControl mb="sm" aria-label="What to restore" value={String(inside)} onChange={value => setQuery({ inside: value === 'true' ? value : null })}
+            data={[{ value: 'false', label: 'The whole image' }, { value: 'true', label: 'Files inside the image' }]} />
+        )}
+        {step === 0 && <Browse vault={vault} snapshot={snapshot} inside={inside} chosen={choice.paths} onChange={paths => setChoice({ ...choice, paths })} />}
+        {step === 1 && <Where choice={choice} inside={inside} onChange={setChoice} />}
         {step === 2 && (
-          <RestoreRehearsal request={{ vault, snapshot, paths: choice.paths, target: choice.inPlace ? '/' : choice.target, node: choice.node }} overwrites={choice.inPlace} done={clear}
+          <RestoreRehearsal request={{ vault, snapshot, paths: choice.paths, target: choice.inPlace ? '/' : choice.target, node: choice.node, inside: inside || undefined }} overwrites={choice.inPlace} done={clear}
             facts={[['Files', choice.paths.join(', ')], ['Node', choice.node], ['Destination', choice.inPlace ? 'Original location' : choice.target]]} />
         )}
         <Group justify="flex-end" gap="xs" mt="md">
@@ -51,9 +70,9 @@ export function Restore({ vault, snapshot }: { vault: string; snapshot: string }
   );
 }
 
-function Browse({ vault, snapshot, chosen, onChange }: { vault: string; snapshot: string; chosen: string[]; onChange: (paths: string[]) => void }) {
+function Browse({ vault, snapshot, inside, chosen, onChange }: { vault: string; snapshot: string; inside: boolean; chosen: string[]; onChange: (paths: string[]) => void }) {
   const [folder, setFolder] = useState('/');
-  const files = usePaged('/snapshots/{id}/files', row => row.name, { id: snapshot, vault, path: folder }, 500);
+  const files = usePaged('/snapshots/{id}/files', row => row.name, { id: snapshot, vault, path: folder, inside: inside || null }, 500);
   const steps = folder.split('/').filter(Boolean);
   const can = useCan();
   return (
@@ -74,7 +93,7 @@ function Browse({ vault, snapshot, chosen, onChange }: { vault: string; snapshot
           { title: 'Modified', cell: row => moment(row.modified), look: 'tight' },
           { title: 'Owner', cell: row => row.owner ?? '–' },
           { title: 'Mode', cell: row => <span className="mono">{row.mode ?? '–'}</span>, look: 'tight' },
-          { title: '', when: can(downloads), cell: row => (isFolder(row.kind) || row.kind === 'file') && <Download vault={vault} snapshot={snapshot} path={joinPath(folder, row.name) + (isFolder(row.kind) ? '/' : '')} name={row.name} /> },
+          { title: '', when: can(downloads), cell: row => (isFolder(row.kind) || row.kind === 'file') && <Download vault={vault} snapshot={snapshot} inside={inside} path={joinPath(folder, row.name) + (isFolder(row.kind) ? '/' : '')} name={row.name} /> },
         ]} />
       </div>
       {chosen.length > 0 && (
@@ -87,14 +106,14 @@ function Browse({ vault, snapshot, chosen, onChange }: { vault: string; snapshot
   );
 }
 
-function Where({ choice, onChange }: { choice: Choice; onChange: (choice: Choice) => void }) {
+function Where({ choice, inside, onChange }: { choice: Choice; inside: boolean; onChange: (choice: Choice) => void }) {
   return (
     <Stack gap="sm" maw={560}>
       <RestoreNode value={choice.node} onChange={node => onChange({ ...choice, node })} />
       <Radio.Group label="Restore to" value={choice.inPlace ? 'place' : 'folder'} onChange={value => onChange({ ...choice, inPlace: value === 'place' })}>
         <Stack gap={6} mt={6}>
           <Radio value="folder" label="A separate directory" description="You are asked before any existing file is overwritten." />
-          <Radio value="place" label="Original location" description="Files that differ are overwritten. The dry run lists them." />
+          {!inside && <Radio value="place" label="Original location" description="Files that differ are overwritten. The dry run lists them." />}
         </Stack>
       </Radio.Group>
       {!choice.inPlace && <TextInput label="Directory" required placeholder="/srv/restored" value={choice.target} error={choice.target !== '' && !choice.target.startsWith('/') ? 'Enter an absolute path.' : undefined} onChange={event => onChange({ ...choice, target: event.currentTarget.value })} spellCheck={false} />}

@@ -1,5 +1,6 @@
 import { Button, Group, Radio, Select, Stack, Stepper, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
+import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
 import type { DatabaseInVault } from '../api/management';
 import { useDraft } from '../parts/drafts';
@@ -8,6 +9,7 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { RestoreNode, RestoreRehearsal } from '../parts/RestoreRehearsal';
+import { StartRecoveryDialog } from '../parts/StartRecoveryDialog';
 import { emptyDraft, isPlaced, isTimeline, keyOf, wantedOf, type DatabaseDraft } from './databaseDraft';
 
 interface StepProps {
@@ -23,6 +25,8 @@ export function RestoreDatabase({ vault }: { vault: string }) {
   const [draft, setDraft, clear] = useDraft<DatabaseDraft>(`restore-database.${vault}`, emptyDraft);
   const wanted = wantedOf(draft, found.items);
   const ready = [true, wanted !== null, wanted !== null && isPlaced(draft)];
+  const [instant, setInstant] = useState(false);
+  const offersInstant = useCan()('POST /recoveries') && !draft.dump && found.items.some(item => keyOf(item) === draft.key && item.engine === 'postgresql');
   const reach = (to: number) => { if (ready[to]) setStep(to); };
   return (
     <PageFrame title="Restore a database" trail={[{ to: '/vaults', text: 'Vaults' }]} lead={`From vault ${vault}. Nothing is written before the last step, and an existing database is never overwritten.`}>
@@ -42,9 +46,11 @@ export function RestoreDatabase({ vault }: { vault: string }) {
         )}
         <Group justify="flex-end" gap="xs" mt="md">
           {step > 0 && <Button variant="default" onClick={() => setStep(step - 1)}>Back</Button>}
+          {step > 0 && offersInstant && <Button variant="default" disabled={!wanted} onClick={() => setInstant(true)}>Instant restore…</Button>}
           {step < 2 && <Button disabled={!ready[step + 1]} onClick={() => setStep(step + 1)}>Next</Button>}
         </Group>
       </Panel>
+      {instant && wanted && <StartRecoveryDialog kind="instantRestore" source={{ vault, database: wanted }} initial={{ node: draft.node, target: draft.target }} onClose={() => setInstant(false)} />}
     </PageFrame>
   );
 }

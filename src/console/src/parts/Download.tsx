@@ -5,6 +5,6 @@ import { target } from '../api/routes';
 export const downloads = 'GET /snapshots/{id}/content';
 
 /** A file of a snapshot, or a folder as an archive, which the browser fetches: however large it is, no page has to hold it. */
-export function Download({ vault, snapshot, path, name }: { vault: string; snapshot: string; path: string; name: string }) {
-  return <a className="button-link" href={base + target('GET /snapshots/{id}/content', { id: snapshot, vault, path }).url} download aria-label={`Download ${name}`}>Download</a>;
+export function Download({ vault, snapshot, path, name, inside }: { vault: string; snapshot: string; path: string; name: string; inside?: boolean }) {
+  return <a className="button-link" href={base + target('GET /snapshots/{id}/content', { id: snapshot, vault, path, inside: inside || null }).url} download aria-label={`Download ${name}`}>Download</a>;
 }

@@ -7,6 +7,7 @@ import { OperationLink } from './ConsoleLink';
 import { DataTable } from './DataTable';
 import { Details } from './Details';
 import { bytes, moment } from './format';
+import { RecoverMenu } from './RecoverMenu';
 import { Link } from './router';
 import { SnapshotActions } from './SnapshotActions';
 import { When } from './When';
@@ -28,6 +29,7 @@ export function SnapshotTable({ query }: { query: Query<'/snapshots'> }) {
       { title: '', cell: row => (
         <Group gap={6} wrap="nowrap">
           {row.status !== 'forgotten' && can('POST /restores') && can('GET /snapshots/{id}/files') && <Link to={path`/restore/${row.vault}/${row.id}`} className="button-link" aria-label={`Restore from ${row.id.slice(0, 8)}`}>Restore</Link>}
+          {row.status !== 'forgotten' && <RecoverMenu row={row} />}
           <SnapshotActions row={row} />
           <Details label={`Snapshot ${row.id.slice(0, 8)}`} facts={[
             ['ID', <span key="i" className="mono">{row.id}</span>], ['Vault', row.vault], ['Host', row.host], ['Node', row.node], ['Created', moment(row.taken, true)], ['Paths', row.paths.join(', ')], ['Tags', row.tags?.join(', ')],

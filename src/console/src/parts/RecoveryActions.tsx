@@ -1,0 +1,109 @@
+import { Button, Checkbox, Text } from '@mantine/core';
+import { useState } from 'react';
+import { useSecondPerson } from '../api/acts';
+import { useCan } from '../api/features';
+import { useChange } from '../api/hooks';
+import type { Recovery } from '../api/management';
+import { Act } from './Act';
+import { ConfirmDialog } from './ConfirmDialog';
+import { bytes } from './format';
+import { told } from './told';
+
+const touches = ['/recoveries', '/cluster'];
+const discards = 'POST /recoveries/{recovery}/discard';
+
+interface Props {
+  recovery: Recovery;
+  size?: 'compact-xs';
+  onDiscarded?: () => void;
+}
+
+export function RecoveryActions({ recovery, size, onDiscarded }: Props) {
+  const can = useCan();
+  // The dialog confirms what it showed when it opened. Later changes make the service refuse.
+  const [discarding, setDiscarding] = useState<Recovery | null>(null);
+  const { name, state } = recovery;
+  const shared = { params: { recovery: recovery.id }, touches, size };
+  return (
+    <>
+      {(state === 'stopped' || state === 'failed') && (
+        <Act needs="POST /recoveries/{recovery}/resume" label={`Start ${name}`} {...shared}>
+          Start
+        </Act>
+      )}
+      {state !== 'stopped' && state !== 'stopping' && (
+        <Act
+          needs="POST /recoveries/{recovery}/stop"
+          label={`Stop ${name}`}
+          {...shared}
+          confirm={{
+            title: `Stop ${name}`,
+            verb: 'Stop',
+            children: <Text size="sm">Its clients lose access. Its changes are kept.</Text>,
+          }}
+        >
+          Stop
+        </Act>
+      )}
+      {can(discards) && (
+        <Button size={size} variant="default" aria-label={`Discard ${name}`} onClick={() => setDiscarding(recovery)}>
+          Discard…
+        </Button>
+      )}
+      {discarding && (
+        <DiscardDialog recovery={discarding} onDiscarded={onDiscarded} onClose={() => setDiscarding(null)} />
+      )}
+    </>
+  );
+}
+
+function DiscardDialog({ recovery, onDiscarded, onClose }: Props & { onClose: () => void }) {
+  const [keepPin, setKeepPin] = useState(false);
+  const discard = useChange(discards, touches);
+  const secondPerson = useSecondPerson()(discards);
+  const discardChanges = recovery.mayHaveChanges !== false;
+  const submit = async (reason: string) => {
+    const answer = await discard.mutateAsync({
+      params: { recovery: recovery.id },
+      body: { discardChanges, keepPin },
+      reason,
+    });
+    if (told(answer, 'Discarded.')) onDiscarded?.();
+  };
+  return (
+    <ConfirmDialog
+      title={`Discard ${recovery.name}`}
+      verb={discardChanges ? 'Discard changes' : 'Discard'}
+      typed={discardChanges ? recovery.name : undefined}
+      secondPerson={secondPerson}
+      onConfirm={submit}
+      onClose={onClose}
+    >
+      <Text size="sm" fw={discardChanges ? 600 : undefined}>
+        {lossOf(recovery)}
+      </Text>
+      <Text size="sm">
+        The recovery is stopped and removed. Its snapshot stays in the vault, and retention applies to it again.
+      </Text>
+      {discard.error && (
+        <Checkbox
+          label="Leave the pin in the vault, because the vault cannot be reached"
+          checked={keepPin}
+          onChange={(event) => setKeepPin(event.currentTarget.checked)}
+        />
+      )}
+    </ConfirmDialog>
+  );
+}
+
+function lossOf({ kind, status, mayHaveChanges }: Recovery): string {
+  if (kind === 'instantRestore') {
+    return status?.progress?.isComplete
+      ? 'Hydration is complete, so the restored files are kept.'
+      : 'Unless hydration is complete, all restored files and every change to them are permanently deleted.';
+  }
+  if (mayHaveChanges === false) return 'It has no changes.';
+  return status?.changedBytes
+    ? `${bytes(status.changedBytes)} of changes are permanently deleted.`
+    : 'Any changes it has are permanently deleted.';
+}

@@ -1,0 +1,59 @@
+using Holdfast.Management.Tests.Service;
+using Microsoft.Playwright;
+
+namespace Holdfast.Console.Tests;
+
+[Collection(BrowserCollection.Name)]
+public sealed class RecoveryTests(Browser browser)
+{
+    [ConsoleFact(NeedsRoot = true)]
+    public async Task A_virtual_machine_is_started_from_a_snapshot_used_and_discarded()
+    {
+        await using var vault = await KnownVault.CreateAsync(browser.Service, "machines");
+        var snapshot = await vault.BackUpImageAsync();
+        await using var window = await browser.SignedInAsync();
+        var page = window.Page;
+        await window.GoAsync("/snapshots", "Snapshots");
+
+        await window.PressAsync($"Instant recovery of {snapshot[..8]}");
+        await window.SeesAsync("Start iSCSI…");
+        await window.KeepAsync("recovery-menu");
+        await page.GetByRole(AriaRole.Menuitem, new() { Name = "Start VM…" }).ClickAsync();
+        await page.GetByLabel("Memory").FillAsync("32M");
+        await window.KeepAsync("recovery-start-vm");
+        await window.PressAsync("Start VM");
+
+        await page.WaitForFunctionAsync("() => document.querySelector('.vm-screen img')?.naturalWidth > 0");
+        var name = await page.GetByRole(AriaRole.Heading, new() { Level = 1 }).InnerTextAsync();
+        var typed = page.WaitForResponseAsync(response => response.Request.PostData?.Contains("ret") == true);
+        await page.GetByRole(AriaRole.Application).PressSequentiallyAsync("k");
+        await page.Keyboard.PressAsync("Enter");
+        Assert.True((await typed).Ok);
+        await browser.Service.Admin.PostAsync($"recoveries/{name}/keys", new { text = "typed-secret" });
+        Assert.Empty(await window.AxeFaultsAsync());
+        await window.KeepAsync("recovery-vm");
+        await window.GoAsync("/recoveries", "Recoveries");
+        await window.PressAsync($"Stop {name}");
+        await window.PressAsync("Stop");
+        await window.SeesAsync("Stopped");
+        await window.KeepAsync("recovery-list");
+
+        // Whether a stopped machine has changes is unknown.
+        await window.PressAsync($"Discard {name}");
+        await Assertions
+            .Expect(page.GetByRole(AriaRole.Button, new() { Name = "Discard changes" }))
+            .ToBeDisabledAsync();
+        await page.GetByLabel("to confirm").FillAsync(name);
+        await window.KeepAsync("recovery-discard");
+        await window.PressAsync("Discard changes");
+        await window.SeesAsync("No recoveries.");
+
+        Assert.Null(await browser.Service.FileWithAsync("typed-secret"));
+        Assert.NotNull(await browser.Service.FileWithAsync($"admin used the keyboard of {name}"));
+        await window.GoAsync($"/restore/machines/{snapshot}", $"Restore from {snapshot[..8]}");
+        await page.GetByText("Files inside the image").ClickAsync();
+        await window.SeesAsync("note.txt");
+        await window.KeepAsync("recovery-inside");
+        Assert.Empty(window.Faults);
+    }
+}
