@@ -4,5 +4,6 @@ namespace Holdfast.Cli.VirtualMachines;
 
 internal static class VmCommands
 {
-    public static VerbGroup Create() => new("vm", "Start a virtual machine from a snapshot.");
+    public static VerbGroup Create() =>
+        new("vm", "Start a virtual machine from a snapshot.") { VmStartCommand.Create(), VmVerifyCommand.Create() };
 }

@@ -1,0 +1,142 @@
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+
+namespace Holdfast.Blocks.VirtualMachines;
+
+/// <summary>Builds the arguments of qemu-system-x86_64. The machine starts paused, with QMP on standard I/O.</summary>
+public static class QemuCommandLine
+{
+    /// <summary>The ring buffer that receives the first serial port.</summary>
+    public const string SerialLog = "serial";
+
+    /// <summary>The ring buffer that receives the firmware's debug port.</summary>
+    public const string FirmwareLog = "firmware";
+
+    public const int LogBytes = 1 << 20;
+
+    /// <param name="vm">A definition whose firmware and accelerator are not <c>Auto</c>.</param>
+    public static IReadOnlyList<string> Build(VmDefinition vm) =>
+        [
+            "-nodefaults",
+            "-no-user-config",
+            "-S",
+            .. Machine(vm)
+                .Concat(Flash(vm))
+                .Concat(Consoles(vm))
+                .Concat(Disks(vm))
+                .Concat(Network(vm))
+                .SelectMany(option => (string[])[option.Name, option.Value]),
+        ];
+
+    private static IEnumerable<(string Name, string Value)> Machine(VmDefinition vm)
+    {
+        var (accelerator, cpu) = vm.Hardware.Accelerator switch
+        {
+            Accelerator.Kvm => ("kvm", "host"),
+            Accelerator.Tcg => ("tcg", "max"),
+            _ => throw new ArgumentException("The accelerator must be resolved.", nameof(vm)),
+        };
+        yield return ("-qmp", "stdio");
+        yield return ("-sandbox", "on,obsolete=deny,elevateprivileges=deny,spawn=deny,resourcecontrol=deny");
+        yield return ("-machine", vm.MachineType);
+        yield return ("-accel", accelerator);
+        yield return ("-cpu", cpu);
+        yield return ("-smp", $"sockets=1,cores={vm.Hardware.Cpus},threads=1");
+        yield return ("-m", $"{vm.Hardware.MemoryBytes >> 20}M");
+        yield return ("-boot", "strict=on");
+
+        // The screen and the disk counters must remain readable after a power-off or a panic.
+        yield return ("-action", "shutdown=pause,panic=none");
+        yield return ("-device", "pvpanic");
+
+        // Without sleep states, the power button cannot suspend the guest.
+        yield return ("-global", "ICH9-LPC.disable_s3=1");
+        yield return ("-global", "ICH9-LPC.disable_s4=1");
+    }
+
+    private static (string Name, string Value)[] Flash(VmDefinition vm) =>
+        vm.Hardware.Firmware switch
+        {
+            Firmware.Bios => [],
+            Firmware.Uefi =>
+            [
+                ("-blockdev", FileNode("uefi-code", Ovmf.Code, readOnly: true)),
+                ("-blockdev", FileNode("uefi-variables", vm.UefiVariables, readOnly: false)),
+                ("-machine", "pflash0=uefi-code,pflash1=uefi-variables"),
+            ],
+            _ => throw new ArgumentException("The firmware must be resolved.", nameof(vm)),
+        };
+
+    private static IEnumerable<(string Name, string Value)> Consoles(VmDefinition vm)
+    {
+        yield return ("-display", "none");
+        yield return ("-device", "VGA");
+
+        // Ring buffers, so that a guest cannot fill the host's disk with output.
+        yield return ("-chardev", $"ringbuf,id={SerialLog},size={LogBytes}");
+        yield return ("-serial", $"chardev:{SerialLog}");
+        yield return ("-chardev", $"ringbuf,id={FirmwareLog},size={LogBytes}");
+        yield return ("-device", $"isa-debugcon,iobase=0x402,chardev={FirmwareLog}");
+        if (vm.Hardware.Vnc is not { } vnc)
+            yield break;
+
+        var host = vnc.AddressFamily == AddressFamily.InterNetworkV6 ? $"[{vnc.Address}]" : $"{vnc.Address}";
+        var password = vm.VncPassword is null ? "" : ",password=on";
+        yield return ("-vnc", $"{host}:{vnc.Port - VmHardware.FirstVncPort}{password}");
+        yield return ("-device", "qemu-xhci");
+        yield return ("-device", "usb-tablet");
+    }
+
+    private static IEnumerable<(string Name, string Value)> Disks(VmDefinition vm)
+    {
+        if (vm.Hardware.DiskBus == DiskBus.Scsi)
+            yield return ("-device", "virtio-scsi-pci");
+        foreach (var (index, socket) in vm.NbdSockets.Index())
+        {
+            // By default qemu would pause the guest when the overlay's disk is full. Its NVMe device never does.
+            const string ReportErrors = "werror=report,rerror=report";
+            var device = vm.Hardware.DiskBus switch
+            {
+                DiskBus.Sata => $"ide-hd,bus=ide.{index},{ReportErrors}",
+                DiskBus.Virtio => $"virtio-blk-pci,{ReportErrors}",
+                DiskBus.Scsi => $"scsi-hd,{ReportErrors}",
+                _ => $"nvme,serial=disk{index}",
+            };
+            yield return ("-blockdev", NbdNode($"disk{index}", socket));
+
+            // The firmware hides a disk without a boot index from the boot loader.
+            yield return ("-device", $"{device},drive=disk{index},bootindex={index}");
+        }
+    }
+
+    private static IEnumerable<(string Name, string Value)> Network(VmDefinition vm)
+    {
+        if (vm.Hardware.Network is not { } network)
+            yield break;
+
+        // qemu's bridge helper would need a sandbox that can start programs, so the caller attaches the tap device.
+        var backend = network.Bridge is null ? "user" : $"tap,ifname={vm.TapDevice},script=no,downscript=no";
+        var model = network.Nic == NicModel.Virtio ? "virtio-net-pci" : "e1000e";
+        yield return ("-netdev", $"{backend},id=net");
+        yield return ("-device", $"{model},netdev=net,mac={vm.MacAddress},romfile=");
+    }
+
+    // Paths are passed in JSON, where a comma has no meaning.
+    private static string FileNode(string name, string path, bool readOnly) =>
+        new JsonObject
+        {
+            ["driver"] = "file",
+            ["node-name"] = name,
+            ["filename"] = path,
+            ["read-only"] = readOnly,
+        }.ToJsonString();
+
+    private static string NbdNode(string name, string socket) =>
+        new JsonObject
+        {
+            ["driver"] = "nbd",
+            ["node-name"] = name,
+            ["discard"] = "unmap",
+            ["server"] = new JsonObject { ["type"] = "unix", ["path"] = socket },
+        }.ToJsonString();
+}

@@ -1,0 +1,160 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using Holdfast.Blocks.VirtualMachines;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Disks;
+using Holdfast.Cli.Recoveries;
+using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Recoveries;
+
+namespace Holdfast.Cli.VirtualMachines;
+
+/// <summary><c>holdfast vm start</c></summary>
+internal sealed class VmStartCommand
+{
+    private readonly VaultAccess _access = new();
+    private readonly SnapshotChoiceOptions _choice = new();
+    private readonly VmOptions _vm = new();
+    private readonly VmNetworkOptions _network = new();
+    private readonly Option<string?> _name = Arguments.Text("--name", "The name in 'holdfast recovery list'.", "NAME");
+
+    private readonly Option<string?> _state = Arguments.Text(
+        "--state",
+        "The directory for the guest's changes. Use it again to resume. The default is a new directory, which is "
+            + "deleted at the end if the guest changed nothing.",
+        "DIR"
+    );
+
+    private readonly DurationOption _shutdownTimeout = new(
+        "--shutdown-timeout",
+        "How long the guest gets to shut down when the command is stopped.",
+        TimeSpan.FromSeconds(10)
+    );
+
+    public static Verb Create()
+    {
+        var command = new VmStartCommand();
+        var verb = new Verb(
+            "start",
+            "Boot an image snapshot without restoring it. Changes go to an overlay. The default is no network.",
+            "holdfast vm start latest --vault /srv/vault --password-file /etc/vault.password",
+            "holdfast vm start 4f2a9c1e --state /srv/recovery/shop --memory 8G --vnc 127.0.0.1:5900"
+        )
+        {
+            command._state,
+            command._name,
+            command._shutdownTimeout,
+        };
+        return command
+            ._access.AddTo(command._choice.AddTo(command._network.AddTo(command._vm.AddTo(verb))))
+            .Does(command.RunAsync);
+    }
+
+    private static async Task<RecoveryReply?> HandleAsync(
+        VirtualMachine vm,
+        RecoveryDisks disks,
+        RecoveryCommand command,
+        CancellationToken cancellationToken
+    )
+    {
+        switch (command)
+        {
+            case RecoveryCommand.Screenshot:
+                return new() { Png = (await vm.Console.CaptureAsync(cancellationToken)).ToPng() };
+            case RecoveryCommand.SendKeys send:
+                await vm.Console.SendAsync(Keystrokes.Parse(send.Text ?? "", send.Keys ?? []), cancellationToken);
+                return new() { Message = "The keys were sent." };
+            default:
+                return await disks.HandleAsync(command, cancellationToken);
+        }
+    }
+
+    private static string NewStateDirectory(Invocation run) =>
+        Path.Join(
+            RecoveryLocations.DefaultStateParent(run),
+            $"vm-{RandomNumberGenerator.GetHexString(8, lowercase: true)}"
+        );
+
+    private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
+    {
+        var (vnc, vncPassword) = _network.ReadVnc(run);
+        var hardware = _vm.ReadHardware(run) with { Network = _network.ReadNetwork(run), Vnc = vnc };
+        if (run.Get(_shutdownTimeout) > TimeSpan.FromDays(1))
+            throw VmOptions.Invalid(run, _shutdownTimeout, "Use at most 24h.");
+        var request = new RecoveryRequest(RecoveryKind.Vm, run.Get(_state) ?? NewStateDirectory(run))
+        {
+            Name = run.Get(_name),
+            Access = _access,
+            SnapshotNames = _vm.ReadSnapshots(run),
+            Filter = _choice.Read(run),
+        };
+
+        await using var session = await RecoverySession.OpenAsync(run, request, cancellationToken);
+        bool isChanged;
+        await using (var disks = await RecoveryDisks.OpenAsync(run, session, cancellationToken))
+        {
+            var definition = new VmDefinition(
+                session.State.Record!.Id,
+                hardware,
+                [.. disks.Disks.Select(disk => disk.NbdSocket)],
+                Path.Join(session.State.DataPath, "uefi-variables.fd")
+            )
+            {
+                VncPassword = vncPassword,
+            };
+            await RunGuestAsync(run, session, disks, definition);
+            isChanged = disks.Disks.Any(disk => disk.ChangedBytes > 0);
+        }
+
+        var path = session.State.Path;
+        if (run.Get(_state) is null && !isChanged)
+        {
+            await session.DiscardAsync();
+            run.Report.Line($"The overlay has no changes, so {path} was deleted.");
+            return;
+        }
+
+        var snapshots = string.Join(' ', session.Snapshots.Select(snapshot => snapshot.ShortId));
+        run.Report.Line($"The VM's disks are kept in {path}, and their snapshots stay pinned.");
+        run.Report.Line($"  Resume:  holdfast vm start {snapshots} --state {path}");
+        run.Report.Line($"  Discard: holdfast recovery discard {path}");
+    }
+
+    private async Task RunGuestAsync(
+        Invocation run,
+        RecoverySession session,
+        RecoveryDisks disks,
+        VmDefinition definition
+    )
+    {
+        var time = run.Surroundings.Time;
+        await using var vm = await VirtualMachine.StartAsync(definition, disks.Disks[0], time, session.Stopping);
+        VmOptions.WarnOfEmulation(vm, run.Report.Warn);
+        var location = definition.Hardware.Vnc is { } vnc ? $"vnc://{vnc}" : null;
+        var status = session.Serve(
+            status => disks.Describe(status) with { Location = location },
+            (command, token) => HandleAsync(vm, disks, command, token)
+        );
+        run.Report.Result(status, RecoveryJson.Default.RecoveryStatus, _ =>
+            run.Report.Line(
+                $"VM {session.Name} is running ({VmOptions.Describe(vm)}). State: {session.State.Path}. "
+                    + $"Screen: {location ?? $"holdfast recovery screenshot {session.Name} -o FILE"}"
+            )
+        );
+        await run.Report.Out.FlushAsync(CancellationToken.None);
+
+        // Throws if a disk dies.
+        await await Task.WhenAny(vm.Stopped, disks.WaitAsync(session.Stopping));
+        var timeout = run.Get(_shutdownTimeout);
+        if (!vm.Stopped.IsCompleted && timeout > TimeSpan.Zero)
+        {
+            await vm.PressPowerButtonAsync(CancellationToken.None);
+            await Task.WhenAny(vm.Stopped, Task.Delay(timeout, time, CancellationToken.None));
+        }
+
+        if (await vm.IsPoweredOffAsync(CancellationToken.None))
+            run.Report.Line("The guest has powered off.");
+        else
+            run.Report.Warn($"The guest did not shut down within {Durations.Format(timeout)}, so its power was cut.");
+    }
+}
