@@ -60,7 +60,7 @@ public static partial class StoredSpelling
             "check-interval" or "duplicate-check" or "ttl" => Duration(text),
             "command-timeout" or "delay" or "full-every" or "jitter" or "late" or "remove-after" => Duration(text),
             "append-only" or "hosts" or "read-only" or "use-network-name" => Boolean(text, "yes", "no"),
-            "allow-empty" or "key-cache" or "one-file-system" => Boolean(text, "on", "off"),
+            "allow-empty" or "boot" or "key-cache" or "one-file-system" => Boolean(text, "on", "off"),
             "forget" or "immediate" or "overwrite" or "read-all-packs" or "replace-source" or "seed" => Boolean(
                 text,
                 "on",

@@ -91,7 +91,7 @@ internal sealed class JobSpool(string directory, JobRegistry jobs, EventJournal 
             case JobOutcome.Recorded recorded:
                 // Before the file goes: a run that the ledger has and history does not would never be told. Told twice does no harm.
                 journal.Add(spooled.Result.Completed ? "job.completed" : "job.failed", $"Run {spooled.Run} of job {spooled.Job}, attempt {spooled.Attempt.Number}: {spooled.Result.Reason}.", spooled.Job.Value,
-                    epoch: spooled.Attempt.Epoch.ToString(), data: RunReport.EntryOf(spooled.Job, spooled.Subject, recorded.Ledger.Find(spooled.Run), spooled.Result.Proved));
+                    epoch: spooled.Attempt.Epoch.ToString(), data: RunReport.EntryOf(spooled.Job, spooled.Subject, recorded.Ledger.Find(spooled.Run), spooled.Result.Proved, spooled.Result.Screenshot));
                 await journal.FlushAsync(cancellationToken);
                 File.Delete(path);
                 break;

@@ -25,6 +25,6 @@ internal static class RunReport
     }
 
     /// <summary>What history keeps of a run.</summary>
-    public static JournalData? EntryOf(RoleName job, RunSubject? subject, JobRun? run, string? proved = null) =>
-        subject is null || run is null ? null : new JournalData(Run: new RunEntry(job.Value, subject, Describe(run), proved));
+    public static JournalData? EntryOf(RoleName job, RunSubject? subject, JobRun? run, string? proved = null, byte[]? screenshot = null) =>
+        subject is null || run is null ? null : new JournalData(Run: new RunEntry(job.Value, subject, Describe(run), proved, screenshot));
 }

@@ -165,7 +165,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
                 Answer(new WorkerAnswer(null, isOver, Party: name));
                 break;
             case WorkerMessage.Result result:
-                _result = new JobResult { Completed = result.Completed, Reason = result.Reason, Error = result.Error, Snapshot = result.Snapshot, Figures = result.Figures ?? ImmutableSortedDictionary<string, long>.Empty, Proved = result.Proved };
+                _result = new JobResult { Completed = result.Completed, Reason = result.Reason, Error = result.Error, Snapshot = result.Snapshot, Figures = result.Figures ?? ImmutableSortedDictionary<string, long>.Empty, Proved = result.Proved, Screenshot = result.Screenshot };
                 break;
             case WorkerMessage.Phase phase:
                 Traces.Past(phase.Name, phase.Begun, TimeSpan.FromMilliseconds(phase.Milliseconds), phase.Failed);

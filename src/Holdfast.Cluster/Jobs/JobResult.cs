@@ -5,6 +5,9 @@ namespace Holdfast.Cluster.Jobs;
 /// <summary>How an attempt ended, in its worker's words.</summary>
 public sealed record JobResult
 {
+    /// <summary>The size limit of <see cref="Screenshot"/>, which travels in one line of the worker's output.</summary>
+    public const int MaxScreenshotBytes = 48 << 10;
+
     /// <summary>Gets whether it did what it should.</summary>
     public required bool Completed { get; init; }
 
@@ -19,6 +22,9 @@ public sealed record JobResult
 
     /// <summary>Gets the snapshot that it put to the proof, for history; the ledger does not keep it.</summary>
     public string? Proved { get; init; }
+
+    /// <summary>Gets the PNG screenshot of a boot verification, for history; the ledger does not keep it.</summary>
+    public byte[]? Screenshot { get; init => field = value is { Length: <= MaxScreenshotBytes } ? value : null; }
 
     /// <summary>Gets what it counted.</summary>
     public ImmutableSortedDictionary<string, long> Figures { get; init => field = value ?? ImmutableSortedDictionary<string, long>.Empty; } = ImmutableSortedDictionary<string, long>.Empty;

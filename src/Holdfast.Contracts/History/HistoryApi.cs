@@ -34,6 +34,13 @@ public static class HistoryApi
     public static Contract<OperationRow> GetRun =>
         new(Group, "/operations/{id}", "Returns a job run.") { RestAlias = "/job-runs/{id}" };
 
+    public static Contract<Stream> GetScreenshot =>
+        new(Group, "/operations/{id}/screenshot", "Returns the screenshot of a boot verification.")
+        {
+            RestAlias = "/job-runs/{id}/screenshot",
+            ResponseMediaType = "image/png",
+        };
+
     public static Contract<Page<EventRow>> ListEvents =>
         new(Group, "/events", "Lists events from all nodes.")
         {

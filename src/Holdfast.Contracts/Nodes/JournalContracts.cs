@@ -47,7 +47,10 @@ public sealed record JournalData(
 
 /// <summary>A run of a job.</summary>
 /// <param name="Proved">The snapshot that it put to the proof.</param>
-public sealed record RunEntry(string Job, RunSubject Subject, RunInfo Run, string? Proved = null);
+/// <param name="Screenshot">The screen of a boot verification, as PNG.</param>
+public sealed record RunEntry(
+    string Job, RunSubject Subject, RunInfo Run, string? Proved = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] byte[]? Screenshot = null);
 
 /// <summary>What a run was about, as its job said then.</summary>
 /// <param name="Kind">command, backup, prune, check or proof.</param>

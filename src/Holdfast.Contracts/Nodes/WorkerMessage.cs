@@ -47,7 +47,8 @@ public abstract record WorkerMessage
     /// <param name="Snapshot">What it made.</param>
     /// <param name="Figures">What it counted.</param>
     /// <param name="Proved">The snapshot that it put to the proof.</param>
-    public sealed record Result(bool Completed, string Reason, ErrorClass? Error = null, string? Snapshot = null, ImmutableSortedDictionary<string, long>? Figures = null, string? Proved = null) : WorkerMessage;
+    /// <param name="Screenshot">The screen of a boot verification, as PNG.</param>
+    public sealed record Result(bool Completed, string Reason, ErrorClass? Error = null, string? Snapshot = null, ImmutableSortedDictionary<string, long>? Figures = null, string? Proved = null, byte[]? Screenshot = null) : WorkerMessage;
 
     /// <summary>A line for the job's log.</summary>
     public sealed record Log(string Text) : WorkerMessage;

@@ -22,6 +22,14 @@ internal sealed class HistoryOperations(RepositoryDatabase repository, Func<stri
             Paged(http, new OperationsQuery(Text(http, "job"), Text(http, "state"), Text(http, "node"), Text(http, "kind"), Text(http, "policy"), Text(http, "item") ?? Text(http, "thing"))), http.RequestAborted)),
         HistoryApi.GetRun.HandledBy(async (http, _) =>
             await repository.Operations.FindAsync(NodeApi.Part(http, "id"), http.RequestAborted) ?? throw new HoldfastException(ErrorKind.NotFound, "operation.not-found", $"Job run {NodeApi.Part(http, "id")} is not in the history.", "List runs with GET /api/v1/job-runs. Old runs expire with the history retention.")),
+        HistoryApi.GetScreenshot.StreamedBy(async (http, _) =>
+        {
+            var id = NodeApi.Part(http, "id");
+            var png = await repository.Screenshots.FindAsync(id, http.RequestAborted)
+                ?? throw new HoldfastException(ErrorKind.NotFound, "operation.no-screenshot", $"Job run {id} has no screenshot.", "Only boot verifications have one, and it expires with the run.");
+            http.Response.ContentType = HistoryApi.GetScreenshot.ResponseMediaType;
+            await http.Response.Body.WriteAsync(png, http.RequestAborted);
+        }),
         HistoryApi.ListEvents.HandledBy((http, _) => repository.Events.ListAsync(
             Paged(http, new EventsQuery(Text(http, "kind"), Text(http, "role"), Text(http, "node"), Text(http, "text"))), http.RequestAborted)),
         HistoryApi.ListAudit.HandledBy((http, _) => repository.Audit.ListAsync(

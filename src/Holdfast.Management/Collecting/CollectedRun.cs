@@ -10,4 +10,5 @@ namespace Holdfast.Management.Collecting;
 /// <param name="ProvedSnapshot">The snapshot that it put to the proof.</param>
 /// <param name="Proof">What came of that.</param>
 /// <param name="Samples">What charts draw of it.</param>
-public sealed record CollectedRun(OperationRow Row, CatalogueEntry? Snapshot, string? ProvedSnapshot, SnapshotProof? Proof, ImmutableArray<Sample> Samples);
+/// <param name="Screenshot">The screen of a boot verification, as PNG.</param>
+public sealed record CollectedRun(OperationRow Row, CatalogueEntry? Snapshot, string? ProvedSnapshot, SnapshotProof? Proof, ImmutableArray<Sample> Samples, byte[]? Screenshot = null);

@@ -123,6 +123,7 @@ public sealed partial class Collector(RepositoryDatabase database, IJournalSourc
         if (!await OperationsTable.PutAsync(transaction, run.Row) || run.Row.Ended is null) return;
         if (run is { Snapshot: { } snapshot, Row.Vault: { } vault }) await SnapshotsTable.PutAsync(transaction, vault, snapshot, run.Row.Id, run.Row.Thing);
         if (run is { ProvedSnapshot: { } proved, Proof: { } proof, Row.Vault: { } holder }) await SnapshotsTable.ProveAsync(transaction, holder, proved, proof);
+        if (run is { ProvedSnapshot: { } booted, Screenshot: { } png }) await ScreenshotsTable.AddAsync(transaction, run.Row, booted, png);
         foreach (var sample in run.Samples) await SamplesTable.AddAsync(transaction, sample);
     }
 

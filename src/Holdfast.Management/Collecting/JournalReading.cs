@@ -90,7 +90,7 @@ public static class JournalReading
         };
         return new CollectedRun(
             row, SnapshotOf(row, subject, figures), subject.Vault is null ? null : entry.Proved,
-            entry.Proved is not null && row.Ended is { } proved ? new SnapshotProof(row.State, proved) : null, row.State == "completed" ? [.. SamplesOf(row, figures)] : []);
+            entry.Proved is not null && row.Ended is { } proved ? new SnapshotProof(row.State, proved) : null, row.State == "completed" ? [.. SamplesOf(row, figures)] : [], entry.Screenshot);
     }
 
     private static CatalogueEntry? SnapshotOf(OperationRow row, RunSubject subject, ImmutableSortedDictionary<string, long> figures) =>

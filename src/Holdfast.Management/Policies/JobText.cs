@@ -31,6 +31,8 @@ internal sealed class JobText(string name, string run)
         thing?.Node is { } node ? Add("possible-owners", [node])
         : Done(_fields.Add("placement", thing?.Role is { } role ? new YamlBuilder().Add("with", role) : new YamlBuilder().Add("preferred", schedule.Preferred).Add("required", schedule.Required)));
 
+    public JobText Add(IEnumerable<(string Key, string Text)> keys) => keys.Aggregate(this, (job, entry) => job.Add(entry.Key, entry.Text));
+
     public override string ToString() => _fields.ToString();
 
     private JobText Done(YamlBuilder _) => this;

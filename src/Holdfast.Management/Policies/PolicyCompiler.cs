@@ -103,7 +103,8 @@ public static class PolicyCompiler
 
     private static JobText Proof(Policy policy, ProtectedThing thing, PolicyVault vault, string name, string host) =>
         Begin(policy, thing, vault, name, "proof").AddPlace(null, policy.Schedule)
-            .Add("schedule", policy.Verification.ProofWhen).Add("zone", policy.Schedule.Zone).Add("host", host).Add("scratch", policy.Verification.Scratch).Add("sample", policy.Verification.Sample);
+            .Add("schedule", policy.Verification.ProofWhen).Add("zone", policy.Schedule.Zone).Add("host", host).Add("scratch", policy.Verification.Scratch).Add("sample", policy.Verification.Sample)
+            .Add(PolicyBoot.Keys(thing.Kind == ThingKind.Image ? policy.Verification : new()));
 
     private static JobText Check(Policy policy, PolicyVault vault)
     {

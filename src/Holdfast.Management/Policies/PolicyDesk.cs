@@ -176,6 +176,8 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     // The service can move to a node of record format 1, which would refuse the stored policy.
     private async Task RequireFormatAsync(PolicyBatch batch, CancellationToken cancellationToken)
     {
+        if (batch.Policies.FirstOrDefault(policy => policy.Verification.Boot == true) is { } booting)
+            Cluster.Upgrades.RecordFormat.RequireKey("verification.boot", 2, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {booting.Name}");
         var items = batch.Policies.SelectMany(policy => policy.Things);
         if (items.FirstOrDefault(item => item is { AllowEmpty: true } or { Kind: ThingKind.Tree, Name: [_, .., '/'] }) is not { } newer) return;
         if ((await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format >= 2) return;

@@ -33,7 +33,7 @@ public static class PolicyText
         "rpoSeconds" => "rpo", "rtoSeconds" => "rto", "alertChannels" => "alert-channels",
         "verification.checkWhen" => "verification.check", "verification.checkRead" => "verification.read", "verification.proofWhen" => "verification.proof", "verification.maxAgeSeconds" => "verification.max-age",
         _ when field.StartsWith("alertChannels[", StringComparison.Ordinal) => $"alert-channels{field["alertChannels".Length..]}",
-        _ => field,
+        _ => PolicyBoot.YamlKeyOf(field) ?? field,
     };
 
     /// <summary>Reads every policy of a text; documents that are something else are refused.</summary>
@@ -87,8 +87,10 @@ public static class PolicyText
         root.Add("schedule", schedule.Add("preferred", policy.Schedule.Preferred).Add("required", policy.Schedule.Required));
         root.Add("retention", new YamlBuilder().Add("keep", policy.Retention.Keep).Add("when", policy.Retention.When).Add("delay", policy.Retention.Delay));
         var verification = policy.Verification;
-        root.Add("verification", new YamlBuilder().Add("check", verification.CheckWhen).Add("read", verification.CheckRead).Add("proof", verification.ProofWhen).Add("scratch", verification.Scratch)
-            .Add("sample", verification.Sample).Add("max-age", Span(verification.MaxAge)));
+        var checks = new YamlBuilder().Add("check", verification.CheckWhen).Add("read", verification.CheckRead).Add("proof", verification.ProofWhen).Add("scratch", verification.Scratch)
+            .Add("sample", verification.Sample).Add("max-age", Span(verification.MaxAge));
+        foreach (var (key, text) in PolicyBoot.Keys(verification)) checks.Add(key, text);
+        root.Add("verification", checks);
         root.Add("rpo", Span(policy.Rpo)).Add("rto", Span(policy.Rto)).Add("alert-channels", policy.AlertChannels).Add("revision", policy.Revision);
         return root.ToString();
     }
@@ -160,6 +162,8 @@ public static class PolicyText
         var verification = new PolicyVerification
         {
             CheckWhen = fields.TakeText("check"), CheckRead = fields.TakeText("read"), ProofWhen = fields.TakeText(fields.KeyOrAlias("proof", "verify")), Scratch = fields.TakeText("scratch"), Sample = fields.TakeText("sample"), MaxAge = TakeSpan(fields, "max-age"),
+            Boot = fields.TakeBoolean("boot", false), BootExpect = fields.TakeText("boot-expect"), BootTimeout = fields.TakeText("boot-timeout"),
+            BootMemory = fields.TakeText("boot-memory"), BootFirmware = fields.TakeText("boot-firmware"), BootDiskBus = fields.TakeText("boot-disk-bus"),
         };
         fields.RefuseRest("verification");
         return verification;

@@ -36,6 +36,7 @@ public static partial class PolicyValidator
 
         CheckRetention(policy.Retention, Wrong);
         CheckVerification(policy.Verification, Wrong);
+        PolicyBoot.Validate(policy, Wrong);
         CheckSpan(policy.Rpo, "rpoSeconds", TimeSpan.FromMinutes(1), Wrong);
         CheckSpan(policy.Rto, "rtoSeconds", TimeSpan.FromSeconds(1), Wrong);
         return problems.ToImmutable();

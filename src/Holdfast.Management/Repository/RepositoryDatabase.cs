@@ -40,6 +40,7 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
         _state = new RepositoryState(false, "The database is not connected yet.", time.GetUtcNow(), dialect.Kind);
         (Operations, Events, Audit, Placements, Alerts) = (new(this), new(this), new(this), new(this), new(this));
         (Snapshots, Vaults, Machines, Samples, Idempotency) = (new(this), new(this), new(this), new(this, time), new(this, time));
+        Screenshots = new(this);
     }
 
     /// <summary>Gets runs of jobs.</summary>
@@ -59,6 +60,9 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
 
     /// <summary>Gets the catalogue of snapshots.</summary>
     public SnapshotsTable Snapshots { get; }
+
+    /// <summary>Gets the screenshots of boot verifications.</summary>
+    public ScreenshotsTable Screenshots { get; }
 
     /// <summary>Gets the vaults that were seen.</summary>
     public VaultsTable Vaults { get; }

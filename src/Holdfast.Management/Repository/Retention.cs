@@ -51,6 +51,7 @@ public sealed partial class Retention(RepositoryDatabase database, Func<HistoryS
         var kept = settings();
         var rows = 0L;
         rows += await TrimAsync("operations", "due < @before", Before(kept.Operations), cancellationToken);
+        rows += await TrimAsync("screenshots", "at < @before", Before(kept.Operations), cancellationToken);
         rows += await TrimAsync("events", "at < @before", Before(kept.Events), cancellationToken);
         rows += await TrimAsync("audit", "at < @before", Before(kept.Audit), cancellationToken);
         rows += await TrimAsync("placements", Over, Before(kept.Owners), cancellationToken);

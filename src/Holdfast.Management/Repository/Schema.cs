@@ -45,6 +45,8 @@ internal static class Schema
             await connection.ExecuteAsync("INSERT INTO schema_version VALUES (@version, @name, @at)", new { version = (long)version, name, at = now.ToUnixTimeMilliseconds() }, transaction);
         }
 
+        if (!await dialect.HasTableAsync(transaction, "screenshots"))
+            await connection.ExecuteAsync(dialect.Translate(Tables.ScreenshotsTable.Definition), transaction: transaction);
         if (known == 0) await fence();
     }
 }

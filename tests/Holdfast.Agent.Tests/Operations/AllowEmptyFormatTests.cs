@@ -23,6 +23,7 @@ public sealed class AllowEmptyFormatTests
 
     [Theory]
     [InlineData("run: backup\npaths: [/srv/data]\nallow-empty: on", "allow-empty")]
+    [InlineData("run: proof\nscratch: /srv/scratch\nboot: on", "'boot'")]
     [InlineData("run: restore\nsnapshot: latest\ntarget: /srv/restored", "run: restore")]
     [InlineData("run: copy\nfrom-vault: /srv/other\nfrom-password-file: /srv/password", "run: copy")]
     [InlineData("run: repair\npart: index", "run: repair")]

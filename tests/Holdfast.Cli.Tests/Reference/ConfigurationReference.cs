@@ -156,5 +156,9 @@ internal static class ConfigurationReference
             | `scratch` | Directory for test restores. | required with `verify` |
             | `sample` | Amount to restore, such as `500M`. | everything |
             | `max-age` | Maximum age of the last successful test restore. | none |
+            | `boot` | `on` also [boots each image](../guides/start-a-vm.md#verify-backups-by-booting-them). | `off` |
+            | `boot-expect` | Text that the guest must print on its serial port. | power button test |
+            | `boot-timeout` | How long the guest may take. | `10m` |
+            | `boot-memory`, `boot-firmware`, `boot-disk-bus` | The guest's hardware, as in `vm start`. | `2G`, `auto`, `sata` |
             """;
 }

@@ -10,7 +10,8 @@ public sealed record ProofJob(
     long? SampleBytes,
     string? Host,
     IReadOnlyList<string> Tags,
-    string? Programs
+    string? Programs,
+    BootSettings? Boot = null
 ) : VaultJob(Vault)
 {
     public static JobKind<ProofJob> Kind { get; } =
@@ -29,6 +30,7 @@ public sealed record ProofJob(
                 SharedKeys.Host,
                 SharedKeys.Tags,
                 SharedKeys.Programs,
+                .. BootSettings.Properties,
             ],
             Read
         );
@@ -40,7 +42,8 @@ public sealed record ProofJob(
             reader.Parse("sample", ParseSample),
             reader.Text("host"),
             reader.List("tags"),
-            reader.Path("programs")
+            reader.Path("programs"),
+            BootSettings.Read(reader)
         );
 
     private static long? ParseSample(string text) =>

@@ -17,7 +17,9 @@ public sealed class SnapshotsTable
         "snapshots", "taken", """
         key, vault, id, status, name, type, delta_bytes, used_bytes, shared_volumes, taken, host, node, paths, tags, operation, thing,
         (SELECT state FROM proofs WHERE proofs.vault = seen.vault AND proofs.id = coalesce(seen.original, seen.id)) AS proof_state,
-        (SELECT at FROM proofs WHERE proofs.vault = seen.vault AND proofs.id = coalesce(seen.original, seen.id)) AS proof_at
+        (SELECT at FROM proofs WHERE proofs.vault = seen.vault AND proofs.id = coalesce(seen.original, seen.id)) AS proof_at,
+        (SELECT max(operation) FROM proofs JOIN screenshots ON screenshots.vault = proofs.vault AND screenshots.snapshot = proofs.id AND screenshots.at = proofs.at
+            WHERE proofs.vault = seen.vault AND proofs.id = coalesce(seen.original, seen.id)) AS boot_run
         """);
 
     private readonly RepositoryDatabase _database;
@@ -123,6 +125,8 @@ public sealed class SnapshotsTable
 
         public long? ProofAt { get; set; }
 
+        public string? BootRun { get; set; }
+
         public long Taken { get; set; }
 
         public string Host { get; set; } = "";
@@ -140,7 +144,7 @@ public sealed class SnapshotsTable
         public SnapshotRow Show() => new()
         {
             Id = Id, Vault = Vault, Status = Status, Name = Name, Type = Type, DeltaBytes = DeltaBytes, UsedBytes = UsedBytes, SharedVolumes = Read(SharedVolumes),
-            Proof = ProofState is { } state && ProofAt is { } at ? new SnapshotProof(state, Stamp.From(at)) : null, Taken = Stamp.From(Taken), Host = Host, Node = Node, Paths = Read(Paths), Tags = Read(Tags), Operation = Operation, Thing = Thing,
+            Proof = ProofState is { } state && ProofAt is { } at ? new SnapshotProof(state, Stamp.From(at), BootRun) : null, Taken = Stamp.From(Taken), Host = Host, Node = Node, Paths = Read(Paths), Tags = Read(Tags), Operation = Operation, Thing = Thing,
         };
 
         // Whether writing the entry would leave it as it is.

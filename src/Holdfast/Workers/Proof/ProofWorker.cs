@@ -10,6 +10,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Proofs;
+using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Workers;
@@ -36,6 +37,14 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
             var filter = new SnapshotFilter { Hosts = job.Host is { } host ? [host] : [], TagLists = job.Tags.ToList() is { Count: > 0 } tags ? [tags] : [] };
             var newest = all.LastOrDefault(filter.Matches) ?? throw new HoldfastException(ErrorKind.NotFound, "proof.nothing", "The vault has no snapshot to verify.", "Run a backup first, or check the job's host and tags.");
             talk.Log($"verifying snapshot {newest.ShortId} of {newest.Hostname}, {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
+            if (job.Boot is { } boot)
+            {
+                if (await ImageSnapshot.FindAsync(opened.Repository, newest, opened.Working) is null)
+                    throw new HoldfastException(ErrorKind.Invalid, "image.not-one", $"Snapshot {newest.ShortId} is not an image, so it cannot be booted.", "Set the job's host and tags to select images, or remove boot.");
+                var restored = await ProveAsync(opened, newest, scratch, job.SampleBytes, talk);
+                return restored.Completed ? await new BootProof(opened, talk, time).RunAsync(restored, newest, boot, scratch) : restored;
+            }
+
             return DatabaseFacts.Of(newest) is { } database
                 ? await ProveAsync(opened, DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), database.Name, database.Id), unreadable, newest, scratch, job.Programs, talk)
                 : await ProveAsync(opened, newest, scratch, job.SampleBytes, talk);
