@@ -3,7 +3,7 @@ import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
 import type { Policy, PolicyProblem, PolicyThing } from '../api/management';
 import { useCluster } from '../parts/useCluster';
-import { changed, problemOfField, withoutThing, withThing } from './policyDraft';
+import { changed, problemOfField, withBoot, withoutThing, withThing } from './policyDraft';
 
 interface Props {
   policy: Policy;
@@ -65,6 +65,19 @@ export function PolicyForm({ policy, onChange, problems, fixedName, readOnly }: 
           {text('Scratch directory for verification', 'verification.scratch', verification?.scratch, { placeholder: '/srv/scratch' })}
           {channels.length > 0 && <MultiSelect label="Alert channels" description="Leave empty to use the channels of the alert rules." data={channels} value={policy.alertChannels ?? []} onChange={value => set('alertChannels', value)} />}
         </SimpleGrid>
+        {(verification?.boot || policy.things?.some(thing => thing.kind === 'image')) && (
+          <Switch mt="md" label="Boot disk images" description="After its test restore, each image is started in an isolated VM, and a screenshot is kept."
+            checked={verification?.boot ?? false} onChange={event => onChange(withBoot(policy, event.currentTarget.checked))} error={problems.find(problem => problem.field === 'verification.boot')?.message} />
+        )}
+        {verification?.boot && (
+          <SimpleGrid mt="md" cols={{ base: 1, sm: 2 }}>
+            {text('Expected text on the serial port', 'verification.bootExpect', verification.bootExpect, { description: 'If empty, the guest must shut down when the power button is pressed.' })}
+            {text('Boot timeout', 'verification.bootTimeout', verification.bootTimeout, { placeholder: '10m', description: 'Allow more time on nodes without KVM.' })}
+            {text('VM memory', 'verification.bootMemory', verification.bootMemory, { placeholder: '2G' })}
+            <Select label="VM firmware" data={['auto', 'bios', 'uefi']} value={verification.bootFirmware ?? 'auto'} onChange={value => set('verification.bootFirmware', value === 'auto' ? null : value)} />
+            <Select label="VM disk controller" data={['sata', 'virtio', 'scsi', 'nvme']} value={verification.bootDiskBus ?? 'sata'} onChange={value => set('verification.bootDiskBus', value === 'sata' ? null : value)} />
+          </SimpleGrid>
+        )}
         <Switch mt="md" label="Suspend all jobs of this policy" checked={policy.suspended ?? false} onChange={event => set('suspended', event.currentTarget.checked || null)} />
       </Fieldset>
     </Stack>

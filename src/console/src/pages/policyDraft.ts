@@ -23,6 +23,12 @@ function put(target: Record<string, unknown>, [key, ...rest]: string[], value: u
 export const withThing = (policy: Policy, at: number, thing: PolicyThing): Policy => ({ ...policy, things: (policy.things ?? []).map((old, i) => (i === at ? thing : old)) });
 export const withoutThing = (policy: Policy, at: number): Policy => ({ ...policy, things: (policy.things ?? []).filter((_, i) => i !== at) });
 
+const bootFields = ['boot', 'bootExpect', 'bootTimeout', 'bootMemory', 'bootFirmware', 'bootDiskBus'];
+
+/** Turning boot verification off also removes its settings, which are invalid without it. */
+export const withBoot = (policy: Policy, on: boolean): Policy =>
+  on ? changed(policy, ['verification', 'boot'], true) : bootFields.reduce((next, field) => changed(next, ['verification', field], null), policy);
+
 const parts = (field: string) => field.toLowerCase().replace(/\[(\d+)\]/g, '.$1').split(/[./]/).filter(Boolean).join('.');
 
 /** What is wrong with a field: the problems that name it or something inside it. */
