@@ -68,7 +68,12 @@ internal sealed class MirrorTarget : IDisposable
                     RandomAccess.SetLength(target._handle, length);
                 target.RequireLength(length);
                 if (!overwrite && target.HoldsData())
-                    throw Refused("mirror.target-not-empty", $"{path} holds data.", "To destroy it, add --overwrite.");
+                    throw new HoldfastException(
+                        ErrorKind.Conflict,
+                        "mirror.target-not-empty",
+                        $"{path} holds data.",
+                        "To destroy it, add --overwrite."
+                    );
                 if (!target.IsDevice)
                     DurableFolder.Sync(System.IO.Path.GetDirectoryName(path)!, ifSupported: true);
             }
@@ -131,7 +136,8 @@ internal sealed class MirrorTarget : IDisposable
     private void RequireLength(long length)
     {
         if (Length < length)
-            throw Refused(
+            throw new HoldfastException(
+                ErrorKind.Conflict,
                 "mirror.target-too-small",
                 $"{Path} has {Length} bytes, but the disk needs {length}.",
                 "Choose a larger target."
@@ -173,18 +179,26 @@ internal sealed class MirrorTarget : IDisposable
     }
 
     private static HoldfastException InUse(string path) =>
-        Refused("mirror.target-in-use", $"{path} is mounted or in use.", "Release it, or choose another target.");
+        new(
+            ErrorKind.Conflict,
+            "mirror.target-in-use",
+            $"{path} is mounted or in use.",
+            "Release it, or choose another target."
+        );
 
     private static HoldfastException Changed(DiskRecord record) =>
-        Refused(
+        new(
+            ErrorKind.Conflict,
             "mirror.target-changed",
             $"{record.Target} cannot be identified as the original target.",
             "Check which disk has this name now."
         );
 
     private static HoldfastException Unusable(string path, string cause) =>
-        Refused("mirror.target-unusable", $"{path} cannot be used: {cause.TrimEnd('.')}.", "Check the path.");
-
-    private static HoldfastException Refused(string code, string message, string hint) =>
-        new(ErrorKind.Conflict, code, message, hint);
+        new(
+            ErrorKind.Invalid,
+            "mirror.target-unusable",
+            $"{path} cannot be used: {cause.TrimEnd('.')}.",
+            "Check the path."
+        );
 }

@@ -33,7 +33,7 @@ internal static class SharedKeys
     );
     public static readonly PropertyRule Overwrite = Text(
         "overwrite",
-        "Overwrite existing files that differ: on or off (the default). It applies only to the first attempt of a run."
+        "Overwrite existing files that differ: on or off (the default). It applies only to the first attempt of a run that writes to the target."
     );
     public static readonly PropertyRule Snapshots = List(
         "snapshots",
