@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Holdfast.Blocks.Devices;
 using Holdfast.Blocks.Overlays;
 using Holdfast.Blocks.State;
@@ -61,7 +62,7 @@ internal sealed class DiskWorld : IAsyncDisposable
 
     public static Task KillDaemonAsync(OverlayDisk disk)
     {
-        using var daemon = System.Diagnostics.Process.GetProcessById(disk.DaemonId);
+        using var daemon = Process.GetProcessById(disk.DaemonId);
         daemon.Kill();
         return disk.Failure.WaitAsync(Wait.Limit);
     }
@@ -73,6 +74,14 @@ internal sealed class DiskWorld : IAsyncDisposable
     {
         Content.AsSpan(offset, length).Fill(value);
         await disk.WriteAsync(offset, Content.AsMemory(offset, length), default);
+    }
+
+    /// <summary>Writes at seeded random offsets, one request at a time.</summary>
+    public async Task WriteUntilAsync(IBlockDevice disk, CancellationToken stop)
+    {
+        var random = new Random(3);
+        while (!stop.IsCancellationRequested)
+            await WriteAsync(disk, random.Next((Content.Length / 512) - 8) * 512, 4096, (byte)random.Next());
     }
 
     public async Task AssertContentAsync(IBlockDevice disk) => AssertContent(await ReadAllAsync(disk));

@@ -1,0 +1,83 @@
+using System.Net;
+using System.Net.Sockets;
+using Holdfast.Blocks.Tests.Support;
+using static Holdfast.Blocks.Tests.Disks.DiskWorld;
+
+namespace Holdfast.Blocks.Tests.Disks;
+
+public sealed class DiskCommandTests
+{
+    private const string Iqn = "iqn.2026-01.test.holdfast:disks";
+
+    [Fact]
+    public async Task A_served_disk_is_backed_up_and_moved_and_continues_on_the_target_after_a_kill()
+    {
+        await using var world = await CreateAsync();
+        var (space, portal) = (world.Space, FreePortal());
+        var server = await ServeAsync();
+        await WriteAsync(1, 3 * MiB);
+
+        (await space.HoldfastAsync("recovery", "backup", "lab", "--disk", "1")).FailedWith("overlay.not-found");
+        (await space.HoldfastAsync("recovery", "backup", "lab")).Succeeded();
+        (
+            await space.HoldfastAsync(
+                "export",
+                "latest",
+                "--host",
+                "recovery-lab",
+                "--format",
+                "raw",
+                "--target",
+                space["saved"]
+            )
+        ).Succeeded();
+        world.AssertContent(await File.ReadAllBytesAsync(space["saved"]));
+
+        (await space.HoldfastAsync("recovery", "mirror", "lab", "--target", space["target"])).Succeeded();
+        (await space.HoldfastAsync("recovery", "show", "lab", "--wait")).Succeeded();
+        (await space.HoldfastAsync("recovery", "mirror", "lab", "--finish")).Succeeded();
+        await WriteAsync(2, 4 * MiB);
+        await server.KillAsync();
+        server = await ServeAsync();
+        await WriteAsync(3, 5 * MiB);
+        (await server.StopAsync()).Succeeded();
+        (await space.HoldfastAsync("recovery", "discard", space["state"], "--yes")).Succeeded();
+
+        world.AssertContent(await File.ReadAllBytesAsync(space["target"]));
+
+        async Task<RunningProgram> ServeAsync()
+        {
+            var program = space.StartHoldfast(
+                "iscsi",
+                "serve",
+                "latest",
+                "--listen",
+                portal,
+                "--iqn",
+                Iqn,
+                "--state",
+                space["state"],
+                "--name",
+                "lab"
+            );
+            await program.PrintedAsync(Iqn);
+            return program;
+        }
+
+        async Task WriteAsync(byte value, int offset)
+        {
+            var write = $"write -P {value} {offset} 4k";
+            (
+                await space.RunAsync("qemu-io", "-f", "raw", "-c", write, "-c", "flush", $"iscsi://{portal}/{Iqn}/0")
+            ).Succeeded();
+            world.Content.AsSpan(offset, 4096).Fill(value);
+        }
+    }
+
+    private static string FreePortal()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        return listener.LocalEndpoint.ToString()!;
+    }
+}

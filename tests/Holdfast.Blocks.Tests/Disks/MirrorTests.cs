@@ -1,0 +1,143 @@
+using Holdfast.Blocks.Overlays;
+using Holdfast.Blocks.Tests.Support;
+using Holdfast.Protection.Images;
+using static Holdfast.Blocks.Tests.Disks.DiskWorld;
+
+namespace Holdfast.Blocks.Tests.Disks;
+
+public sealed class MirrorTests
+{
+    [Fact]
+    public async Task A_disk_moves_to_its_mirror_while_written_and_never_returns_to_the_overlay()
+    {
+        await using var world = await CreateAsync();
+        var target = world.Space["tar,get"];
+        await using (var disk = await world.OpenAsync())
+        {
+            using var stop = new CancellationTokenSource();
+            var writing = Task.Run(() => world.WriteUntilAsync(disk, stop.Token));
+            await disk.StartMirrorAsync(target, overwrite: false, default);
+            await ReadyAsync(disk);
+            await disk.FinishMirrorAsync(default);
+            await stop.CancelAsync();
+            await writing;
+            await world.WriteAsync(disk, 0, 512, 1);
+            await disk.FlushAsync(default);
+            await KillDaemonAsync(disk);
+        }
+
+        Assert.Equal(0, OverlayFiles.ChangedBytesIn(world.Overlays));
+        await using (var reopened = await world.OpenAsync())
+            await world.AssertContentAsync(reopened);
+        world.AssertContent(await File.ReadAllBytesAsync(target));
+        File.Delete(target);
+        await FailsAsync("overlay.moved", world.OpenAsync);
+    }
+
+    [Fact]
+    public async Task An_interrupted_mirror_restarts_but_not_onto_another_file()
+    {
+        await using var world = await CreateAsync();
+        var target = world.Space["target"];
+        await using (var disk = await world.OpenAsync())
+        {
+            await disk.StartMirrorAsync(target, overwrite: false, default);
+            await world.WriteAsync(disk, 5 * MiB, 4096, 4);
+            await disk.FlushAsync(default);
+            await KillDaemonAsync(disk);
+        }
+
+        await using (var disk = await world.OpenAsync())
+            await ReadyAsync(disk);
+        world.AssertContent(await File.ReadAllBytesAsync(target));
+
+        File.Move(target, target + ".old");
+        await File.WriteAllBytesAsync(target, new byte[8 * MiB]);
+        await using var reopened = await world.OpenAsync();
+        Assert.Null(reopened.Mirror);
+        Assert.Equal("mirror.failed", Assert.Single(world.Problems.Current).Code);
+        await world.AssertContentAsync(reopened);
+    }
+
+    [Fact]
+    public async Task Unsuitable_targets_are_refused_and_unchanged()
+    {
+        await using var world = await CreateAsync();
+        await using var disk = await world.OpenAsync();
+        var (small, used) = (world.Space["small"], world.Space["used"]);
+        await File.WriteAllTextAsync(small, "data");
+        var data = Enumerable.Repeat((byte)6, 9 * MiB).ToArray();
+        await File.WriteAllBytesAsync(used, data);
+
+        await FailsAsync("mirror.target-too-small", () => disk.StartMirrorAsync(small, true, default));
+        await FailsAsync("mirror.target-not-empty", () => disk.StartMirrorAsync(used, false, default));
+        await using (File.OpenRead(used))
+            await FailsAsync("mirror.target-in-use", () => disk.StartMirrorAsync(used, true, default));
+        foreach (var path in (string[])["relative", world.Space.Root, Path.Join(world.Overlays, "copy")])
+            await FailsAsync("mirror.target-unusable", () => disk.StartMirrorAsync(path, true, default));
+        await FailsAsync("mirror.not-running", () => disk.FinishMirrorAsync(default));
+        Assert.True(Enumerable.SequenceEqual(data, await File.ReadAllBytesAsync(used)));
+
+        await disk.StartMirrorAsync(used, overwrite: true, default);
+        await ReadyAsync(disk);
+        await FailsAsync("overlay.busy", () => disk.StartMirrorAsync(world.Space["second"], false, default));
+        await disk.CancelMirrorAsync(default);
+        world.AssertContent((await File.ReadAllBytesAsync(used)).AsSpan(0, 8 * MiB));
+        Assert.False(File.Exists(Path.Join(world.Overlays, "disk-0.mirror.json")));
+    }
+
+    [Fact]
+    public async Task A_failed_copy_is_a_problem_and_cannot_be_finished()
+    {
+        await using var world = await CreateAsync();
+        world.DamagePack();
+        await using var disk = await world.OpenAsync();
+
+        await disk.StartMirrorAsync(world.Space["target"], overwrite: false, default);
+
+        await Wait.UntilAsync(() => world.Problems.Current.Any(one => one.Code == "mirror.failed"), "the failure");
+        await FailsAsync("mirror.not-running", () => disk.FinishMirrorAsync(default));
+        await world.WriteAsync(disk, 4 * MiB, 512, 1);
+        Assert.Equal(1 << 16, disk.ChangedBytes);
+    }
+
+    [RootFact]
+    public async Task A_device_is_refused_while_claimed_or_formatted_and_is_held_while_in_use()
+    {
+        await using var world = await CreateAsync();
+        var space = world.Space;
+        (await space.RunAsync("mkfs.ext4", "-q", space["device"], "16M")).Succeeded();
+        var device = (await space.RunAsync("losetup", "--find", "--show", space["device"])).Succeeded().Trim();
+        try
+        {
+            await using (var disk = await world.OpenAsync())
+            {
+                using (VolumeTarget.Open(device, 0)) // Claims it, as a mount does.
+                    await FailsAsync("mirror.target-in-use", () => disk.StartMirrorAsync(device, true, default));
+                await FailsAsync("mirror.target-in-use", () => disk.StartMirrorAsync(space["device"], true, default));
+                await FailsAsync("mirror.target-not-empty", () => disk.StartMirrorAsync(device, false, default));
+
+                await disk.StartMirrorAsync(device, overwrite: true, default);
+                await ReadyAsync(disk);
+                await disk.FinishMirrorAsync(default);
+                Assert.Equal(
+                    "volume.in-use",
+                    Assert.Throws<HoldfastException>(() => VolumeTarget.Open(device, 0)).Code
+                );
+            }
+
+            await using (var reopened = await world.OpenAsync())
+                await world.AssertContentAsync(reopened);
+
+            File.Move(space["device"], space["another"]); // A loop device is identified by its file.
+            await FailsAsync("overlay.moved", world.OpenAsync);
+        }
+        finally
+        {
+            (await space.RunAsync("losetup", "--detach", device)).Succeeded();
+        }
+    }
+
+    private static Task ReadyAsync(OverlayDisk disk) =>
+        Wait.UntilAsync(() => (disk.Mirror ?? throw new InvalidOperationException("No mirror.")).IsReady, "the mirror");
+}
