@@ -42,6 +42,20 @@ public sealed class DisksOfJobTests
         Assert.Equal(needs ? ["/srv/films"] : [], disks.Select(disk => disk.Folder));
     }
 
+    [Theory]
+    [InlineData("run: export, snapshot: latest, format: raw, target: /srv/films/disk.raw")]
+    [InlineData("run: image, path: /srv/films/disk.raw")]
+    [InlineData("run: database, database: films, data: /srv/films/data")]
+    [InlineData("run: database, database: films, type: log, spool: /srv/films/spool")]
+    public async Task Other_kinds_need_the_disk_of_their_data(string job)
+    {
+        var role = JobWorld.Declared($"{{ kind: Job, name: other, vault: /v, password-file: /p, {job} }}");
+
+        var disks = await DisksOfJob.FindAsync(View(NodeKind.Member, Films), role, role.Resources[0], new("a"), default);
+
+        Assert.Equal("/srv/films", Assert.Single(disks).Folder);
+    }
+
     [Fact]
     public async Task On_a_node_that_never_has_the_role_its_folder_is_one_like_any_other()
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Workers;
+using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Jobs;
@@ -27,6 +28,7 @@ public sealed class JobKindsTests
         ["restore"] = ($"{Vault}, target: /t, overwrite: yes", "snapshot: latest"),
         ["copy"] = ($"{Vault}, from-password-file: /p, seed: true", "from-vault: /w"),
         ["repair"] = (Vault, "part: index"),
+        ["export"] = ($"{Vault}, snapshot: latest, target: /t", "format: vhdx"),
     };
 
     public static TheoryData<string> Kinds => [.. JobKinds.All.Select(kind => kind.Name)];
@@ -58,6 +60,20 @@ public sealed class JobKindsTests
     }
 
     [Theory]
+    [MemberData(nameof(Kinds))]
+    public void A_kind_names_its_data_paths_unless_it_is_known_to_have_none(string kind)
+    {
+        string[] without = ["command", "prune", "check", "proof", "copy", "repair"];
+        var options = JobKinds.Find(kind)!.Read(new("j", ImmutableDictionary<string, PropertyValue>.Empty));
+
+        var declaredBy = options.GetType().GetMethod(nameof(JobOptions.DataPaths))!.DeclaringType;
+
+        Assert.True(declaredBy != typeof(JobOptions) || without.Contains(kind), $"{kind} must override DataPaths.");
+    }
+
+    [Theory]
+    [InlineData($"{Vault}, run: export, snapshot: latest, target: /t, format: vdi", "format", "vhdx or vmdk")]
+    [InlineData($"{Vault}, run: export, snapshot: latest, target: /t/, format: raw", "target", "must name a file")]
     [InlineData("run: restor", "run", "did you mean 'restore'?")]
     [InlineData($"{Files}, scratch: /s", "scratch", "it is for proof jobs")]
     [InlineData($"{Vault}, run: repair, part: snapshots, forget: on, snapshots: ''", "snapshots", "cannot be empty")]
