@@ -26,7 +26,7 @@ public static class ImageExport
 {
     private const string ProgressSuffix = "/100%)";
 
-    /// <exception cref="HoldfastException"><c>export.*</c>, <c>image.*</c>, <c>qemu.missing</c> or the vault's error.</exception>
+    /// <exception cref="HoldfastException"><c>export.*</c>, <c>image.*</c> or the vault's error.</exception>
     public static async Task<ExportResult> RunAsync(
         IBlobSource source,
         Snapshot snapshot,

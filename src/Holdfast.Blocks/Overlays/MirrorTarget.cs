@@ -29,7 +29,7 @@ internal sealed class MirrorTarget : IDisposable
 
     public bool IsDevice { get; }
 
-    /// <summary>Gets what tells it from another with the same path; null for a device without a serial number.</summary>
+    /// <summary>Gets what tells it from another at the same path; null for a device with no serial number.</summary>
     public string? Identity { get; }
 
     private long Length => LibC.lseek(_handle, 0, SeekEnd);
@@ -89,7 +89,7 @@ internal sealed class MirrorTarget : IDisposable
             target.RequireLength(length);
         });
 
-    /// <summary>Opens the target that a disk has moved to. A file may have been restored, so any inode will do.</summary>
+    /// <summary>Opens a moved disk's target. A file may have been restored, so any inode will do.</summary>
     public static MirrorTarget OpenMoved(DiskRecord record, long length) =>
         Open(record.Target!, create: false, target =>
         {

@@ -15,7 +15,7 @@ public sealed partial class OverlayDisk
     /// to a scratch file (image fleecing). Only the changes are read, unless the disk has moved.
     /// </summary>
     /// <param name="mayKeep">Whether the original is still in the vault, so that its blobs need not be read.</param>
-    /// <exception cref="HoldfastException"><c>overlay.busy</c>, <c>volume.unreadable</c> or an error of the vault.</exception>
+    /// <exception cref="HoldfastException"><c>overlay.busy</c> or <c>volume.unreadable</c>.</exception>
     internal async Task<ImageBackupResult> BackUpAsync(
         ImageBackup backup,
         bool mayKeep,

@@ -80,7 +80,7 @@ public sealed partial class OverlayDisk
             cancellationToken
         );
 
-    /// <summary>Ends the job while no request runs, which leaves the target equal to the overlay, and flushes it.</summary>
+    /// <summary>Ends the job while no request runs, so that the target equals the overlay, and flushes it.</summary>
     private async Task<NbdClient> SynchronizeAsync(RunningMirror mirror)
     {
         NbdClient? client = null;
@@ -109,7 +109,7 @@ public sealed partial class OverlayDisk
         throw ReportMirrorFailure(mirror.Target.Path, cause);
     }
 
-    /// <summary>Before the rename is durable, no write reaches only the target. After it, none reaches the overlay.</summary>
+    /// <summary>Switches to the target. Requests stay paused until the rename is durable.</summary>
     private async Task MoveAsync(RunningMirror mirror, NbdClient target)
     {
         var overlay = _client;

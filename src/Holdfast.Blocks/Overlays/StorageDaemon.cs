@@ -5,7 +5,7 @@ using Holdfast.Linux.Files;
 
 namespace Holdfast.Blocks.Overlays;
 
-/// <summary>The state of a QEMU job. A failed job concludes like any other, so check <paramref name="Error"/>.</summary>
+/// <summary>The state of a QEMU job. A failed job concludes like any other, so check its error.</summary>
 internal sealed record JobStatus(string Status, long Done, long Total, string? Error)
 {
     public bool IsReady => Status == "ready";
@@ -43,7 +43,7 @@ internal sealed class StorageDaemon(QemuProcess process, string socket, TimeProv
     public Task<JsonNode?> ExecuteAsync(string command, JsonObject? arguments) =>
         process.ExecuteAsync(command, arguments, CancellationToken.None);
 
-    /// <summary>Adds a block node and returns its name. It waits for a killed predecessor to release the file.</summary>
+    /// <summary>Adds a block node and returns its name. It waits for the lock of a killed predecessor.</summary>
     public async Task<string> AddNodeAsync(JsonObject options)
     {
         var name = NewName("node");

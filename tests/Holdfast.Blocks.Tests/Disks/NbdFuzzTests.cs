@@ -6,7 +6,7 @@ using static Holdfast.Blocks.Nbd.NbdProtocol;
 
 namespace Holdfast.Blocks.Tests.Disks;
 
-/// <summary>Mutates valid conversations. Each must end, with no other exception and no effect on other clients.</summary>
+/// <summary>Mutates valid conversations. Each must end cleanly, with no effect on other clients.</summary>
 public sealed class NbdFuzzTests
 {
     private const int DiskBytes = 4096;
