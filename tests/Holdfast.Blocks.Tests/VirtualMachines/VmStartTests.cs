@@ -134,7 +134,7 @@ public sealed class VmStartTests : IAsyncLifetime
         await client.GetStream().WriteAsync(version);
         await client.GetStream().ReadExactlyAsync(securityTypes);
 
-        Assert.Equal(new byte[] { 1, 2 }, securityTypes); // One type: VNC authentication.
+        Assert.Equal("0102", Convert.ToHexString(securityTypes)); // One type: VNC authentication.
         Assert.All(ChildrenOf(vm), child =>
             Assert.DoesNotContain("s3cret", File.ReadAllText($"/proc/{child}/cmdline"))
         );

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dapper;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
@@ -44,6 +45,32 @@ public abstract class CollectorContract : CollectorWorld
         Assert.Equal(4000, await PointAsync(Chart.Throughput));
         Assert.Equal(8, await PointAsync(Chart.Deduplication));
         Assert.Equal(1.5, await PointAsync(Chart.Outages));
+    }
+
+    [Fact]
+    public async Task A_released_history_gains_screenshots_and_keeps_its_schema_version_for_a_downgrade()
+    {
+        await Database.WriteAsync(transaction => transaction.Connection!.ExecuteAsync("DROP TABLE screenshots", transaction: transaction), default);
+        var upgraded = await OpenAsync(2);
+        var run = new RunInfo("r1", Start, JobState.Completed, "done", "a", 1, 0, 0, Start, Start, "abcdef0123", new Dictionary<string, long>());
+        var subject = new RunSubject("image", "/srv/vault", "nightly", [], []);
+        Nodes["a"].Add("job.completed", "Done.", data: new JournalData(new RunEntry("nightly", subject, run)));
+
+        Assert.Equal("proof:p1", await VerifyAsync("p1", Start.AddHours(1), [1, 2, 3]));
+        Assert.Null(await VerifyAsync("p2", Start.AddHours(2), null)); // The old screenshot is not that of the new result.
+        Assert.Equal(new byte[] { 1, 2, 3 }, await upgraded.Screenshots.FindAsync("proof:p1", default));
+        Assert.Equal(5, await upgraded.ReadAsync(connection => connection.ExecuteScalarAsync<long>("SELECT max(version) FROM schema_version"), default));
+
+        await new Retention(upgraded, () => new(), new StillClock(Start.AddDays(401)), NullLogger<Retention>.Instance).TrimAsync(default);
+        Assert.Null(await upgraded.Screenshots.FindAsync("proof:p1", default));
+
+        async Task<string?> VerifyAsync(string id, DateTimeOffset ended, byte[]? png)
+        {
+            var entry = new RunEntry("proof", subject with { Kind = "proof" }, run with { Id = id, Ended = ended, Snapshot = null }, "abcdef0123", png);
+            Nodes["a"].Add("job.completed", "Done.", data: new JournalData(entry));
+            await Collector(upgraded).CollectAsync("a", default);
+            return Assert.Single((await upgraded.Snapshots.ListAsync(new SnapshotsQuery("/srv/vault"), default)).Items).Proof!.BootRun;
+        }
     }
 
     [Theory]
