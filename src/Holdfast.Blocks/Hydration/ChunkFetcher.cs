@@ -5,7 +5,8 @@ using Holdfast.Vault.Blobs;
 namespace Holdfast.Blocks.Hydration;
 
 /// <summary>Fetches the chunks that a program is waiting for.</summary>
-internal sealed class ChunkFetcher(IBlobSource source, ProblemLog problems, TimeProvider time) : IAsyncDisposable
+internal sealed class ChunkFetcher(PendingFiles files, IBlobSource source, ProblemLog problems, TimeProvider time)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan QuietTime = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LongestYield = TimeSpan.FromMilliseconds(200);
@@ -48,6 +49,7 @@ internal sealed class ChunkFetcher(IBlobSource source, ProblemLog problems, Time
         var (file, chunk) = key;
         try
         {
+            files.LimitUnsaved();
             file.Fill(chunk, await source.LoadAsync(BlobKind.Data, file.Entry.Blobs[chunk], _stopping.Token));
         }
         catch (HoldfastException error) when (error.Kind is ErrorKind.Conflict or ErrorKind.NotFound)

@@ -20,9 +20,6 @@ internal sealed class Hydrator(
     /// <summary>The number of chunks that are planned at once, which bounds the memory.</summary>
     private const int BatchChunks = 200_000;
 
-    /// <summary>The number of unsaved files, each with a descriptor, that forces a checkpoint.</summary>
-    private const int MaxUnsavedFiles = 2000;
-
     /// <summary>Tries every missing chunk once. Damaged blobs are reported and skipped; other errors end it.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -108,8 +105,7 @@ internal sealed class Hydrator(
         {
             cancellationToken.ThrowIfCancellationRequested();
             file.Fill(chunk, content.Span);
-            if (files.UnsavedCount >= MaxUnsavedFiles)
-                files.Checkpoint();
+            files.LimitUnsaved();
         }
 
         return paceAsync(content.Length, cancellationToken);

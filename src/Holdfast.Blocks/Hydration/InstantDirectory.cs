@@ -84,6 +84,7 @@ public sealed class InstantDirectory
     /// <summary>Moves the files of a hydrated, unmounted restore into place, and deletes its state.</summary>
     public void Finish()
     {
+        TargetDirectory.RequireTrusted(Target);
         if (!IsHydrated)
             throw new InvalidOperationException("Hydration is not complete.");
         if (!File.Exists(DataFile(HydrationMarkers.Moved)))

@@ -31,7 +31,7 @@ public sealed class InstantServer : IAsyncDisposable
         (_target, _source, _problems, _time) = (directory.Target, source, problems, time);
         _files = PendingFiles.Open(directory);
         _data = Descriptor.OpenToRead(LinuxPath.Of(directory.DataPath), directory: true);
-        _fetcher = new(source, problems, time);
+        _fetcher = new(_files, source, problems, time);
     }
 
     public long DoneBytes => _files.DoneBytes;

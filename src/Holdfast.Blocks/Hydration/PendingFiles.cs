@@ -9,6 +9,9 @@ internal sealed class PendingFiles : IDisposable
     /// <summary>A checkpoint of more files syncs their file systems instead of each file.</summary>
     private const int MaxSingleSyncs = 32;
 
+    /// <summary>The number of unsaved files that forces a checkpoint.</summary>
+    private const int MaxUnsavedFiles = 1500;
+
     private readonly Lock _lock = new();
     private readonly Lock _checkpointLock = new();
     private readonly List<Descriptor> _links = [];
@@ -29,16 +32,6 @@ internal sealed class PendingFiles : IDisposable
     public long DoneBytes => Interlocked.Read(ref _doneBytes);
 
     public bool IsComplete => Volatile.Read(ref _completeCount) == _files.Count;
-
-    /// <summary>Gets how many files wait for a checkpoint. Each holds a file descriptor.</summary>
-    public int UnsavedCount
-    {
-        get
-        {
-            lock (_lock)
-                return _unsaved.Count;
-        }
-    }
 
     public static PendingFiles Open(InstantDirectory directory)
     {
@@ -70,6 +63,18 @@ internal sealed class PendingFiles : IDisposable
     {
         lock (_lock)
             _unsaved.Add(file);
+    }
+
+    /// <summary>Runs a checkpoint if many files wait for one, because each of them holds a descriptor.</summary>
+    public void LimitUnsaved()
+    {
+        lock (_lock)
+        {
+            if (_unsaved.Count < MaxUnsavedFiles)
+                return;
+        }
+
+        Checkpoint();
     }
 
     /// <summary>Syncs what has been hydrated, truncated or deleted, and then records it in the map.</summary>

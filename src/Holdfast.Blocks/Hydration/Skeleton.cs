@@ -98,6 +98,14 @@ public sealed class Skeleton
         CancellationToken cancellationToken
     ) => new TreeRestore(_vault, time).RunAsync(request with { DeferContent = Defer, Sync = false }, cancellationToken);
 
+    /// <summary>Returns the targets whose data exceeds the free space. It may still fit if it has holes.</summary>
+    public IEnumerable<(string Target, long Bytes, long FreeBytes)> FindShortTargets() =>
+        from files in _files.GroupBy(file => _targets[file.Target].Path)
+        let bytes = files.Sum(file => file.Offsets[^1])
+        let free = new DriveInfo(files.Key).AvailableFreeSpace
+        where bytes > free
+        select (files.Key, bytes, free);
+
     /// <summary>Makes the skeleton durable. From then on it is resumed, never built again.</summary>
     public void Commit()
     {

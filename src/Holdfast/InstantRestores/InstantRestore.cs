@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Blocks.Hydration;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Linux.Fuse;
@@ -147,6 +148,14 @@ internal sealed class InstantRestore(Invocation run, InstantRestoreRequest reque
         );
         var skeleton = new Skeleton(_directory, record, session.Source.Vault, _created);
         await request.BuildAsync(session, skeleton, cancellationToken);
+        foreach (var (target, bytes, free) in skeleton.FindShortTargets())
+        {
+            run.Report.Warn(
+                $"{target} needs up to {SizeText.Format(bytes)}, but only {SizeText.Format(free)} is free. "
+                    + "Make room before hydration fills the disk."
+            );
+        }
+
         skeleton.Commit();
     }
 

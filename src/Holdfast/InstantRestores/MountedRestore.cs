@@ -92,6 +92,10 @@ internal sealed class MountedRestore(
         {
             // The next start resumes it.
         }
+        catch (OutputClosedException)
+        {
+            // A supervisor may read only the ready line.
+        }
         catch (Exception error)
         {
             // Programs are using the mount, and it still fetches what they read.

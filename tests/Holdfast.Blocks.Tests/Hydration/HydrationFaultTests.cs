@@ -17,7 +17,9 @@ public sealed class HydrationFaultTests
         await lab.ProblemAsync("restore.file-unavailable");
         await Wait.UntilAsync(async () => (await lab.StatusAsync()).Progress!.DoneBytes == 100_000, "the intact file");
         var read = Assert.Throws<IOException>(() => File.ReadAllBytes($"{lab.Target}/f0"));
-        var write = Assert.Throws<IOException>(() => new FileOperation(default, "f0", "", 9, [1]).Apply(lab.Target, false));
+        var write = Assert.Throws<IOException>(() =>
+            new FileOperation(default, "f0", "", 9, [1]).Apply(lab.Target, false)
+        );
 
         Assert.Equal((Errno.InputOutput, Errno.InputOutput), (read.HResult, write.HResult));
         Assert.False((await lab.StatusAsync()).Progress!.IsComplete);
@@ -35,6 +37,7 @@ public sealed class HydrationFaultTests
         lab.Target = lab.Workspace["disk/target"];
         var server = await lab.StartAsync(InstantLab.Unlimited);
 
+        await server.PrintedAsync("needs up to 12.0 MiB");
         await lab.ProblemAsync("restore.disk-full");
         Assert.Equal(Errno.NoSpace, Assert.Throws<IOException>(() => File.ReadAllBytes($"{lab.Target}/f0")).HResult);
 
@@ -71,7 +74,9 @@ public sealed class HydrationFaultTests
         (await server.StopAsync()).Succeeded();
         var (map, manifest) = ($"{lab.Hidden}/recovery-data/map", $"{lab.Hidden}/recovery-data/manifest");
 
-        foreach (var (path, offset, code) in new[] { (map, 512, "damaged"), (map, 9, "too-new"), (manifest, 40, "damaged") })
+        foreach (
+            var (path, offset, code) in new[] { (map, 512, "damaged"), (map, 9, "too-new"), (manifest, 40, "damaged") }
+        )
         {
             Flip(path, offset);
             (await lab.Workspace.HoldfastAsync([.. lab.Command, "--foreground"])).FailedWith($".state-{code}");

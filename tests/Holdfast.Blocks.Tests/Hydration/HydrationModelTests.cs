@@ -34,7 +34,8 @@ public sealed class HydrationModelTests
         const string Fio = """
             fio --directory="$2" --size=16M --io_size=4M --rw=randwrite --bs=8k --verify=crc32c --verify_state_save=0 \
             """;
-        const string Jobs = " --name=a --filename=f0 --fsync=64 --name=b --filename=f1 --direct=1 --ioengine=libaio --iodepth=8";
+        const string Jobs =
+            " --name=a --filename=f0 --fsync=64 --name=b --filename=f1 --direct=1 --ioengine=libaio --iodepth=8";
         var server = await lab.StartAsync("32M");
 
         await lab.ShellAsync($"{Fio}\n{Jobs}");

@@ -22,7 +22,9 @@ public sealed class InstantRestoreTests
             """
         );
         await lab.Workspace.BackUpAsync(lab.Source);
-        await lab.ShellAsync("""rm "$1/skip.tmp"; mkdir "$2"; mount -t tmpfs -o mode=751 tmpfs "$2"; mkdir "$2/lost+found" """);
+        await lab.ShellAsync(
+            """rm "$1/skip.tmp"; mkdir "$2"; mount -t tmpfs -o mode=751 tmpfs "$2"; mkdir "$2/lost+found" """
+        );
         string[] command = [.. lab.Command, "--exclude", "*.tmp", "--hydration-rate", InstantLab.Paused];
 
         Assert.Contains("is ready", (await lab.Workspace.HoldfastAsync(command)).Succeeded());
@@ -79,7 +81,9 @@ public sealed class InstantRestoreTests
 
         Assert.Equal([".holdfast-instant"], InstantLab.Names(lab.Target));
         (await workspace.HoldfastAsync(lab.Command[..^1])).FailedWith("restore.unfinished");
-        (await workspace.HoldfastAsync([.. lab.Command, "--foreground", "-i", "x"])).FailedWith("recovery.other-snapshot");
+        (await workspace.HoldfastAsync([.. lab.Command, "--foreground", "-i", "x"])).FailedWith(
+            "recovery.other-snapshot"
+        );
         (await workspace.HoldfastAsync("backup", lab.Target)).FailedWith("stopped instant restore");
         (await workspace.HoldfastAsync("backup", $"{lab.Hidden}/files")).FailedWith("stopped instant restore");
 
@@ -114,7 +118,9 @@ public sealed class InstantRestoreTests
     public async Task Other_users_get_their_own_permissions_and_own_what_they_create()
     {
         using var lab = await InstantLab.CreateAsync(100, 100, 100);
-        await lab.ShellAsync("""cd "$1"; chmod 600 f0 f1; setfacl -m u:1234:r f1; chmod 4777 f2; mkdir -m 770 d; chgrp 77 d""");
+        await lab.ShellAsync(
+            """cd "$1"; chmod 600 f0 f1; setfacl -m u:1234:r f1; chmod 4777 f2; mkdir -m 770 d; chgrp 77 d"""
+        );
         await lab.Workspace.BackUpAsync(lab.Source);
         var server = await lab.StartAsync(InstantLab.Paused);
 

@@ -91,7 +91,13 @@ public sealed class PowerCutTests
     }
 
     /// <summary>Returns the operation that was not acknowledged.</summary>
-    private static FileOperation WriteUntilFailure(InstantLab lab, string model, Random random, int count, TaskCompletionSource acknowledged)
+    private static FileOperation WriteUntilFailure(
+        InstantLab lab,
+        string model,
+        Random random,
+        int count,
+        TaskCompletionSource acknowledged
+    )
     {
         while (true)
         {
