@@ -72,8 +72,8 @@ internal sealed class MountedRestore(
         {
             var left = SizeText.Format(server.TotalBytes - server.DoneBytes);
             run.Report.Line(
-                $"{run.Report.Name(status.Location!)} is ready. Hydrating {left} of snapshot {status.Snapshots[0][..8]} "
-                    + $"as recovery {status.Name}.{log}"
+                $"{run.Report.Name(status.Location!)} is ready. Hydrating {left} "
+                    + $"of snapshot {status.Snapshots[0][..8]} as recovery {status.Name}.{log}"
             );
         }
     }

@@ -17,7 +17,8 @@ public sealed class InstantRestoreTests
         using var lab = await InstantLab.CreateAsync(3 << 20, 0, 100, 100);
         await lab.ShellAsync(
             """
-            cd "$1"; mkdir -m 750 sub; ln f0 sub/hard; ln -s ../f2 sub/link; mkfifo sub/pipe; echo x > "$(printf 'sub/\377')"
+            cd "$1"; mkdir -m 750 sub; ln f0 sub/hard; ln -s ../f2 sub/link; mkfifo sub/pipe
+            echo x > "$(printf 'sub/\377')"
             chown -R 1234:56 sub; chmod 4755 f2; setcap cap_net_raw+p f3; truncate -s 9M sparse; echo no > skip.tmp
             """
         );
@@ -129,7 +130,8 @@ public sealed class InstantRestoreTests
             cd "$2"; if touch .holdfast-instant; then exit 1; fi
             setpriv --reuid 1234 --regid 56 --groups 77 sh -ec '
                 if cat f0; then exit 1; fi; cat f1 > /dev/null
-                umask 007; echo x >> f2; echo x > d/file; mkdir d/dir; stat --cached=never -c "%u:%g %a" f2 d/file d/dir'
+                umask 007; echo x >> f2; echo x > d/file; mkdir d/dir
+                stat --cached=never -c "%u:%g %a" f2 d/file d/dir'
             """
         );
 
