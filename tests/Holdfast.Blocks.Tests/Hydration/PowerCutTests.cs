@@ -20,7 +20,7 @@ public sealed class PowerCutTests
         {
             var random = new Random(seed);
             await lab.ShellAsync($"""rm -rf "$2" '{model}'; cp -a "$1" '{model}'""");
-            var server = await lab.StartAsync("20M");
+            var server = await lab.StartAsync("6M");
             for (var cut = Tier.IsLong ? 0 : 2; cut < CutsPerRestore; cut++)
             {
                 var acknowledged = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -30,7 +30,7 @@ public sealed class PowerCutTests
                 await Task.Delay(TimeSpan.FromMilliseconds(delay), TimeProvider.System);
                 await CutAsync(lab, server, writing);
 
-                server = await lab.StartAsync(cut + 1 < CutsPerRestore ? "20M" : InstantLab.Unlimited);
+                server = await lab.StartAsync(cut + 1 < CutsPerRestore ? "6M" : InstantLab.Unlimited);
                 Settle(lab, model, await writing, seed);
             }
 
@@ -76,7 +76,8 @@ public sealed class PowerCutTests
         await users;
         await lab.ShellAsync(
             """
-            cd "$1/.."; umount --lazy --no-canonicalize "$2"; umount disk
+            umount --lazy --no-canonicalize "$2" || true # Nothing is mounted if hydration was complete at the start.
+            cd "$1/.."; umount disk
             mount -o loop,noinit_itable,commit=600 disk.img disk
             """
         );
