@@ -40,7 +40,7 @@ public sealed class ScsiTarget
     internal Task DetachAsync(Nexus nexus) => Task.WhenAll(Units.Select(unit => unit.Access.DetachAsync(nexus)));
 
     internal ValueTask<ScsiResult> ExecuteAsync(ScsiRequest request) =>
-        request.Unit?.ExecuteAsync(request) ?? new(ExecuteWithoutUnit(request));
+        request.Unit is { } unit ? unit.ExecuteAsync(request) : new(ExecuteWithoutUnit(request));
 
     private ScsiResult ExecuteWithoutUnit(ScsiRequest request) =>
         request.Cdb[0] switch
