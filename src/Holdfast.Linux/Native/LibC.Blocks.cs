@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-#pragma warning disable CA1401, CA1707 // Public bindings, named as in their manual pages.
+#pragma warning disable CA1401, CA1707, CA1708 // Public bindings, named as in their manual pages.
 
 namespace Holdfast.Linux.Native;
 
