@@ -4,14 +4,15 @@ using Holdfast.Vault.Indexes;
 namespace Holdfast.Vault.Repository;
 
 /// <summary>Which blob is in which pack: what a vault's index files say, in memory. Thread safe.</summary>
-public sealed class VaultIndex
+/// <param name="spillDirectory">See <see cref="VaultOptions.IndexSpillDirectory"/>.</param>
+public sealed class VaultIndex(string? spillDirectory = null)
 {
     private readonly Lock _lock = new();
     private List<IndexFile> _files = [];
     private List<BlobId> _packs = [];
     private Dictionary<BlobId, int> _packNumbers = [];
     private HashSet<BlobId> _treePacks = [];
-    private BlobTable _blobs = new();
+    private BlobTable _blobs = NewTable(spillDirectory);
 
     /// <summary>Gets the number of entries, duplicates included.</summary>
     public int Count
@@ -99,15 +100,25 @@ public sealed class VaultIndex
             _packs.Clear();
             _packNumbers.Clear();
             _treePacks.Clear();
-            _blobs = new();
+            _blobs.Discard();
+            _blobs = NewTable(spillDirectory);
         }
     }
 
     /// <summary>Takes over the content of another index, which must not be used afterwards.</summary>
     internal void ReplaceWith(VaultIndex other)
     {
-        lock (_lock) (_files, _packs, _packNumbers, _treePacks, _blobs) = (other._files, other._packs, other._packNumbers, other._treePacks, other._blobs);
+        lock (_lock)
+        {
+            _blobs.Discard();
+            (_files, _packs, _packNumbers, _treePacks, _blobs) = (other._files, other._packs, other._packNumbers, other._treePacks, other._blobs);
+        }
     }
+
+    /// <summary>Returns an empty index that is kept in the same way.</summary>
+    internal VaultIndex CreateEmpty() => new(spillDirectory);
+
+    private static BlobTable NewTable(string? directory) => new(directory is null ? null : new(directory));
 
     internal void Add(string file, IndexContents contents)
     {

@@ -22,6 +22,10 @@ public sealed record VaultOptions
     /// <value>The default is null: each open makes its own.</value>
     public KeyCache? KeyCache { get; init; }
 
+    /// <summary>Gets the directory for an unlinked file that holds the index beyond its first half million blobs. A lookup there costs a few reads.</summary>
+    /// <value>The default is null: all of the index is in memory.</value>
+    public string? IndexSpillDirectory { get; init; }
+
     /// <summary>Gets the clock of <see cref="IndexInterval"/> and of the dates of keys.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }

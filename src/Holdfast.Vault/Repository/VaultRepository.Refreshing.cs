@@ -32,7 +32,7 @@ public sealed partial class VaultRepository
         var names = await ListIndexFilesAsync();
         while (!names.SetEquals(_refreshedFiles))
         {
-            var fresh = new VaultIndex();
+            var fresh = Index.CreateEmpty();
             foreach (var name in names)
             {
                 try

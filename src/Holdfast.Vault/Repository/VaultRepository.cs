@@ -29,6 +29,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
     {
         Backend = backend;
         Config = config;
+        Index = new(options.IndexSpillDirectory);
         Keys = new(backend, key, keyName, options);
         _key = key;
         _zstd = new(options.Compression);
@@ -49,7 +50,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
     public VaultKeys Keys { get; }
 
     /// <summary>Gets what is where: empty until <see cref="LoadIndexAsync(CancellationToken)"/>; afterwards it grows with what is written here.</summary>
-    public VaultIndex Index { get; } = new();
+    public VaultIndex Index { get; }
 
     /// <summary>Makes a vault and opens it.</summary>
     /// <exception cref="HoldfastException"><c>vault.exists</c>, <c>vault.password-empty</c>, or what the back end says.</exception>

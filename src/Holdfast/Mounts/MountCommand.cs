@@ -11,7 +11,7 @@ internal static class MountCommand
 {
     public static Verb Create()
     {
-        var (access, filter) = (new VaultAccess(), new SnapshotChoiceOptions());
+        var (access, filter) = (new VaultAccess { SpillsIndex = true }, new SnapshotChoiceOptions());
         var directory = new Argument<string>("DIR") { Description = "The mount point: an empty directory." };
         var snapshot = Arguments.Text(
             "--snapshot",

@@ -34,6 +34,9 @@ internal sealed class VaultAccess
         HelpName = "auto|off|max",
     };
 
+    /// <summary>Gets whether a large index is kept in a temporary file, for a command that runs long and only reads.</summary>
+    public bool SpillsIndex { get; init; }
+
     /// <summary>Gets how it is reached.</summary>
     public ConnectionOptions Connection { get; } = new();
 
@@ -65,7 +68,7 @@ internal sealed class VaultAccess
     /// <summary>As above; what needs no key is begun while it is made of the password.</summary>
     public Task<OpenedVault> OpenAsync(Invocation run, Action begin, CancellationToken cancellationToken, bool asItIs = false)
     {
-        return Connection.OpenAsync(run, Url(run), AskAsync, new() { Compression = run.Get(Compression), Time = run.Surroundings.Time }, cancellationToken, asItIs);
+        return Connection.OpenAsync(run, Url(run), AskAsync, new() { Compression = run.Get(Compression), Time = run.Surroundings.Time, IndexSpillDirectory = SpillsIndex ? Variable(run, "TMPDIR") ?? "/var/tmp" : null }, cancellationToken, asItIs);
 
         async Task<VaultPassword> AskAsync()
         {

@@ -5,13 +5,17 @@ namespace Holdfast.Vault.Tests.Indexes;
 
 public sealed class BlobTableTests
 {
-    [Fact]
-    public void It_finds_what_a_dictionary_of_lists_finds()
+    [Theory]
+    [InlineData(null)]
+    [InlineData("/var/tmp")]
+    [InlineData("/nonexistent")]
+    public void It_finds_what_a_dictionary_of_lists_finds(string? spillDirectory)
     {
         var random = new Random(1);
-        var table = new BlobTable();
+        using var spill = spillDirectory is null ? null : new SpillFile(spillDirectory);
+        var table = new BlobTable(spill, residentPages: 1);
         var model = new Dictionary<(BlobKind, BlobId), List<(uint Offset, int Pack)>>();
-        for (var i = 0u; i < 50_000; i++)
+        for (var i = 0u; i < 150_000; i++)
         {
             var kind = (BlobKind)random.Next(2);
             var id = BlobId.Of(BitConverter.GetBytes(random.Next(30_000))); // Both kinds of one id, and one blob in several packs.
@@ -21,7 +25,7 @@ public sealed class BlobTableTests
             places.Add((i, pack));
         }
 
-        Assert.Equal(50_000, table.Count);
+        Assert.Equal(150_000, table.Count);
         foreach (var ((kind, id), places) in model)
         {
             var found = new List<(uint, int)>();
@@ -35,6 +39,18 @@ public sealed class BlobTableTests
         }
 
         Assert.True(table.Find(BlobKind.Data, BlobId.Of("absent"u8)) < 0);
+    }
+
+    [Fact]
+    public void A_table_that_spills_allocates_only_its_buckets()
+    {
+        const int Many = 1 << 20;
+        using var spill = new SpillFile("/var/tmp");
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var table = new BlobTable(spill, residentPages: 1);
+        for (var i = 0; i < Many; i++) table.Add(new(BlobKind.Data, default, default, 0, 40, 0), 0);
+
+        Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / Many, 0, 6);
     }
 
     [Fact]
