@@ -75,15 +75,10 @@ internal sealed class StoredNode(UInt128 key, SnapshotRoot root, Node node) : Mo
     // Old versions of restic recorded the size from before they read a growing file, so the blobs decide.
     private long ContentLength()
     {
-        var total = 0L;
-        foreach (var id in node.Content ?? [default])
-        {
-            if (!root.Source.Blobs.TryGetLength(BlobKind.Data, id, out var length))
-                return (long)Math.Min(node.Size, long.MaxValue - 511);
-            total += length;
-        }
-
-        return total;
+        var offsets = new long[(node.Content?.Count ?? 0) + 1];
+        return node.Content is { } blobs && TryFindOffsets(blobs, offsets)
+            ? offsets[^1]
+            : (long)Math.Min(node.Size, long.MaxValue - 511);
     }
 
     private uint TypeBits() =>
