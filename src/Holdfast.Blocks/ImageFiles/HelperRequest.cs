@@ -7,10 +7,10 @@ internal enum HelperOperation : byte
     /// <summary>Names the image file.</summary>
     Open,
 
-    /// <summary>Mounts a range of the image as a directory of this name. The argument is the file system type.</summary>
+    /// <summary>Mounts a range of the image under this name. The argument is the file system type.</summary>
     Mount,
 
-    /// <summary>Shows the file systems on a directory of the host. The argument is the mode of a parent of them.</summary>
+    /// <summary>Shows the file systems on a directory of the host. The argument is their parent's mode.</summary>
     Attach,
 
     /// <summary>Returns a directory as a tree, without content or subtrees.</summary>
@@ -23,7 +23,7 @@ internal enum HelperOperation : byte
     Read,
 }
 
-/// <summary>A request to <see cref="ImageHelper"/>. The reply is a success flag and bytes: the result or a message.</summary>
+/// <summary>A request to <see cref="ImageHelper"/>. The reply is a success flag, then a result or message.</summary>
 internal sealed record HelperRequest(
     HelperOperation Operation,
     string Path,

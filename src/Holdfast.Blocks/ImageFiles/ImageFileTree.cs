@@ -47,7 +47,7 @@ public sealed class ImageFileTree : IRestoreSource
         return new(image, file => (ByteText.ToPrintable(file) + "/").StartsWith(prefix, StringComparison.Ordinal));
     }
 
-    /// <summary>Returns a tree that has the selected content. It is hashed, because a restore compares by hash.</summary>
+    /// <summary>Returns a tree with the selected content, hashed because a restore compares by hash.</summary>
     public static ImageFileTree ForRestore(
         OpenedImage image,
         string directory,

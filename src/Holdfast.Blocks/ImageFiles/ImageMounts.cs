@@ -4,7 +4,7 @@ using Holdfast.Protection.Scanning;
 
 namespace Holdfast.Blocks.ImageFiles;
 
-/// <summary>The kernel's mounts of the file systems in an image. Only <see cref="ImageHelper"/> may hold them.</summary>
+/// <summary>The kernel's mounts of an image's file systems. Only <see cref="ImageHelper"/> may hold them.</summary>
 internal sealed class ImageMounts : IDisposable
 {
     private const string ParentSource = "holdfast-partitions";
@@ -56,7 +56,7 @@ internal sealed class ImageMounts : IDisposable
         _mounts[volume.Name] = (mount, Descriptor.OpenAt(LibC.AtCurrentDirectory, root, LibC.PathOnly, 0));
     }
 
-    /// <summary>Opens a path of the image. No symbolic link is followed, and nothing outside the image is reached.</summary>
+    /// <summary>Opens a path of the image. It follows no symbolic link and never leaves the image.</summary>
     public Descriptor Open(string path, int flags)
     {
         var parts = _mounts.ContainsKey("") ? ["", path.TrimStart('/')] : path.TrimStart('/').Split('/', 2);

@@ -26,7 +26,7 @@ public sealed class OpenedImage : IAsyncDisposable
     private OpenedImage(ImageReader reader, TimeProvider time) =>
         (_scratch, Helper, _time) = (new(reader), new(), time);
 
-    /// <summary>Gets the mounted partitions, such as <c>p1</c>; none if the file system is on the whole image.</summary>
+    /// <summary>Gets the mounted partitions, such as <c>p1</c>; none without a partition table.</summary>
     public IReadOnlyList<string> Partitions { get; private init; } = [];
 
     internal HelperClient Helper { get; }

@@ -8,7 +8,7 @@ internal delegate Task<byte[]> ReadImage(long offset, int length);
 /// <param name="Number">As Linux counts: from 1, and logical partitions from 5.</param>
 internal readonly record struct Partition(int Number, long Offset, long Length);
 
-/// <summary>Reads MBR and GPT partition tables. Partitions that are not within the image are left to the caller.</summary>
+/// <summary>Reads MBR and GPT partition tables. The caller checks that partitions are within the image.</summary>
 internal static class PartitionTable
 {
     private const int Sector = 512;

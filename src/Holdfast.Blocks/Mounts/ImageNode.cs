@@ -3,7 +3,7 @@ using Holdfast.Protection.Images;
 
 namespace Holdfast.Blocks.Mounts;
 
-/// <summary>A volume image as one raw file. Only the mounting user can read it, since it has no permissions inside.</summary>
+/// <summary>A volume image as one raw file. It exposes every file inside, so only the mounting user reads it.</summary>
 internal sealed class ImageNode(UInt128 key, SnapshotRoot root, long length) : MountNode(key)
 {
     // Programs such as cp look for holes only in a file that has fewer blocks than its size needs.

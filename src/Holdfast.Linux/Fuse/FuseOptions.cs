@@ -18,7 +18,7 @@ public sealed record FuseOptions(string Source, Action<Exception> OnError)
     /// <summary>Gets whether the kernel checks modes and owners. The default is true.</summary>
     public bool CheckPermissions { get; init; } = true;
 
-    /// <summary>Gets whether the kernel enforces ACLs. The handler stores them and applies umask and defaults.</summary>
+    /// <summary>Gets whether the kernel enforces ACLs. The handler applies the umask and default ACLs.</summary>
     public bool PosixAcls { get; init; }
 
     /// <summary>Gets whether the kernel buffers writes. It then owns sizes and modification times.</summary>

@@ -32,7 +32,7 @@ public sealed class DetachedMount : IDisposable
     /// <summary>Gets a path to its root, for this and other processes.</summary>
     public string Path { get; }
 
-    /// <summary>Mounts a file system. Each option is a flag or <c>key=value</c>, such as <c>source=/dev/sdb</c>.</summary>
+    /// <summary>Mounts a file system. Each option, including the source, is a flag or <c>key=value</c>.</summary>
     /// <exception cref="Win32Exception">The kernel refused.</exception>
     public static DetachedMount Create(string type, IEnumerable<string> options, bool readOnly)
     {

@@ -9,7 +9,7 @@ internal sealed class SpillFile(string directory) : IDisposable
     private SafeFileHandle? _file;
     private bool _hasFailed;
 
-    /// <summary>Writes bytes. If the directory is full or read-only, it returns false and the caller keeps them.</summary>
+    /// <summary>Writes bytes. Returns false, from then on, if the directory is full or read-only.</summary>
     public bool TryWrite(ReadOnlySpan<byte> bytes, long offset)
     {
         try

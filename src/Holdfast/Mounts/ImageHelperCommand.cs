@@ -4,7 +4,7 @@ using Holdfast.Cli.CommandLine;
 
 namespace Holdfast.Cli.Mounts;
 
-/// <summary>Runs <see cref="ImageHelper"/>. It ignores the first signal: its parent ends it by closing its input.</summary>
+/// <summary>Runs <see cref="ImageHelper"/>. It ignores Ctrl-C: its parent ends it by closing its input.</summary>
 internal static class ImageHelperCommand
 {
     public static Verb Create()

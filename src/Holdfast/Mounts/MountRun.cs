@@ -17,6 +17,8 @@ internal sealed record SnapshotMountOptions(string Snapshot, bool Inside, string
 /// <summary>One run of <c>holdfast mount</c>. It ends on a signal, or when someone unmounts the directory.</summary>
 internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoiceOptions filter)
 {
+    private const string HowToStop = "Press Ctrl-C to unmount it.";
+
     public bool AllowOther { get; init; }
 
     private TimeProvider Time => run.Surroundings.Time;
@@ -45,7 +47,7 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
                 MountJson.Default.VaultMountLine
             );
         else
-            run.Report.Line($"Mounted the vault on {run.Report.Name(path)}. Press Ctrl-C to unmount it.");
+            run.Report.Line($"Mounted the vault on {run.Report.Name(path)}. {HowToStop}");
         await UnmountWhenStoppedAsync(mount, cancellationToken);
     }
 
@@ -143,9 +145,7 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
         if (run.Json)
             run.Report.JsonLine(status, RecoveryJson.Default.RecoveryStatus);
         else
-            run.Report.Line(
-                $"Mounted snapshot {session.Snapshots[0].ShortId} on {run.Report.Name(path)}. Press Ctrl-C to unmount it."
-            );
+            run.Report.Line($"Mounted snapshot {session.Snapshots[0].ShortId} on {run.Report.Name(path)}. {HowToStop}");
     }
 
     private async Task UnmountWhenStoppedAsync(FuseMount mount, CancellationToken stop)

@@ -8,7 +8,7 @@ using Holdfast.Vault.Repository;
 
 namespace Holdfast.Cli.Mounts;
 
-/// <summary>The state of a mount without <c>--state</c>. The next mount on the directory removes a killed one's.</summary>
+/// <summary>The state of a mount without <c>--state</c>. The next mount there removes a killed one's.</summary>
 internal sealed class TemporaryMountState(Invocation run, string mountPoint)
 {
     private readonly string _parent = RecoveryLocations.DefaultStateParent(run);

@@ -5,7 +5,7 @@ using Holdfast.Linux.Native;
 
 namespace Holdfast.Blocks.Tests.Fuse;
 
-/// <summary>A flat directory that records how each change was decoded. Reading <c>slow</c> waits to be released.</summary>
+/// <summary>A flat directory that records how each change was decoded. Reading <c>slow</c> waits.</summary>
 internal sealed class RecordingFileSystem : FuseFileSystem
 {
     private const ulong SlowNode = 2;

@@ -17,7 +17,7 @@ public sealed class MountTests
 
         """;
 
-    /// <summary>Defines <c>same A B</c>, which compares content, metadata, hard links and extended attributes.</summary>
+    /// <summary>Defines <c>same A B</c>, which compares content, metadata, hard links and xattrs.</summary>
     internal const string Same = """
         archive() { tar -C "$1" --sort=name --xattrs --pax-option=exthdr.name=x,delete=atime,delete=ctime -c .; }
         same() { diff <(archive "$1" | tar -tvv --xattrs --full-time) <(archive "$2" | tar -tvv --xattrs --full-time)
