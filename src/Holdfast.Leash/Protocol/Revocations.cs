@@ -18,9 +18,9 @@ public static class Revocations
     /// </summary>
     public static string FuseMounts(string directory) => $"fuse\t{Escape(directory)}";
 
-    /// <summary>Whether a mount is FUSE, or a read-only loop device, as for an image that FUSE provides.</summary>
+    /// <summary>Whether a mount is FUSE or belongs to <c>mount --inside</c>: a read-only loop device, or the parent of several.</summary>
     public static bool IsFuseMount(string fileSystem, string source, bool isReadOnly) =>
-        fileSystem.Split('.')[0] == "fuse" || (isReadOnly && source.StartsWith("/dev/loop", StringComparison.Ordinal));
+        fileSystem.Split('.')[0] == "fuse" || source == "holdfast-partitions" || (isReadOnly && source.StartsWith("/dev/loop", StringComparison.Ordinal));
 
     /// <summary>Removes a file.</summary>
     public static string File(string path) => $"file\t{Escape(path)}";

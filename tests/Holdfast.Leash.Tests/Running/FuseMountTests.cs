@@ -129,22 +129,44 @@ public sealed class FuseMountTests
         Assert.False(IsMounted(leash.Holder.Value, target));
     }
 
+    [RootFact]
+    public async Task The_mounts_of_an_images_partitions_are_detached_with_their_parent()
+    {
+        await using var leash = await (await RunningLeash.StartIsolatedAsync()).ArmedAsync();
+        var target = leash.MakeFile("inside");
+        const string Script = """
+            mkfs.ext4 -q "$0.img" 8M && mkdir "$0" && mount -t tmpfs holdfast-partitions "$0" &&
+            mkdir "$0/p1" && mount -o loop,ro "$0.img" "$0/p1" && exec sleep 1000
+            """;
+        await StartAsync(leash, Script, target);
+        await RunningLeash.EventuallyAsync(() => Mounts() == 2);
+
+        await leash.Client.StopAsync(Server, 9, TimeSpan.Zero, default);
+
+        Assert.Equal(0, Mounts());
+
+        int Mounts() => MountsOf(leash.ProcessId).Count(one => one.Target.StartsWith(target, StringComparison.Ordinal));
+    }
+
+    private static Task<int> StartAsync(RunningLeash leash, string script, string target) =>
+        leash.Client.StartAsync(
+            new()
+            {
+                Unit = Server,
+                Warrant = leash.Warrant(),
+                Command = ["sh", "-c", script, target],
+                Revocations = [Revocations.FuseMounts(target)],
+            },
+            default
+        );
+
     private static async Task<int> ServeAsync(RunningLeash leash, string target)
     {
         const string Script = """
             mkdir -p "$0" && exec 4<>/dev/fuse &&
             mount -ic -t fuse.test -o fd=4,rootmode=40000,user_id=0,group_id=0 test "$0" && exec sleep 1000
             """;
-        var server = await leash.Client.StartAsync(
-            new()
-            {
-                Unit = Server,
-                Warrant = leash.Warrant(),
-                Command = ["sh", "-c", Script, target],
-                Revocations = [Revocations.FuseMounts(target)],
-            },
-            default
-        );
+        var server = await StartAsync(leash, Script, target);
         await RunningLeash.EventuallyAsync(() => IsMounted(leash.ProcessId, target));
         return server;
     }
