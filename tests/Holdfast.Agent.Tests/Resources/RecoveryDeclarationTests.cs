@@ -174,6 +174,16 @@ public sealed class RecoveryDeclarationTests : IDisposable
             );
     }
 
+    [Fact]
+    public async Task Local_state_does_not_silently_stay_behind_when_the_only_owner_changes()
+    {
+        var role = OnOneNode("type: snapshot-vm, snapshot: latest, state: /s");
+
+        var problems = await TestRole.CheckOnNodeAsync(role, role with { PossibleOwners = [new("b")] });
+
+        Assert.Contains(problems, one => one.Message.StartsWith("holds data on b", StringComparison.Ordinal));
+    }
+
     private static string Resources(string properties) =>
         $$"""
             it: { {{properties}} }

@@ -62,6 +62,9 @@ internal sealed record RecoveryKey(string Name, string Help)
     public bool IsSet(ResourceSpec resource) =>
         IsFlag ? Booleans.Parse(resource.Text(Name)) == true : ValuesOf(resource).Any();
 
+    public bool Differs(ResourceSpec one, ResourceSpec other) =>
+        IsFlag ? IsSet(one) != IsSet(other) : !ValuesOf(one).SequenceEqual(ValuesOf(other));
+
     public IEnumerable<string> ValuesOf(ResourceSpec resource) =>
         Shape == PropertyShape.Map ? resource.Map(Name).Values : resource.Phrases(Name);
 

@@ -6,7 +6,7 @@ namespace Holdfast.Agent.Resources.Recoveries;
 internal sealed class RecoveryLog(string path)
 {
     private const int TailBytes = 16 * 1024;
-    private const int LongestMessage = 600;
+    private const int KeptAtEachEnd = 300;
 
     private readonly long _start = new FileInfo(path) is { Exists: true } file ? file.Length : 0;
 
@@ -17,14 +17,12 @@ internal sealed class RecoveryLog(string path)
 
     public string? LastWarning() => Last("warning: ");
 
-    private string? Last(string prefix) =>
-        Array
-            .FindLast(ReadTail().Split('\n'), line => line.StartsWith(prefix, StringComparison.Ordinal))
-            ?[prefix.Length..].Trim() switch
-        {
-            { Length: > LongestMessage } text => $"{text[..(LongestMessage / 2)]}…{text[^(LongestMessage / 2)..]}",
-            var text => text,
-        };
+    private string? Last(string prefix)
+    {
+        var line = ReadTail().Split('\n').LastOrDefault(line => line.StartsWith(prefix, StringComparison.Ordinal));
+        var text = line?[prefix.Length..].Trim();
+        return text?.Length > 2 * KeptAtEachEnd ? $"{text[..KeptAtEachEnd]}…{text[^KeptAtEachEnd..]}" : text;
+    }
 
     private string ReadTail()
     {

@@ -33,6 +33,8 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
 
     public int ProcessId { get; private set; }
 
+    private List<string> MountPoints => [.. type.MountPointsOf(context.Resource).Select(mount => mount.Path)];
+
     public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) =>
         context.Started(held, _tag)
         && held.ProcessId > 0
@@ -51,15 +53,20 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
             if (!TransientCodes.Any(code => error.EndsWith(code, StringComparison.Ordinal)))
                 throw ResourceFailure.Of("start-failed", error);
             context.ReportWaiting(error);
-            await OfflineAsync(cancellationToken);
+            await StopAsync(cancellationToken);
             await Task.Delay(RetryPause, context.Time, cancellationToken);
         }
     }
 
-    public Task OfflineAsync(CancellationToken cancellationToken) =>
-        context
-            .Leash.StopAsync(context.Unit, SignalNames.Terminate, context.Resource.StopTimeout, cancellationToken)
-            .AsEffectOf("stop-failed", $"{context.Unit} could not be stopped");
+    public async Task OfflineAsync(CancellationToken cancellationToken)
+    {
+        // As for a disk: a backup that reads the mount must neither delay the stop nor continue without it.
+        using var pausedJobs =
+            context.Jobs is { } jobs && MountPoints is [var target, ..]
+                ? await jobs.MakeRoomAsync(context.Role.Name, target, cancellationToken)
+                : null;
+        await StopAsync(cancellationToken);
+    }
 
     public Task<string?> CheckAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 
@@ -76,10 +83,9 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
 
     private async Task<int> StartAsync(CancellationToken cancellationToken)
     {
-        List<string> mountPoints = [.. type.MountPointsOf(context.Resource).Select(mount => mount.Path)];
         // Unlike a restore, the mount command does not create its directory.
         string[] prepare =
-            type.Kind == RecoveryKind.Mount ? ["sh", "-c", "mkdir -p \"$0\" && exec \"$@\"", mountPoints[0]] : [];
+            type.Kind == RecoveryKind.Mount ? ["sh", "-c", "mkdir -p \"$0\" && exec \"$@\"", MountPoints[0]] : [];
         var request = new StartRequest
         {
             Unit = context.Unit,
@@ -94,12 +100,17 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
             Environment = await FindLoginAsync(cancellationToken),
             LogFile = _logFile,
             Tag = _tag,
-            Revocations = RecoveryMounts.RevocationsFor(mountPoints, MountTable.Read()),
+            Revocations = RecoveryMounts.RevocationsFor(MountPoints, MountTable.Read()),
         };
         return await context
             .Leash.StartAsync(request, cancellationToken)
             .AsEffectOf("start-failed", $"{context.Unit} could not be started");
     }
+
+    private Task StopAsync(CancellationToken cancellationToken) =>
+        context
+            .Leash.StopAsync(context.Unit, SignalNames.Terminate, context.Resource.StopTimeout, cancellationToken)
+            .AsEffectOf("stop-failed", $"{context.Unit} could not be stopped");
 
     private async Task<string[]> FindLoginAsync(CancellationToken cancellationToken)
     {
@@ -150,7 +161,7 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
         return true;
     }
 
-    /// <summary>Asks each socket separately, so that another recovery that hangs delays this one only briefly.</summary>
+    /// <summary>Asks each socket separately, so that a hung recovery delays this one only briefly.</summary>
     private async Task<bool> IsServingAsync(CancellationToken cancellationToken)
     {
         var control = RecoveryControl.In(context.RunDirectory);

@@ -101,7 +101,7 @@ internal abstract class RecoveryResourceType : IResourceType
             select (key.Name, $"there is no file {file} on node {context.Node}; put it there, or on the role's disk.");
         var problems = missingFiles
             .Concat(CheckNode(role, resource, context.Node))
-            .Concat(CheckSelection(resource, context.Present));
+            .Concat(context.Present is { } present ? CheckChange(role, resource, present) : []);
         if (MountPointsOf(resource).Any() && !File.Exists("/dev/fuse"))
             problems = problems.Append(("type", $"node {context.Node} has no /dev/fuse; run 'modprobe fuse' there."));
         return Task.FromResult<IReadOnlyList<SpecProblem>>(AsProblems(role, resource, problems));
@@ -159,22 +159,27 @@ internal abstract class RecoveryResourceType : IResourceType
             yield return ("vault", "must be an absolute path, rest:URL or s3:URL.");
     }
 
-    // The command would refuse the state or keep its old snapshot, but only after the running one was stopped.
-    private IEnumerable<(string Key, string Message)> CheckSelection(ResourceSpec resource, RoleSpec? present)
+    private IEnumerable<(string Key, string Message)> CheckChange(
+        RoleSpec role,
+        ResourceSpec resource,
+        RoleSpec present
+    )
     {
         var state = StateOf(resource);
-        var before = present?.Resources.FirstOrDefault(old => old.Type == Name && StateOf(old) == state);
-        return from key in _keys
-            where key.SelectsData && before is not null
-            where
-                key.IsFlag
-                    ? key.IsSet(before!) != key.IsSet(resource)
-                    : !key.ValuesOf(before!).SequenceEqual(key.ValuesOf(resource))
-            where HasState(state)
-            select (
-                key.Name,
-                $"cannot change, because the data in {state} belongs to the previous value; "
-                    + $"set another {StateKey} directory as well. The old one is kept."
-            );
+        if (present.Resources.FirstOrDefault(old => old.Type == Name && StateOf(old) == state) is not { } before)
+            yield break;
+
+        var advice = $"set another {StateKey} directory as well. The old one is kept.";
+        if (
+            present.PossibleOwners is [var owner]
+            && RoleDisks.Find(present, before, state) is null
+            && role.PossibleOwners is [var next]
+            && next != owner
+        )
+            yield return (StateKey, $"holds data on {owner} that would not move to {next}; to start afresh, {advice}");
+
+        // The command would refuse the state or keep its old snapshot, but only after the running one was stopped.
+        foreach (var key in _keys.Where(key => key.SelectsData && key.Differs(before, resource) && HasState(state)))
+            yield return (key.Name, $"cannot change: the data in {state} belongs to the previous value; {advice}");
     }
 }
