@@ -82,13 +82,14 @@ internal sealed class LocalRecoveries(string runDirectory, VaultLogins logins, E
         return running.IsCompleted ? await running : started;
     }
 
-    /// <summary>Runs <c>holdfast recovery discard</c>. The caller has checked the confirmation.</summary>
+    /// <summary>Runs <c>holdfast recovery discard</c>, which checks for changes again after the stop.</summary>
     public async Task<Done> DiscardAsync(NodeDiscard request, CancellationToken cancellationToken)
     {
         string[] arguments =
         [
-            .. (string[])["recovery", "discard", "--json", "--local", "--yes", "--run-dir", runDirectory],
-            .. request.KeepPin ? (string[])["--keep-pin"] : [],
+            .. (string[])["recovery", "discard", "--json", "--local", "--run-dir", runDirectory],
+            .. request.Options.DiscardChanges ? (string[])["--yes"] : [],
+            .. request.Options.KeepPin ? (string[])["--keep-pin"] : [],
             .. Option("--vault", request.Vault),
             .. Option("--password-file", request.PasswordFile),
             .. Option("--cacert", request.CertificateAuthority),

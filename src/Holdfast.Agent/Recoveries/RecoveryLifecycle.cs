@@ -54,7 +54,7 @@ internal sealed class RecoveryLifecycle(
             throw RecoveryInfo.Unconfirmed(recovery.Name, recovery.Status?.ChangedBytes);
         if (recovery.Role is null)
         {
-            var discard = new NodeDiscard(recovery.Id, request.KeepPin);
+            var discard = new NodeDiscard(recovery.Id, request);
             return (await nodes.DiscardAsync(recovery.Node!, discard, cancellationToken)).Message;
         }
 
@@ -65,7 +65,7 @@ internal sealed class RecoveryLifecycle(
 
         await StopAsync(recovery, cancellationToken);
         await WaitUntilStoppedAsync(recovery, cancellationToken);
-        var deleted = await DeleteStateAsync(node, recovery, resource, request.KeepPin, cancellationToken);
+        var deleted = await DeleteStateAsync(node, recovery, resource, request, cancellationToken);
         if (role.Resources.Length == 1)
         {
             await cluster.DeleteRoleAsync(role.Name, cancellationToken);
@@ -156,13 +156,13 @@ internal sealed class RecoveryLifecycle(
         string node,
         RecoveryInfo recovery,
         ResourceSpec resource,
-        bool keepPin,
+        DiscardRecoveryRequest request,
         CancellationToken cancellationToken
     )
     {
         var discard = new NodeDiscard(
             recovery.StateDirectory,
-            keepPin,
+            request,
             recovery.Vault,
             RecoveryInventory.Text(resource, "password-file"),
             RecoveryInventory.Text(resource, "cacert")

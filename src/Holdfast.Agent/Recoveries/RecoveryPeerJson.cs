@@ -16,7 +16,7 @@ internal sealed record NodeBackup(string Id, int Disk);
 /// <param name="Target">The ID of a running recovery, or a state directory.</param>
 internal sealed record NodeDiscard(
     string Target,
-    bool KeepPin,
+    DiscardRecoveryRequest Options,
     string? Vault = null,
     string? PasswordFile = null,
     string? CertificateAuthority = null

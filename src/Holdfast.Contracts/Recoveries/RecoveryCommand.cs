@@ -37,7 +37,7 @@ public abstract record RecoveryCommand
     /// <summary>Copies a disk to a device or file while it is in use, and keeps the copy up to date.</summary>
     public sealed record Mirror(int Disk, string Target, bool Overwrite) : RecoveryCommand;
 
-    /// <summary>Ends a mirror. The disk then continues on the target, or with <paramref name="Cancel"/> on its overlay.</summary>
+    /// <summary>Ends a mirror. The disk continues on the target, or after a cancel on its overlay.</summary>
     public sealed record FinishMirror(int Disk, bool Cancel) : RecoveryCommand;
 }
 

@@ -14,7 +14,7 @@ public sealed record RecoveryControl(string SocketDirectory)
 
     private static readonly TimeSpan StatusLimit = TimeSpan.FromSeconds(3);
 
-    /// <summary>The system's sockets are beside its run directory, because a recovery can run without an agent.</summary>
+    /// <summary>The system's sockets are beside its run directory, because a recovery needs no agent.</summary>
     public static RecoveryControl In(string runDirectory) =>
         new(runDirectory == SystemRunDirectory ? "/run/holdfast-recoveries" : Path.Join(runDirectory, "recoveries"));
 
@@ -53,7 +53,7 @@ public sealed record RecoveryControl(string SocketDirectory)
         }
     }
 
-    /// <exception cref="HoldfastException"><c>recovery.not-running</c>, or the error that the recovery returned.</exception>
+    /// <exception cref="HoldfastException"><c>recovery.not-running</c>, or the recovery's error.</exception>
     public async Task<RecoveryReply> SendAsync(
         string id,
         RecoveryCommand command,

@@ -87,9 +87,9 @@ public sealed record RecoveryInfo
             ErrorKind.Conflict,
             "recovery.has-changes",
             changedBytes is null
-                ? $"The recovery {name} may have changes, which discarding it would delete. Nothing was changed."
+                ? $"The recovery {name} may have changes, which discarding it would delete. Nothing was deleted."
                 : $"The recovery {name} has {changedBytes} bytes of changes, which discarding it would delete. "
-                    + "Nothing was changed.",
+                    + "Nothing was deleted.",
             "To delete them, use --yes, or set discardChanges to true in the request."
         );
 }

@@ -94,6 +94,16 @@ internal sealed class DiscardCommand
         }
 
         using var stopped = StoppedRecovery.Open(recovery.StateDirectory);
+        if (!recovery.MayHaveChanges && !run.Get(_yes) && stopped is not null && stopped.MeasureChanges() != 0)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recovery.has-changes",
+                $"The recovery {recovery.Name} was written to before it stopped, so its state is kept.{pin}",
+                $"Start it again to pin its snapshots, or run: holdfast recovery discard {stopped.Path} --yes"
+            );
+        }
+
         var deleted = stopped?.Delete()
             ?? (recovery.Kind == RecoveryKind.InstantRestore ? "Its restored files are kept." : "It left no state.");
         return new($"Stopped {recovery.Name}. {deleted}{pin}");

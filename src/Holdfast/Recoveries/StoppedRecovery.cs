@@ -16,7 +16,7 @@ internal sealed class StoppedRecovery : IDisposable
 
     public string Path => _restore?.Target ?? _state.Path;
 
-    /// <summary>Opens a state directory, or the target of an instant restore. Returns null if it has no state.</summary>
+    /// <summary>Opens a state directory or the target of an instant restore; null if it has no state.</summary>
     /// <exception cref="HoldfastException"><c>recovery.running</c> or <c>recovery.state-*</c>.</exception>
     public static StoppedRecovery? Open(string path)
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Security.Cryptography;
 using System.Text.Json;
 
 namespace Holdfast.Management.Tests.Service;
@@ -14,7 +15,9 @@ internal static class RecoverySteps
         var files = Directory.CreateDirectory(Path.Join(vault.Folder, "files")).FullName;
         var image = Path.Join(vault.Folder, "disk.img");
         await File.WriteAllTextAsync(Path.Join(files, "note.txt"), "inside");
-        await RunAsync("/usr/sbin/mkfs.ext4", "-q", "-d", files, image, "8M");
+        // More than is read ahead, so that a damaged vault is noticed.
+        await File.WriteAllBytesAsync(Path.Join(files, "filler"), RandomNumberGenerator.GetBytes(24 << 20));
+        await RunAsync("/usr/sbin/mkfs.ext4", "-q", "-d", files, image, "64M");
         using (var disk = File.OpenHandle(image, access: FileAccess.Write))
         {
             RandomAccess.Write(disk, [0xFA, 0xF4, 0xEB, 0xFD], 0); // cli; hlt; jmp
