@@ -1,5 +1,6 @@
 import { useGet } from '../api/hooks';
 import { State } from '../parts/Badge';
+import { BootResult } from '../parts/BootResult';
 import { JobLink, NodeLink } from '../parts/ConsoleLink';
 import { Facts } from '../parts/Facts';
 import { duration, moment } from '../parts/format';
@@ -24,6 +25,7 @@ export function OperationPage({ id }: { id: string }) {
           ['Job', <JobLink key="j" name={data.job} />], ['Kind', termFor(data.kind ?? '')], ['Vault', data.vault], ['Policy', data.policy], ['Item', data.thing], ['Node', <NodeLink key="n" name={data.node} />], ['Duration', duration(tookSeconds(data))],
           ['Attempts', `${data.attempts}, resumed ${data.resumed}, retried ${data.retried}`], ...runFacts(data),
         ]} />
+        {data.figures?.booted !== undefined && <BootResult run={id} />}
       </Panel>
     </PageFrame>
   );

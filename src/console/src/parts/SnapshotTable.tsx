@@ -3,6 +3,7 @@ import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { usePaged, type Query } from '../api/hooks';
 import { State } from './Badge';
+import { BootResult } from './BootResult';
 import { OperationLink } from './ConsoleLink';
 import { DataTable } from './DataTable';
 import { Details } from './Details';
@@ -34,7 +35,7 @@ export function SnapshotTable({ query }: { query: Query<'/snapshots'> }) {
           <Details label={`Snapshot ${row.id.slice(0, 8)}`} facts={[
             ['ID', <span key="i" className="mono">{row.id}</span>], ['Vault', row.vault], ['Host', row.host], ['Node', row.node], ['Created', moment(row.taken, true)], ['Paths', row.paths.join(', ')], ['Tags', row.tags?.join(', ')],
             ['Type', row.type], ['Delta', bytes(row.deltaBytes)], ['Used', bytes(row.usedBytes)], ['Run', row.operation ? <OperationLink key="o" id={row.operation}>Show</OperationLink> : null],
-          ]} />
+          ]}>{row.proof?.bootRun && <BootResult run={row.proof.bootRun} />}</Details>
         </Group>
       ) },
     ]} />
