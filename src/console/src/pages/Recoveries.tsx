@@ -45,12 +45,7 @@ export function Recoveries() {
   return (
     <PageFrame
       title="Recoveries"
-      lead={
-        <>
-          Mounts, instant restores, iSCSI targets and virtual machines. Start one from a{' '}
-          <Link to="/snapshots">snapshot</Link>.
-        </>
-      }
+      lead="Mounts, instant restores, iSCSI targets and virtual machines. Start one under Snapshots."
     >
       {data?.warnings.map((warning) => (
         <Alert key={warning.message} color="yellow" variant="outline">

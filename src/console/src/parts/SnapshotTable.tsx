@@ -28,7 +28,7 @@ export function SnapshotTable({ query }: { query: Query<'/snapshots'> }) {
       { title: 'Shared volumes', cell: row => row.sharedVolumes?.join(', ') || '–', look: 'narrow' },
       { title: 'Verification', cell: row => (row.proof ? <span title={moment(row.proof.at)}><State of={row.proof.state} /><Text size="xs" c="dimmed"><When at={row.proof.at} /></Text></span> : '–'), look: 'tight' },
       { title: '', cell: row => (
-        <Group gap={6} wrap="nowrap">
+        <Group gap={6} justify="flex-end" miw={170}>
           {row.status !== 'forgotten' && can('POST /restores') && can('GET /snapshots/{id}/files') && <Link to={path`/restore/${row.vault}/${row.id}`} className="button-link" aria-label={`Restore from ${row.id.slice(0, 8)}`}>Restore</Link>}
           {row.status !== 'forgotten' && <RecoverMenu row={row} />}
           <SnapshotActions row={row} />
