@@ -52,7 +52,7 @@ internal sealed class InstantDatabaseRestore(
             Time = run.Surroundings.Time,
         };
 
-    /// <summary>Starts or resumes the restore. A resume neither plans nor writes settings: the server owns them.</summary>
+    /// <summary>Starts or resumes the restore. A resume neither plans nor writes settings.</summary>
     public Task<int> RunAsync(CancellationToken cancellationToken)
     {
         var mapping = AbsoluteTablespaces.Select(pair => $"--tablespace {pair.Key}={pair.Value}");
@@ -69,7 +69,7 @@ internal sealed class InstantDatabaseRestore(
         return InstantRestore.RunAsync(run, instant.Apply(run, request), cancellationToken);
     }
 
-    /// <summary>Validates the restore with a dry run, and fixes everything that could mean something else later.</summary>
+    /// <summary>Validates the restore with a dry run, and resolves the newest backup and the time.</summary>
     public async Task<RoleRestore> PlanForRoleAsync(CancellationToken cancellationToken)
     {
         var keys = new RestoreKeys(run, access, instant, Target);

@@ -22,7 +22,7 @@ internal static class RoleRestorePlanner
         return address is null ? role : With(role, Resource(role, "address", "ip-address", ("address", address)));
     }
 
-    /// <exception cref="HoldfastException"><c>role.restore-exists</c>, <c>role.no-disk</c>, <c>role.has-server</c></exception>
+    /// <exception cref="HoldfastException">The role could not run it safely.</exception>
     public static RoleSpec Add(RoleSpec role, RoleRestore restore)
     {
         RequireNoOtherRestore(role, restore.Target);
