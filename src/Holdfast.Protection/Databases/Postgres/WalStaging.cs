@@ -58,8 +58,10 @@ internal sealed class WalStaging(
             request.FetchCommand is not { } fetch ? "exit 1"
             : request.ReplaceSource ? fetch
             : $"grep -qxF %f {Staged}/{ScannedList} && {fetch}";
+        // A hard link avoids two passes through FUSE. PostgreSQL does not write to a restored segment during recovery.
+        var copy = request.Deferred is null ? "cp" : "ln -f";
         // Exit codes up to 125 mean "end of WAL", which a failed copy is not.
-        var command = $"if test -f {Staged}/%f; then cp {Staged}/%f \"%p\" || exit 255; else {otherwise}; fi";
+        var command = $"if test -f {Staged}/%f; then {copy} {Staged}/%f \"%p\" || exit 255; else {otherwise}; fi";
         var target = await IsEndOfWalAsync(scan, programs, cancellationToken) ? RecoveryTarget.Latest : plan.Target;
         return RecoverySettings.For(target, plan.Timeline.Timeline, command, $"rm -rf {Staged}", request.Pause);
     }
