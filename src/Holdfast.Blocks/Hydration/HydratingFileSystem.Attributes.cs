@@ -19,6 +19,7 @@ internal sealed partial class HydratingFileSystem
     {
         var node = nodes[request.Node];
         using var file = nodes.Locate(request.Node);
+        _changed.Add(node);
         if (changes.User is not null || changes.Group is not null)
             SetOwner(file, changes);
         if (changes.Mode is { } mode)
@@ -67,6 +68,7 @@ internal sealed partial class HydratingFileSystem
     {
         // Hydration would remove a capability, as every write does.
         var node = nodes[request.Node];
+        _changed.Add(node);
         var length = name.AsSpan().SequenceEqual("security.capability"u8) ? long.MaxValue : 0;
         if (length > 0)
         {
@@ -79,6 +81,7 @@ internal sealed partial class HydratingFileSystem
 
     public override unsafe ValueTask RemoveXattrAsync(FuseRequest request, byte[] name)
     {
+        _changed.Add(nodes[request.Node]);
         using var file = nodes.Locate(request.Node);
         fixed (
             byte* path = file.Path,

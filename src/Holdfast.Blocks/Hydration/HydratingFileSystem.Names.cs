@@ -66,6 +66,7 @@ internal sealed unsafe partial class HydratingFileSystem
         {
             using var located = file.Reopen(LibC.PathOnly);
             var created = EntryOf(located);
+            _changed.Add(nodes[created.Node]);
             return new((created, Opened(nodes[created.Node], file.Duplicate())));
         }
     }
@@ -108,6 +109,7 @@ internal sealed unsafe partial class HydratingFileSystem
         uint flags
     )
     {
+        _changed.AddAll(); // Programs expect the sync of a file to cover its new name.
         using var from = nodes.Locate(request.Node);
         using var to = LocateForNewName(newDirectory, newName);
         fixed (
@@ -154,8 +156,11 @@ internal sealed unsafe partial class HydratingFileSystem
         return default;
     }
 
-    public override ValueTask SyncDirectoryAsync(FuseRequest request, ulong handle, bool dataOnly) =>
-        SyncAsync(request, handle, dataOnly);
+    public override ValueTask SyncDirectoryAsync(FuseRequest request, ulong handle, bool dataOnly)
+    {
+        nodes.GetOpen(handle).File.Sync(dataOnly);
+        return default;
+    }
 
     public override ValueTask ReleaseDirectoryAsync(FuseRequest request, ulong handle) => ReleaseAsync(request, handle);
 
@@ -194,7 +199,9 @@ internal sealed unsafe partial class HydratingFileSystem
                 Check(make(directory.Number, entry));
         }
 
-        return new(Lookup(directory, name));
+        var made = Lookup(directory, name);
+        _changed.Add(nodes[made.Node]);
+        return new(made);
     }
 
     private ValueTask Remove(FuseRequest request, byte[] name, int flags)

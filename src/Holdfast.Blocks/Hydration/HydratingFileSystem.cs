@@ -25,6 +25,8 @@ internal sealed partial class HydratingFileSystem(
     // Nothing changes the backing directory behind the kernel's back.
     private static readonly TimeSpan CacheTime = TimeSpan.FromMinutes(1);
 
+    private readonly ChangedFiles _changed = new();
+
     public override ValueTask<FuseOpened> OpenAsync(FuseRequest request, int flags)
     {
         using var file = nodes.Locate(request.Node);
@@ -72,7 +74,9 @@ internal sealed partial class HydratingFileSystem(
     // The map already covers every change, so only the backing file is left to sync.
     public override ValueTask SyncAsync(FuseRequest request, ulong handle, bool dataOnly)
     {
-        nodes.GetOpen(handle).File.Sync(dataOnly);
+        var (node, file) = nodes.GetOpen(handle);
+        if (_changed.Contains(node))
+            file.Sync(dataOnly);
         return default;
     }
 
@@ -118,6 +122,7 @@ internal sealed partial class HydratingFileSystem(
 
     private Lock.Scope BeginChange(BackingNode node, long offset, long length)
     {
+        _changed.Add(node);
         try
         {
             return node.Pending is { IsComplete: false } pending ? pending.BeginChange(offset, length) : default;

@@ -1,6 +1,7 @@
 using Holdfast.Blocks.State;
 using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Native;
+using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
 
 namespace Holdfast.Blocks.Hydration;
@@ -127,6 +128,13 @@ public sealed class InstantServer : IAsyncDisposable
 
     private async Task MountAsync(TargetDirectory target)
     {
+        // A killed server may have left unsynced writes, and ChangedFiles assumes that there are none.
+        using (var root = TargetRoot.Open(target.Path))
+        {
+            if (root.Sync() is { } failure)
+                throw new IOException(failure);
+        }
+
         var nodes = new BackingNodes(target.FilesPath, _files);
         _nodes.Add(nodes);
         var options = new FuseOptions("holdfast-instant", ReportUnexpected)
