@@ -4,6 +4,9 @@ namespace Holdfast.Cli.Iscsi;
 
 internal static class IscsiCommands
 {
-    public static VerbGroup Create() =>
-        new("iscsi", "Serve snapshots and image files over iSCSI.") { IscsiServeCommand.Create() };
+    public static VerbGroup Create()
+    {
+        var serve = IscsiServeCommand.Create();
+        return new("iscsi", "Serve snapshots and image files over iSCSI.", serve.Examples[0]) { serve };
+    }
 }
