@@ -27,7 +27,7 @@ internal sealed class RecoveriesFeature(
     private readonly RecoveryNodes _nodes = new(
         new(node.Options.RunDirectory, vaults.Logins, node.Journal, node.Time),
         operations.Cluster,
-        peers
+        peers.ClientFor
     );
 
     public void MapEndpoints(NodeRoutes routes)

@@ -4,6 +4,7 @@ using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
@@ -13,7 +14,11 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Agent.Recoveries;
 
 /// <summary>Calls <see cref="LocalRecoveries"/> on any node, and serves it to the others.</summary>
-internal sealed class RecoveryNodes(LocalRecoveries local, ClusterOperations cluster, PeerFeature peers)
+internal sealed class RecoveryNodes(
+    LocalRecoveries local,
+    ClusterOperations cluster,
+    Func<NodeRecord, PeerClient?> clientFor
+)
 {
     private const string Root = "v1/peer/recoveries";
 
@@ -36,7 +41,7 @@ internal sealed class RecoveryNodes(LocalRecoveries local, ClusterOperations clu
     public async Task<NodeRecoveries?> TryListAsync(string node, CancellationToken cancellationToken)
     {
         var record = cluster.FindNode(new NodeName(node)).Value;
-        return peers.ClientFor(record) is { } peer
+        return clientFor(record) is { } peer
             ? await peer.TryAskAsync(record, Root, Json.NodeRecoveries, PeerClient.InquiryLimit, cancellationToken)
             : await local.ListAsync(cancellationToken);
     }
@@ -66,7 +71,7 @@ internal sealed class RecoveryNodes(LocalRecoveries local, ClusterOperations clu
     )
     {
         var record = cluster.FindNode(new NodeName(node)).Value;
-        if (peers.ClientFor(record) is not { } peer)
+        if (clientFor(record) is not { } peer)
             return await here();
         var answer = await peer.PostForBytesAsync(record, $"{Root}/{name}", body, type, cancellationToken);
         return JsonSerializer.Deserialize(answer, ContractJson.Of<T>())!;
