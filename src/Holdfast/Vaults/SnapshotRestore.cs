@@ -26,6 +26,9 @@ internal sealed class SnapshotRestore(
 {
     public Snapshot Snapshot => snapshot;
 
+    private string RepairNote =>
+        snapshot.HasTag(ReservedTags.Repaired) ? "; the snapshot was repaired and lacks data" : "";
+
     /// <summary>Finds the snapshot, and warns if it is incomplete.</summary>
     public static async Task<SnapshotRestore> FindAsync(
         VaultRepository vault,
@@ -104,11 +107,11 @@ internal sealed class SnapshotRestore(
         var (length, elapsed) = (image.Layout.Length, time.GetElapsedTime(started));
         List<string> summary =
         [
-            $"Restored the image of {source} ({SizeText.Format(length)}) from snapshot {snapshot.ShortId} to {target} in {Format(elapsed)}",
+            $"Restored the image of {source} ({SizeText.Format(length)}) from snapshot {snapshot.ShortId} to {target} in {Format(elapsed)}{RepairNote}",
             $"Written: {SizeText.Format(result.WrittenBytes)}; zeroed: {SizeText.Format(result.ClearedBytes)}; unchanged: {SizeText.Format(result.KeptBytes)}.",
         ];
         if (options.Verify)
-            summary.Add("Verified the whole image.");
+            summary.Add($"Verified the whole image{RepairNote}.");
         return new(
             summary,
             Image: new(
@@ -244,6 +247,7 @@ internal sealed class SnapshotRestore(
         var amount = $"{result.Files} files, {SizeText.Format(result.Bytes)}";
         var sideEffects =
             (snapshot.Facts.IsIncomplete ? "; the snapshot is incomplete" : "")
+            + RepairNote
             + (result.Overwritten > 0 ? $"; overwritten: {result.Overwritten}" : "")
             + (result.Deleted > 0 ? $"; deleted: {result.Deleted}" : "")
             + (result.Preserved > 0 ? $"; kept because the backup skipped them: {result.Preserved}" : "")
@@ -256,7 +260,7 @@ internal sealed class SnapshotRestore(
             ? $"Would restore {amount}{sideEffects}. Dry run: nothing was written."
             : $"{(result.Failures > 0 ? "Incomplete restore of" : "Restored")} {amount} ({SizeText.Format(result.WrittenBytes)} written) of {snapshot.ShortId} to {request.Target} in {Format(elapsed)}{sideEffects}.";
         if (request.Verify && !request.DryRun)
-            yield return $"Verified {result.VerifiedFiles} files.";
+            yield return $"Verified {result.VerifiedFiles} files{RepairNote}.";
     }
 
     private static string Format(TimeSpan elapsed) =>

@@ -46,6 +46,16 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_restore_fails_after_restoring_the_rest_if_a_pattern_matches_nothing()
+    {
+        var result = await RunAsync(Restore with { Include = [Source, "/typo"] });
+
+        AssertFails("restore.partial-match", result);
+        Assert.Contains("'/typo'", result.Reason, StringComparison.Ordinal);
+        Assert.Equal(("saved", 1), (File.ReadAllText(Restored), result.Figures!["files"]));
+    }
+
+    [Fact]
     public async Task A_restore_resumes_from_the_same_snapshot_but_replaces_no_file_that_differs()
     {
         await RunAsync(Restore);
@@ -163,7 +173,7 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_repair_that_loses_data_fails_and_a_restore_of_its_result_warns()
+    public async Task A_repair_that_loses_data_fails_and_so_does_a_restore_of_its_result()
     {
         var dataPack = new DirectoryInfo($"{_folder.Vault}/data")
             .GetFiles("*", SearchOption.AllDirectories)
@@ -181,7 +191,14 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
         AssertFails("repair.data-lost", snapshots);
         Assert.Contains("Data was lost: 1 blob", packs.Reason, StringComparison.Ordinal);
         Assert.Contains("without the lost data", snapshots.Reason, StringComparison.Ordinal);
-        Assert.Contains("was repaired", restored.Reason, StringComparison.Ordinal);
+        AssertFails("restore.snapshot-repaired", restored);
+        Assert.True(File.Exists(Restored));
+        var summary = await HoldfastAsync("restore", "latest", "--target", _folder.In("again"), "--verify");
+        Assert.Contains(
+            "Verified 1 files; the snapshot was repaired and lacks data.",
+            summary,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -233,14 +250,14 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
             return true;
         }).ResultAsync();
 
-    private Task BackUpAsync(string content)
+    private Task<string> BackUpAsync(string content)
     {
         Directory.CreateDirectory(Source);
         File.WriteAllText($"{Source}/file", content);
         return HoldfastAsync("backup", Source);
     }
 
-    private async Task HoldfastAsync(params string[] arguments)
+    private async Task<string> HoldfastAsync(params string[] arguments)
     {
         var run = await CommandLineRun.OfAsync([
             .. arguments,
@@ -250,5 +267,6 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
             Vault.PasswordFile,
         ]);
         Assert.True(run.Exit == 0, run.Error);
+        return run.Out;
     }
 }

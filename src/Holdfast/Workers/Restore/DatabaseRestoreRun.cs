@@ -52,7 +52,8 @@ internal sealed class DatabaseRestoreRun(
         );
         foreach (var warning in restored.Warnings)
             report.Warn(warning);
-        return database.Only is null ? Restored(restored) : Dumped(restored);
+        var result = database.Only is null ? Restored(restored) : Dumped(restored);
+        return RestoreWorker.RepairFailure(restored.Base.Snapshot, job.Target) is { } failure ? throw failure : result;
     }
 
     private WorkerMessage.Result Restored(RestoredDatabase restored)

@@ -74,7 +74,10 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
             NameText.ForPeople(string.Join(' ', outcome.Summary)) + resumed,
             FiguresOf(outcome)
         );
-        return outcome.Failure is { } failure ? ResultOf(failure) with { Figures = result.Figures } : result;
+        var failure = outcome.Failure
+            ?? RepairFailure(restore.Snapshot, job.Target)
+            ?? MatchFailure(outcome, restore.Snapshot);
+        return failure is not null ? ResultOf(failure) with { Figures = result.Figures } : result;
 
         async Task ConfirmAsync(bool inPlace, Func<Task<string?>> findConflict)
         {
@@ -86,6 +89,30 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
             await talk.CheckpointAsync(new RestoreCheckpoint(request, restore.Snapshot.Id).ToJson(), stop);
         }
     }
+
+    /// <summary>Nobody reads the warnings of a job that succeeds, so a restore that lacks data fails.</summary>
+    internal static HoldfastException? RepairFailure(Snapshot snapshot, string target) =>
+        snapshot.HasTag(ReservedTags.Repaired)
+            ? new(
+                ErrorKind.Conflict,
+                "restore.snapshot-repaired",
+                $"Snapshot {snapshot.ShortId} was repaired and lacks data. "
+                    + $"The rest was restored to {NameText.ForPeople(target)}.",
+                "Restore missing or corrupt files from an older snapshot or a copy of the vault."
+            )
+            : null;
+
+    private static HoldfastException? MatchFailure(RestoreOutcome outcome, Snapshot snapshot) =>
+        outcome.Files is { Unmatched: { Count: > 0 } patterns }
+            ? new(
+                ErrorKind.NotFound,
+                "restore.partial-match",
+                NameText.ForPeople(
+                    $"No file in snapshot {snapshot.ShortId} matches '{string.Join("', '", patterns)}'."
+                ),
+                $"The rest was restored. List the paths with 'holdfast ls {snapshot.ShortId}', and correct include."
+            )
+            : null;
 
     private static (string, long)[] FiguresOf(RestoreOutcome outcome) =>
         outcome.Files is { } files
