@@ -68,7 +68,7 @@ public sealed class RecoveryDeclarationTests : IDisposable
     [InlineData($"{Restore}, target: /d/x, database: a, target-time: '13:05'", "target-time", "a date and time")]
     [InlineData($"{Restore}, target: /d/x, database: a, target-xid: 7, immediate: on", "immediate", "only one")]
     [InlineData($"{Restore}, target: /d/x, database: a, tablespaces: {{ '7': /t }}", "tablespaces", "would be lost")]
-    [InlineData($"{Restore}, target: /d, database: a", "target", "/d.tablespaces is not on a disk")]
+    [InlineData($"{Restore}, target: /d/, snapshot: latest", "target", "use a subdirectory, such as /d/data")]
     [InlineData(Served, "chap-user", "anyone who reaches 10.0.0.5")]
     [InlineData($"{Served}, no-auth: no", "chap-user", "anyone who reaches 10.0.0.5")]
     [InlineData($"{Served}, address: 0.0.0.0", "chap-user", "anyone who reaches 0.0.0.0")]

@@ -2,6 +2,7 @@ using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Tests.Databases;
 
@@ -64,6 +65,24 @@ public sealed class RoleRestorePlannerTests
     [Fact]
     public void A_postgresql_service_is_refused_because_its_directory_is_unknown() =>
         AssertRefused("role.has-server", Role(Disk, "db: { type: service, service: postgresql@15-main }"), Restore());
+
+    [Fact]
+    public void The_mount_point_of_the_disk_is_refused_as_a_target() =>
+        AssertRefused("role.target-is-disk", Role(Disk), Restore("/srv/orders"));
+
+    [Theory]
+    [InlineData(PlacementPhase.Assigned, DesiredState.Online, "online", null)]
+    [InlineData(PlacementPhase.Assigned, DesiredState.Online, "offline", "role.disk-offline")]
+    [InlineData(PlacementPhase.Releasing, DesiredState.Offline, "online", "role.disk-offline")]
+    [InlineData(PlacementPhase.Failed, DesiredState.Online, "online", "role.disk-offline")]
+    public void The_disk_must_be_online(PlacementPhase phase, DesiredState desired, string disk, string? code)
+    {
+        var status = new RoleSummary("orders", "a", "1", phase, "", "", desired, "", [new("data", "disk", disk, "")]);
+
+        var error = Record.Exception(() => RoleRestorePlanner.RequireMounted(Role(Disk), Restore(), status));
+
+        Assert.Equal(code, ((HoldfastException?)error)?.Code);
+    }
 
     private static void AssertRefused(string code, RoleSpec role, RoleRestore restore) =>
         Assert.Equal(code, Assert.Throws<HoldfastException>(() => RoleRestorePlanner.Add(role, restore)).Code);

@@ -36,6 +36,12 @@ public static class RecoveryPaths
 
         foreach (var (key, path) in type.MountPointsOf(resource))
         {
+            foreach (var disk in others.Where(other => IsDiskAt(other, path)))
+                yield return (
+                    key,
+                    $"{path} is the mount point of {disk.Name}, which the mount would hide; "
+                        + $"use a subdirectory, such as {path}/data."
+                );
             if (key != type.StateKey && RoleDisks.IsWithin(state, path))
                 yield return (
                     type.StateKey,
@@ -51,6 +57,9 @@ public static class RecoveryPaths
             }
         }
     }
+
+    private static bool IsDiskAt(ResourceSpec resource, string path) =>
+        RoleDisks.DeviceOf(resource) is not null && RoleDisks.FolderOf(resource)?.TrimEnd('/') == path;
 
     private static bool DependsOn(RoleSpec role, ResourceSpec dependent, ResourceSpec resource) =>
         Dependencies.Of(role, dependent).Any(dependency => dependency.Name == resource.Name);

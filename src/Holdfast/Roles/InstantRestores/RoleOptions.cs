@@ -100,15 +100,15 @@ internal sealed class RoleOptions
             ? NewRole(run, name, present, device, restore.Target)
             : await ReadRoleAsync(run, name, present, cluster.AnsweredBy, cancellationToken);
         var role = RoleRestorePlanner.Add(before, restore);
+        if (present is not null)
+            RoleRestorePlanner.RequireMounted(before, restore, present);
         if (HasFiles(restore.Target))
             throw NotEmpty($"The target {restore.Target} is not empty.", "Move its contents away, or choose another.");
 
         var yaml = DeclarationWriter.Write(role);
         var applied = await ApplyCommand.ApplyAsync(run.Agent, yaml, dryRun: false, cancellationToken);
         ChangesText.WriteDone(applied, run.Report);
-        if (present is { Desired: DesiredState.Offline } or { Phase: PlacementPhase.Failed })
-            await run.Agent.CallAsync(RoleApi.Start.At(name), cancellationToken);
-        var online = await WaitAsync(run, role, present, cancellationToken);
+        var online = await WaitAsync(run, role, cancellationToken);
         run.Report.Result(online, _ =>
         {
             run.Report.Line($"Role {name} is online on {online.Owner}, and {restore.Target} is writable.");
@@ -180,12 +180,7 @@ internal sealed class RoleOptions
         return declaration.Roles.Single();
     }
 
-    private async Task<RoleSummary> WaitAsync(
-        Invocation run,
-        RoleSpec role,
-        RoleSummary? before,
-        CancellationToken cancellationToken
-    )
+    private async Task<RoleSummary> WaitAsync(Invocation run, RoleSpec role, CancellationToken cancellationToken)
     {
         var wanted = role.Resources.Where(resource => resource is { Desired: DesiredState.Online, NonCritical: false });
         RoleSummary? last = null;
@@ -195,7 +190,7 @@ internal sealed class RoleOptions
             $"Starting the restore in role {role.Name}…",
             run.Get(_timeout),
             now => (last = now) is not null && wanted.All(resource => IsOnline(now!, resource)),
-            before is { Phase: PlacementPhase.Failed } ? Epoch.Parse(before.Epoch) : null,
+            before: null,
             cancellationToken
         );
         return last!;

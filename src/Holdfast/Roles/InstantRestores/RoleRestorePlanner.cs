@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Agent.Resources.Recoveries;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases.Postgres;
 
 namespace Holdfast.Cli.Roles.InstantRestores;
@@ -27,6 +28,8 @@ internal static class RoleRestorePlanner
     {
         RequireNoOtherRestore(role, restore.Target);
         string[] directories = [restore.Target, .. restore.OtherTargets];
+        foreach (var path in directories)
+            RequireSubdirectory(DiskOf(role, path), path);
         var resource = Resource(role, "restore", RestoreType) with
         {
             Properties = restore.Properties.ToImmutableSortedDictionary(StringComparer.Ordinal),
@@ -49,6 +52,38 @@ internal static class RoleRestorePlanner
         return restore.Server is not { } server || users.Any(user => user.Type is "process" or "script" or "ocf")
             ? role
             : With(role, Server(role, resource.Name, restore.Target, server));
+    }
+
+    /// <summary>Only a mounted disk shows that the target is empty. If it is not, the role could not start.</summary>
+    /// <exception cref="HoldfastException"><c>role.disk-offline</c>.</exception>
+    public static void RequireMounted(RoleSpec role, RoleRestore restore, RoleSummary status)
+    {
+        var isRunning = status is { Desired: DesiredState.Online, Phase: not PlacementPhase.Failed };
+        foreach (var path in restore.OtherTargets.Prepend(restore.Target))
+        {
+            var disk = DiskOf(role, path).Name.Value;
+            if (isRunning && status.Resources.Any(one => one.Name == disk && one.State == "online"))
+                continue;
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "role.disk-offline",
+                $"The disk '{disk}' of role '{role.Name}' is not online, so {path} cannot be checked for files.",
+                $"Nothing was changed. Run 'holdfast resource offline {role.Name} RESOURCE' for what must not start, "
+                    + $"then 'holdfast role start {role.Name}', and repeat this command on the role's owner."
+            );
+        }
+    }
+
+    private static void RequireSubdirectory(ResourceSpec disk, string path)
+    {
+        if (Text(disk, "target").TrimEnd('/') != path)
+            return;
+        throw new HoldfastException(
+            ErrorKind.Invalid,
+            "role.target-is-disk",
+            $"{path} is the mount point of the disk '{disk.Name}', and the restore would hide it from the cluster.",
+            $"Restore into a subdirectory, such as {path}/data."
+        );
     }
 
     private static void RequireNoOtherRestore(RoleSpec role, string target)
