@@ -1,40 +1,32 @@
 using System.Collections.Concurrent;
 using Holdfast.Blocks.State;
+using Holdfast.Linux.Fuse;
 using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Blocks.Hydration;
 
 /// <summary>Fetches the chunks that a program is waiting for.</summary>
-internal sealed class ChunkFetcher(PendingFiles files, IBlobSource source, ProblemLog problems, TimeProvider time)
-    : IAsyncDisposable
+internal sealed class ChunkFetcher(
+    PendingFiles files,
+    IBlobSource source,
+    ClientActivity clients,
+    ProblemLog problems,
+    TimeProvider time
+) : IAsyncDisposable
 {
-    private static readonly TimeSpan QuietTime = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan LongestYield = TimeSpan.FromMilliseconds(200);
-
     private readonly ConcurrentDictionary<(PendingFile File, int Chunk), Lazy<Task>> _running = [];
     private readonly CancellationTokenSource _stopping = new();
-    private long _lastFetch;
-
-    private bool IsBusy => !_running.IsEmpty || time.GetElapsedTime(Volatile.Read(ref _lastFetch)) < QuietTime;
 
     /// <summary>Returns when no chunk of a range is missing.</summary>
-    public async ValueTask FetchAsync(PendingFile file, long offset, long length, CancellationToken cancellationToken)
+    public async ValueTask FetchAsync(PendingFile file, long offset, long length, FuseRequest request)
     {
         for (var (chunk, end) = file.ChunksIn(offset, length); chunk < end; chunk++)
         {
             if (!file.IsMissing(chunk))
                 continue;
             var shared = _running.GetOrAdd((file, chunk), key => new(() => FetchAsync(key)));
-            await shared.Value.WaitAsync(cancellationToken);
+            await FuseCaller.WaitAsync(shared.Value, request, time);
         }
-    }
-
-    /// <summary>Lets programs go first. The wait is limited, so that background hydration always advances.</summary>
-    public async ValueTask YieldAsync(CancellationToken cancellationToken)
-    {
-        var start = time.GetTimestamp();
-        while (IsBusy && time.GetElapsedTime(start) < LongestYield)
-            await Task.Delay(QuietTime, time, cancellationToken);
     }
 
     public async ValueTask DisposeAsync()
@@ -47,6 +39,7 @@ internal sealed class ChunkFetcher(PendingFiles files, IBlobSource source, Probl
     private async Task FetchAsync((PendingFile File, int Chunk) key)
     {
         var (file, chunk) = key;
+        clients.BeginFetch();
         try
         {
             files.LimitUnsaved();
@@ -59,7 +52,7 @@ internal sealed class ChunkFetcher(PendingFiles files, IBlobSource source, Probl
         }
         finally
         {
-            Volatile.Write(ref _lastFetch, time.GetTimestamp());
+            clients.EndFetch();
             _running.TryRemove(key, out _);
         }
     }

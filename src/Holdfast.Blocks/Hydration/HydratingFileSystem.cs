@@ -14,6 +14,7 @@ internal sealed partial class HydratingFileSystem(
     string target,
     BackingNodes nodes,
     ChunkFetcher fetcher,
+    ClientActivity clients,
     ProblemLog problems
 ) : FuseFileSystem
 {
@@ -29,6 +30,7 @@ internal sealed partial class HydratingFileSystem(
 
     public override ValueTask<FuseOpened> OpenAsync(FuseRequest request, int flags)
     {
+        clients.NoteUse();
         using var file = nodes.Locate(request.Node);
         return new(Opened(nodes[request.Node], file.Reopen(flags & AccessModeAndSync)));
     }
@@ -77,6 +79,7 @@ internal sealed partial class HydratingFileSystem(
         var (node, file) = nodes.GetOpen(handle);
         if (_changed.Contains(node))
             file.Sync(dataOnly);
+        clients.NoteUse();
         return default;
     }
 
@@ -104,11 +107,12 @@ internal sealed partial class HydratingFileSystem(
 
     private async ValueTask FetchAsync(FuseRequest request, BackingNode node, long offset, long length)
     {
+        clients.NoteUse();
         if (node.Pending is not { IsComplete: false } pending)
             return;
         try
         {
-            await fetcher.FetchAsync(pending, offset, length, request.Stopping);
+            await fetcher.FetchAsync(pending, offset, length, request);
         }
         catch (HoldfastException)
         {

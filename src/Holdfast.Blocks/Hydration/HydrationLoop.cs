@@ -8,7 +8,7 @@ namespace Holdfast.Blocks.Hydration;
 internal sealed class HydrationLoop(
     string target,
     PendingFiles files,
-    ChunkFetcher fetcher,
+    ClientActivity clients,
     PinnedBlobSource source,
     ProblemLog problems,
     TimeProvider time,
@@ -66,6 +66,9 @@ internal sealed class HydrationLoop(
         {
             if (bytesPerSecond == 0)
                 await Task.Delay(Timeout.InfiniteTimeSpan, time, cancellationToken);
+            if (bytesPerSecond is null) // A limit already leaves room for a service that starts.
+                clients.ExpectStart();
+            await clients.YieldAsync(cancellationToken);
             for (var retry = FirstRetry; ; retry = retry * 2 < LongestRetry ? retry * 2 : LongestRetry)
             {
                 await TryHydrateAsync(cancellationToken);
@@ -100,7 +103,7 @@ internal sealed class HydrationLoop(
 
     private async ValueTask PaceAsync(int bytes, CancellationToken cancellationToken)
     {
-        await fetcher.YieldAsync(cancellationToken);
+        await clients.YieldAsync(cancellationToken);
         if (bytesPerSecond is not { } rate)
             return;
 

@@ -9,8 +9,7 @@ namespace Holdfast.Blocks.Hydration;
 /// <summary>The life cycle of an instant restore on disk. Changes need the lock of the state directory.</summary>
 public sealed class InstantDirectory
 {
-    internal const string FinishedAttribute = "trusted.holdfast.instant-restore";
-
+    private const string FinishedAttribute = UnfinishedRestore.FinishedAttribute;
     private const UnixFileMode OwnerFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private InstantDirectory(string target) => Target = target;

@@ -3,6 +3,7 @@ using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
+using Holdfast.Protection.Volumes;
 
 namespace Holdfast.Blocks.Hydration;
 
@@ -23,6 +24,7 @@ public sealed class InstantServer : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly PendingFiles _files;
     private readonly Descriptor _data;
+    private readonly ClientActivity _clients;
     private readonly ChunkFetcher _fetcher;
     private readonly List<BackingNodes> _nodes = [];
     private readonly Stack<FuseMount> _mounts = [];
@@ -32,7 +34,8 @@ public sealed class InstantServer : IAsyncDisposable
         (_target, _source, _problems, _time) = (directory.Target, source, problems, time);
         _files = PendingFiles.Open(directory);
         _data = Descriptor.OpenToRead(LinuxPath.Of(directory.DataPath), directory: true);
-        _fetcher = new(_files, source, problems, time);
+        _clients = new(time);
+        _fetcher = new(_files, source, _clients, problems, time);
     }
 
     public long DoneBytes => _files.DoneBytes;
@@ -70,7 +73,7 @@ public sealed class InstantServer : IAsyncDisposable
     /// <param name="bytesPerSecond">The limit of background hydration: null for none, 0 to pause it.</param>
     public async Task HydrateAsync(long? bytesPerSecond, CancellationToken cancellationToken)
     {
-        var loop = new HydrationLoop(_target, _files, _fetcher, _source, _problems, _time, bytesPerSecond);
+        var loop = new HydrationLoop(_target, _files, _clients, _source, _problems, _time, bytesPerSecond);
         await loop.RunAsync(cancellationToken);
         while (!TryMark(HydrationMarkers.Hydrated))
             await Task.Delay(RetryInterval, _time, cancellationToken);
@@ -137,14 +140,14 @@ public sealed class InstantServer : IAsyncDisposable
 
         var nodes = new BackingNodes(target.FilesPath, _files);
         _nodes.Add(nodes);
-        var options = new FuseOptions("holdfast-instant", ReportUnexpected)
+        var options = new FuseOptions(InstantMounts.Source, ReportUnexpected)
         {
             AllowOther = true,
             PosixAcls = true,
             ClearsPrivileges = true,
             Threads = Threads,
         };
-        var files = new HydratingFileSystem(target.Path, nodes, _fetcher, _problems);
+        var files = new HydratingFileSystem(target.Path, nodes, _fetcher, _clients, _problems);
         _mounts.Push(await FuseMount.MountAsync(target.Path, files, options));
     }
 

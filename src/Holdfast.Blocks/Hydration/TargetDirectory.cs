@@ -150,10 +150,7 @@ internal sealed class TargetDirectory(string path, string id)
             Gid = stat.Gid,
             AccessedAt = new(stat.Accessed.Seconds, stat.Accessed.Nanoseconds, 0),
             ModifiedAt = new(stat.Modified.Seconds, stat.Modified.Nanoseconds, 0),
-            ExtendedAttributes =
-            [
-                .. ExtendedAttributes.Of(source).Where(one => one.Name != InstantDirectory.FinishedAttribute),
-            ],
+            ExtendedAttributes = [.. ExtendedAttributes.Of(source)],
         };
         if (MetadataWriter.Apply(destination, isPathOnly: false, node, existed: true, getsAccessList: false) is { } why)
             throw new IOException($"{to}: {why}");

@@ -25,7 +25,7 @@ internal sealed class TotalsCount(BackupRequest request, BackupMeter meter)
         {
             var stat = FileStat.Of(path);
             if (request.Filter.LeavesOut(stat, device, isOnSource)) return;
-            device ??= stat.Device;
+            device = request.Filter.SourceDeviceIn(stat, device) ?? stat.Device;
             if (stat.Type == NodeType.File) meter.AddToTotal((long)stat.Size);
             else if (stat.Type != NodeType.Directory) meter.AddToTotal(0);
             else

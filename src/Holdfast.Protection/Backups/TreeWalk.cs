@@ -109,7 +109,7 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
                 {
                     if (stat.Type == NodeType.Directory)
                     {
-                        await WalkAsync(directory, slot, name, path, recorded, stat, device, previous, cancellationToken);
+                        await WalkAsync(directory, slot, name, path, recorded, stat, _filter.SourceDeviceIn(stat, device), previous, cancellationToken);
                         return;
                     }
 

@@ -1,4 +1,6 @@
+using Holdfast.Linux.Mounts;
 using Holdfast.Protection.Scanning;
+using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Patterns;
@@ -34,6 +36,13 @@ public sealed record SourceFilter
     internal bool HasPatterns => !Excludes.IsEmpty || !ExcludesIgnoringCase.IsEmpty;
 
     internal bool LeavesOut(string path) => Excludes.Match(path).Matches || ExcludesIgnoringCase.Match(path).Matches;
+
+    /// <summary>The device that counts as the source's inside a directory that was not left out.</summary>
+    internal ulong? SourceDeviceIn(in FileStat directory, ulong? sourceDevice) =>
+        OneFileSystem && sourceDevice is { } device && directory.Device != device
+        && InstantMounts.IsOnVolume(MountTable.Read(), directory.Device, device)
+            ? directory.Device
+            : sourceDevice;
 
     internal bool LeavesOut(in FileStat stat, ulong? sourceDevice, bool parentIsOnSource)
     {

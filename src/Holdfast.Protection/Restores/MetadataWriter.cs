@@ -12,7 +12,8 @@ internal static unsafe class MetadataWriter
     private static readonly bool IsRoot = LibC.geteuid() == 0;
 
     // A label is given by where a file is.
-    private static bool IsOfTarget(ExtendedAttribute attribute) => attribute.Name.StartsWith("security.selinux", StringComparison.Ordinal);
+    private static bool IsOfTarget(ExtendedAttribute attribute) =>
+        attribute.Name.StartsWith("security.selinux", StringComparison.Ordinal) || attribute.Name == UnfinishedRestore.FinishedAttribute;
 
     /// <summary>Whether a file has all of it already; what only root can change counts for root alone.</summary>
     public static bool IsThere(Descriptor file, Node node)
@@ -72,6 +73,7 @@ internal static unsafe class MetadataWriter
             if (existed && path == null) RemoveOthers(fd);
             foreach (var attribute in node.ExtendedAttributes)
             {
+                if (attribute.Name == UnfinishedRestore.FinishedAttribute) continue;
                 fixed (byte* name = LinuxPath.Of(attribute.Name).Terminated, value = attribute.Value)
                 {
                     var size = (nuint)attribute.Value.Length;

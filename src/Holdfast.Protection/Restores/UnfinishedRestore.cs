@@ -8,6 +8,9 @@ public static class UnfinishedRestore
     /// <summary>The directory in the target that holds the files and the state. It is hidden while mounted.</summary>
     public const string DirectoryName = ".holdfast-instant";
 
+    /// <summary>Marks a finished target. It describes that very directory, so no restore sets or removes it.</summary>
+    internal const string FinishedAttribute = "trusted.holdfast.instant-restore";
+
     internal const string Explanation = "This is a stopped instant restore, and its files are incomplete";
 
     public static bool IsIn(string directory) => BytePaths.IsDirectory($"{directory}/{DirectoryName}");

@@ -94,6 +94,6 @@ internal readonly unsafe struct FileStat
         Size == other.Size && Modified == other.Modified && Changed == other.Changed && Inode == other.Inode && Device == other.Device;
 
     // As glibc's makedev has it, which is what st_dev shows.
-    private static ulong Number(uint major, uint minor) =>
+    public static ulong Number(uint major, uint minor) =>
         (minor & 0xFF) | ((major & 0xFFFUL) << 8) | ((ulong)(minor & 0xFFFFFF00) << 12) | ((ulong)(major & 0xFFFFF000) << 32);
 }

@@ -106,7 +106,8 @@ public sealed class HeldTrees : IAsyncDisposable
     private static async Task<string?> WhyNotAsync(string path, IReadOnlyCollection<string> leftOut, CancellationToken cancellationToken)
     {
         if (BtrfsSnapshots.SubvolumeOf(path) is not { } subvolume || !IsSameDevice(path, subvolume)) return "its file system does not support snapshots";
-        if (DeviceMounts.MountsBelow(path).FirstOrDefault(mount => !leftOut.Any(without => PathParts.IsIn(mount, without))) is { } mounted) return $"{mounted} is another volume";
+        if (DeviceMounts.MountsBelow(path).FirstOrDefault(mount => !leftOut.Any(without => PathParts.IsIn(mount.Target, without))) is { } mounted)
+            return $"{mounted.Target} is {(InstantMounts.Is(mounted) ? "a mounted instant restore" : "another volume")}";
         try
         {
             return await BtrfsSnapshots.HasSubvolumesAsync(subvolume, cancellationToken) ? $"there are other subvolumes in {subvolume}" : null;

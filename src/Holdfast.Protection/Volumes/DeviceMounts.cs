@@ -28,8 +28,8 @@ internal static class DeviceMounts
         MountTable.Read().FirstOrDefault(mount => mount.Id == id)?.DeviceNumber;
 
     /// <summary>What is mounted below a folder.</summary>
-    public static IEnumerable<string> MountsBelow(string folder) =>
-        MountTable.Read().Select(mount => mount.Target).Where(mount => IsBelow(mount, folder));
+    public static IEnumerable<MountedFileSystem> MountsBelow(string folder) =>
+        MountTable.Read().Where(mount => IsBelow(mount.Target, folder));
 
     /// <summary>Whether a path is in a folder, and not that itself.</summary>
     public static bool IsBelow(string path, string folder) => path != folder && PathParts.IsIn(path, folder);

@@ -10,13 +10,16 @@ public static class OtherVolumes
 {
     /// <summary>Where they are mounted. One that a folder of the backup is, or is in, is none of them.</summary>
     /// <param name="folders">The folders: absolute.</param>
-    public static IReadOnlyList<string> Below(IReadOnlyCollection<string> folders) => Below(MountTable.Read().Select(mount => (mount.Target, mount.DeviceNumber)), folders);
+    public static IReadOnlyList<string> Below(IReadOnlyCollection<string> folders) => Below(MountTable.Read(), folders);
 
     /// <summary>The pattern that matches a folder and nothing else.</summary>
     public static string PatternOf(string folder) => string.Concat(folder.Select(letter => letter is '\\' or '*' or '?' or '[' ? $"\\{letter}" : $"{letter}"));
 
     /// <summary>A pattern that leaves out what is in a folder, and keeps the folder.</summary>
     public static string PatternOfContent(string folder) => PatternOf(folder) + "/*";
+
+    internal static IReadOnlyList<string> Below(IEnumerable<MountedFileSystem> table, IReadOnlyCollection<string> folders) =>
+        Below(table.Where(one => !InstantMounts.Is(one)).Select(one => (one.Target, one.DeviceNumber)), folders);
 
     internal static IReadOnlyList<string> Below(IEnumerable<(string Folder, string Device)> mounts, IReadOnlyCollection<string> folders)
     {

@@ -83,6 +83,26 @@ public sealed class InstantDatabaseRestoreTests(BackedUpDatabase backup) : IClas
         result.FailedWith("recovery.other-snapshot");
     }
 
+    [RootFact]
+    public async Task A_server_can_be_backed_up_before_hydration()
+    {
+        var (target, again) = (Workspace["running"], Workspace["again"]);
+        var server = new Postgres(Workspace, target);
+        var (restore, _) = await RestoreAsync(target, HeldBack);
+        await server.StartAsync();
+        await server.QueryAsync("insert into notes values (4)");
+
+        (await Workspace.HoldfastAsync("database", "backup", "copy", "--data", target)).Succeeded();
+
+        await server.StopAsync();
+        (await restore.StopAsync()).Succeeded();
+        (await Workspace.HoldfastAsync("database", "restore", "copy", "--target", again)).Succeeded();
+        server = new(Workspace, again);
+        await server.StartAsync();
+        Assert.Equal("1,2,3,4\n20000", await server.QueryAsync(Notes, IntactOrders));
+        await server.StopAsync();
+    }
+
     private async Task<string> NotesAtAsync(string name, params string[] recoveryTarget)
     {
         var server = new Postgres(Workspace, Workspace[name]);

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Holdfast.Blocks.Tests.Support;
 using Holdfast.Linux.Native;
 using Holdfast.Vault.Blobs;
@@ -88,6 +90,32 @@ public sealed class HydrationFaultTests
         File.Move(manifest + ".away", manifest);
         await lab.FinishAsync(await lab.StartAsync(InstantLab.Unlimited));
         await lab.AssertSameContentAsync();
+    }
+
+    [RootFact]
+    public async Task In_a_vault_outage_a_write_waits_through_a_handled_signal_but_can_be_killed()
+    {
+        using var lab = await InstantLab.BackedUpAsync(100_000);
+        var (workspace, address) = (lab.Workspace, FreeAddress());
+        var vault = workspace.StartHoldfast("vault-server", "--data", workspace.Root, "--listen", address);
+        var server = await lab.StartAsync(InstantLab.Paused, "--vault", $"rest:http://{address}/vault");
+        await vault.KillAsync();
+        const string Script = "trap : TERM; exec 3<>$0/f0; echo opened; echo x >&3";
+        var writer = workspace.Start("sh", "-c", Script, lab.Target);
+        await writer.PrintedAsync("opened");
+
+        await lab.ShellAsync($"sleep 0.2; kill -TERM {writer.Id}; sleep 0.3");
+        Assert.False(writer.HasExited);
+        await writer.KillAsync();
+
+        (await server.StopAsync()).Succeeded();
+    }
+
+    private static string FreeAddress()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        return listener.LocalEndpoint.ToString()!;
     }
 
     private static void Flip(string path, long offset)

@@ -95,6 +95,28 @@ public sealed class InstantRestoreTests
     }
 
     [RootFact]
+    public async Task A_backup_of_one_file_system_includes_it_and_a_restore_in_place_leaves_it_finished()
+    {
+        using var lab = await InstantLab.BackedUpAsync(100_000);
+        var (workspace, volume) = (lab.Workspace, lab.Workspace["volume"]);
+        lab.Target = $"{volume}/target";
+        var server = await lab.StartAsync(InstantLab.Paused);
+        await lab.ShellAsync("""cd "$2/.."; mkdir other; mount -t tmpfs tmpfs other; echo x > other/file""");
+        var plain = await workspace.BackUpAsync("-x", volume);
+        await lab.ShellAsync("""setfattr -n trusted.holdfast.instant-restore -v stale "$2" """);
+        var marked = await workspace.BackUpAsync("-x", volume);
+        await lab.FinishAsync(server);
+
+        await lab.ShellAsync("""rm "$2/f0" "$2/../other/file" """);
+        foreach (var snapshot in (string[])[plain, marked])
+            (await workspace.HoldfastAsync("restore", $"{snapshot}:{volume}", "--target", volume)).Succeeded();
+
+        await lab.AssertSameContentAsync();
+        Assert.Empty(InstantLab.Names($"{volume}/other"));
+        Assert.Contains("already complete", (await workspace.HoldfastAsync(lab.Command)).Succeeded());
+    }
+
+    [RootFact]
     public async Task A_stop_waits_for_open_files_and_a_deleted_one_stays_readable()
     {
         using var lab = await InstantLab.BackedUpAsync(2 << 20);
