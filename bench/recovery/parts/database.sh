@@ -60,7 +60,8 @@ reset() {
 
 instant() { # Prints the milliseconds to the first query, or with "idle" to the end of hydration.
   reset
-  local begun took pid line
+  local begun took pid line pins
+  pins=$(ls "$HOLDFAST_VAULT/locks") # Earlier runs that stopped before the end of hydration keep theirs.
   begun=$(now_ms)
   exec 3< <(exec "$HOLDFAST_PROGRAM" database restore bench --target "$target" --instant --foreground 2>&1)
   pid=$!
@@ -70,7 +71,8 @@ instant() { # Prints the milliseconds to the first query, or with "idle" to the 
     exit 1
   fi
   if [[ ${1:-} == idle ]]; then
-    until [[ -z $(ls "$HOLDFAST_VAULT/locks") ]]; do sleep 0.02; done # The pin goes when all data is durable.
+    # The pin goes when all data is durable.
+    until [[ $(ls "$HOLDFAST_VAULT/locks") == "$pins" ]]; do sleep 0.02; done
     took=$(($(now_ms) - begun))
   else
     start "$target"
