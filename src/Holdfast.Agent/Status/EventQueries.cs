@@ -1,7 +1,9 @@
+using Holdfast.Agent.Access;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
+using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Nodes;
@@ -21,11 +23,14 @@ internal sealed class EventQueries(EventJournal journal, PeerClient? peers)
 
     public void MapJournals(NodeRoutes routes, NodeName self, ClusterOperations operations)
     {
-        routes.Map(EventApi.ReadJournal, http =>
-            http.Query("node") is { } name && new NodeName(name) is var node && node != self
-                ? ReadRemoteAsync(http, operations.FindNode(node).Value)
-                : ReadAsync(http)
-        );
+        routes.Map(EventApi.ReadJournal, async http =>
+        {
+            var page =
+                http.Query("node") is { } name && new NodeName(name) is var node && node != self
+                    ? await ReadRemoteAsync(http, operations.FindNode(node).Value)
+                    : await ReadAsync(http);
+            return page with { Entries = [.. page.Entries.Select(item => Redact(http, item))] };
+        });
         routes.Always.MapPeer("GET /v1/peer/journal", () => ApiJson.Default.JournalPage, ReadAsync);
         routes.Always.MapPeer(
             "GET /v1/peer/events",
@@ -34,6 +39,15 @@ internal sealed class EventQueries(EventJournal journal, PeerClient? peers)
         );
     }
 
+    /// <summary>A boot screenshot shows the data of a snapshot, so it needs admin access like a live screen.</summary>
+    internal static ClusterEvent Redact(HttpContext http, ClusterEvent item) =>
+        item.Data?.Run is { Screenshot: not null } run && http.Features.Get<Caller>()?.Level != AccessLevel.Admin
+            ? item with
+            {
+                Data = item.Data with { Run = run with { Screenshot = null } },
+            }
+            : item;
+
     private Task ListAsync(HttpContext http)
     {
         var (role, node) = ((string?)http.Request.Query["role"], NodeName.Normalize(http.Request.Query["node"]));
@@ -41,7 +55,7 @@ internal sealed class EventQueries(EventJournal journal, PeerClient? peers)
             return StreamAsync(
                 http,
                 ApiJson.Default.ClusterEvent,
-                journal.FollowAsync(http.RequestAborted).Where(Matches)
+                journal.FollowAsync(http.RequestAborted).Where(Matches).Select(item => Redact(http, item))
             );
 
         return AnswerAsync(http, ApiJson.Default.IReadOnlyListClusterEvent, async () =>
@@ -50,7 +64,8 @@ internal sealed class EventQueries(EventJournal journal, PeerClient? peers)
             var limit = http.Limit(100, MostEvents);
             var read = role is null && node is null ? limit : MostEvents;
             var others = peers is null ? [] : await peers.EventsAsync(read, http.RequestAborted);
-            return [.. journal.Last(read).Concat(others).Where(Matches).OrderBy(item => item.At).TakeLast(limit)];
+            var events = journal.Last(read).Concat(others).Where(Matches).OrderBy(item => item.At).TakeLast(limit);
+            return [.. events.Select(item => Redact(http, item))];
         });
 
         bool Matches(ClusterEvent item) =>

@@ -1,3 +1,5 @@
+using Holdfast.Cluster.Access;
+
 namespace Holdfast.Contracts.History;
 
 /// <summary>The operations that read the history database.</summary>
@@ -35,7 +37,7 @@ public static class HistoryApi
         new(Group, "/operations/{id}", "Returns a job run.") { RestAlias = "/job-runs/{id}" };
 
     public static Contract<Stream> GetScreenshot =>
-        new(Group, "/operations/{id}/screenshot", "Returns the screenshot of a boot verification.")
+        new(Group, "/operations/{id}/screenshot", "Returns the screenshot of a boot verification.", AccessLevel.Admin)
         {
             RestAlias = "/job-runs/{id}/screenshot",
             ResponseMediaType = "image/png",

@@ -1,6 +1,7 @@
 import { Image, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
 import { base, path } from '../api/client';
+import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import { ProblemNote } from './ProblemNote';
 
@@ -8,14 +9,15 @@ import { ProblemNote } from './ProblemNote';
 export function BootResult({ run }: { run: string }) {
   const { data, error } = useGet('/operations/{id}', { id: run });
   const [unavailable, setUnavailable] = useState<string>();
+  const maySee = useCan()('GET /operations/{id}/screenshot');
   if (!data) return <ProblemNote error={error} />;
   return (
     <Stack gap="xs" mt="md" role="group" aria-label="Boot verification">
       <Text fw={600}>Boot verification {data.state === 'completed' ? 'passed' : 'failed'}</Text>
       <Text size="sm">{data.reason}</Text>
-      {unavailable === run ? (
+      {!maySee || unavailable === run ? (
         <Text size="sm" c="dimmed">
-          The screenshot is not available.
+          {maySee ? 'The screenshot is not available.' : 'Only administrators can see the screenshot.'}
         </Text>
       ) : (
         <Image
