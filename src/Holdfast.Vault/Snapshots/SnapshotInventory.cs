@@ -10,6 +10,9 @@ namespace Holdfast.Vault.Snapshots;
 /// <param name="Damaged">The files that were fetched but hold no valid snapshot.</param>
 public sealed record SnapshotInventory(IReadOnlyList<Snapshot> Readable, IReadOnlyList<VaultFile> Damaged)
 {
+    /// <summary>Gets a pin on a snapshot that is not readable, and so may be any of the damaged files.</summary>
+    public SnapshotPin? UnmatchedPin { get; init; }
+
     /// <summary>Reads every snapshot file. A file that cannot be fetched may be intact, so that is an error.</summary>
     public static async Task<SnapshotInventory> ReadAsync(VaultRepository vault, CancellationToken cancellationToken)
     {
@@ -19,9 +22,30 @@ public sealed record SnapshotInventory(IReadOnlyList<Snapshot> Readable, IReadOn
             (file, error) => damaged.Enqueue(VaultErrors.IsLoss(error) ? file : throw error),
             cancellationToken
         );
+        var pins = damaged.IsEmpty ? [] : await SnapshotPins.ListAsync(vault, cancellationToken);
         return new(
             await SnapshotPins.MarkAsync(vault, readable, cancellationToken),
             [.. damaged.OrderBy(file => file.Name, StringComparer.Ordinal)]
+        )
+        {
+            UnmatchedPin = pins.FirstOrDefault(pin =>
+                pin.Snapshots.Except(readable.Select(one => one.LastingId)).Any()
+            ),
+        };
+    }
+
+    /// <summary>Refuses to remove damaged files that a recovery may need: a prune would then delete its data.</summary>
+    /// <exception cref="HoldfastException"><c>snapshot.in-use</c>.</exception>
+    public void RequireUnpinned(IReadOnlyList<VaultFile> damaged)
+    {
+        if (damaged is not [var file, ..] || UnmatchedPin is not { } pin)
+            return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "snapshot.in-use",
+            $"The damaged snapshot {file.Name[..8]} may be in use by {pin.Holder} and cannot be forgotten.",
+            "Restore the file from a copy of the vault, or discard that recovery first. "
+                + $"If it no longer exists: holdfast vault unpin {pin.Id}"
         );
     }
 

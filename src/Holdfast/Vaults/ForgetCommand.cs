@@ -65,6 +65,7 @@ internal static class ForgetCommand
         Invocation run, SnapshotInventory inventory, SnapshotChoiceOptions choice, string[] names, TimeSpan delay)
     {
         var (damaged, others) = inventory.Split(names);
+        inventory.RequireUnpinned(damaged);
         if (damaged is [var file, ..] && delay > TimeSpan.Zero)
         {
             throw new HoldfastException(

@@ -116,6 +116,8 @@ internal sealed class VaultRepair(
         var unlisted = await repair.CountUnlistedPacksAsync(cancellationToken); // Before trees are written here.
         var inventory = await SnapshotInventory.ReadAsync(vault, cancellationToken);
         var (named, others) = inventory.Split(names);
+        if (forget)
+            inventory.RequireUnpinned(named);
         var chosen =
             named.Count > 0 && others.Length == 0
                 ? []

@@ -80,6 +80,24 @@ public sealed class PinTests
         Assert.Equal("recovery.data-damaged", Assert.Single(problems.Current).Code);
     }
 
+    [Fact]
+    public async Task A_damaged_snapshot_file_is_not_removed_while_a_pin_may_name_it()
+    {
+        using var workspace = await Workspace.CreateAsync();
+        var pinned = await BackUpAsync(workspace, seed: 1);
+        await PinAsync(workspace, pinned);
+        var file = new FileInfo(Path.Join(workspace.Vault, "snapshots", pinned)) { IsReadOnly = false };
+        File.WriteAllBytes(file.FullName, new byte[file.Length]);
+
+        var forget = await workspace.HoldfastAsync("vault", "forget", pinned);
+        var repair = await workspace.HoldfastAsync("vault", "repair", "snapshots", pinned, "--forget", "--apply");
+
+        forget.FailedWith("snapshot.in-use");
+        repair.FailedWith("snapshot.in-use");
+        (await workspace.HoldfastAsync("vault", "unpin", PinId)).Succeeded();
+        (await workspace.HoldfastAsync("vault", "forget", pinned)).Succeeded();
+    }
+
     private static byte[] Content(int seed)
     {
         var content = new byte[100_000];
