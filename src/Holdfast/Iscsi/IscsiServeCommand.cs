@@ -13,7 +13,7 @@ namespace Holdfast.Cli.Iscsi;
 /// <summary><c>holdfast iscsi serve</c></summary>
 internal sealed class IscsiServeCommand
 {
-    private readonly VaultAccess _vault = new();
+    private readonly VaultAccess _vault = new() { SpillsIndex = true };
     private readonly SnapshotChoiceOptions _filter = new();
     private readonly IscsiAccessOptions _access = new();
     private readonly Argument<string[]> _snapshots = SnapshotChoiceOptions.Several();

@@ -12,7 +12,7 @@ namespace Holdfast.Cli.VirtualMachines;
 /// <summary><c>holdfast vm start</c></summary>
 internal sealed class VmStartCommand
 {
-    private readonly VaultAccess _access = new();
+    private readonly VaultAccess _access = new() { SpillsIndex = true };
     private readonly SnapshotChoiceOptions _choice = new();
     private readonly VmOptions _vm = new();
     private readonly VmNetworkOptions _network = new();

@@ -12,7 +12,7 @@ namespace Holdfast.Cli.VirtualMachines;
 /// <summary><c>holdfast vm verify</c></summary>
 internal sealed class VmVerifyCommand
 {
-    private readonly VaultAccess _access = new();
+    private readonly VaultAccess _access = new() { SpillsIndex = true };
     private readonly SnapshotChoiceOptions _choice = new();
     private readonly VmOptions _vm = new();
 
