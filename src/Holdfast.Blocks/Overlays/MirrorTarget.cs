@@ -63,6 +63,13 @@ internal sealed class MirrorTarget : IDisposable
             create: !path.StartsWith("/dev/", StringComparison.Ordinal), // A mistyped device must not become a file.
             target =>
             {
+                if (target.Identity is null)
+                    throw new HoldfastException(
+                        ErrorKind.Conflict,
+                        "mirror.target-unidentified",
+                        $"{path} has no serial number or UUID, so it could not be recognized after a restart.",
+                        "Give it a serial number, or use a logical volume or a file on it."
+                    );
                 target.RequireUnused();
                 if (!target.IsDevice && target.Length == 0)
                     RandomAccess.SetLength(target._handle, length);
@@ -83,18 +90,16 @@ internal sealed class MirrorTarget : IDisposable
     public static MirrorTarget OpenInterrupted(DiskRecord record, long length) =>
         Open(record.Target!, create: false, target =>
         {
-            if (target.Identity is null || target.Identity != record.TargetIdentity)
-                throw Changed(record);
+            target.RequireSame(record);
             target.RequireUnused();
             target.RequireLength(length);
         });
 
-    /// <summary>Opens a moved disk's target. A file may have been restored, so any inode will do.</summary>
+    /// <summary>Opens a moved disk's target. Any other device or file must not be served as the disk.</summary>
     public static MirrorTarget OpenMoved(DiskRecord record, long length) =>
         Open(record.Target!, create: false, target =>
         {
-            if (target.IsDevice && target.Identity != record.TargetIdentity)
-                throw Changed(record);
+            target.RequireSame(record);
             target.RequireLength(length);
         });
 
@@ -131,6 +136,17 @@ internal sealed class MirrorTarget : IDisposable
                 throw Unusable(path, error.Message);
             throw;
         }
+    }
+
+    private void RequireSame(DiskRecord record)
+    {
+        if (Identity is null || Identity != record.TargetIdentity)
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "mirror.target-changed",
+                $"{Path} is not the original target: its identity is '{Identity}', not '{record.TargetIdentity}'.",
+                "Check which disk has this name now."
+            );
     }
 
     private void RequireLength(long length)
@@ -184,14 +200,6 @@ internal sealed class MirrorTarget : IDisposable
             "mirror.target-in-use",
             $"{path} is mounted or in use.",
             "Release it, or choose another target."
-        );
-
-    private static HoldfastException Changed(DiskRecord record) =>
-        new(
-            ErrorKind.Conflict,
-            "mirror.target-changed",
-            $"{record.Target} cannot be identified as the original target.",
-            "Check which disk has this name now."
         );
 
     private static HoldfastException Unusable(string path, string cause) =>

@@ -8,7 +8,7 @@ public sealed record MirrorProgress(string Target, long DoneBytes, long TotalByt
 
 public sealed partial class OverlayDisk
 {
-    private const string MirrorFailedCode = "mirror.failed";
+    public const string MirrorFailedCode = "mirror.failed";
 
     /// <summary>Held by a backup, and by whatever starts, polls or ends a mirror.</summary>
     private readonly SemaphoreSlim _operation = new(1);
@@ -33,6 +33,7 @@ public sealed partial class OverlayDisk
                 await RunMirrorAsync(
                     MirrorTarget.OpenNew(MirrorTarget.Resolve(target, _files.Directory), Length, overwrite)
                 );
+                _problems.Resolve(MirrorFailedCode);
             },
             cancellationToken
         );
@@ -63,7 +64,7 @@ public sealed partial class OverlayDisk
                         ErrorKind.Conflict,
                         "mirror.not-ready",
                         $"Disk {_files.Disk} is still being copied to {mirror.Target.Path}.",
-                        "Wait until 'holdfast recovery show' reports the mirror as complete."
+                        "Wait until 'holdfast recovery show' reports the mirror as ready."
                     );
                 }
 
@@ -99,6 +100,7 @@ public sealed partial class OverlayDisk
             cause = error.Message;
         }
 
+        var failure = ReportMirrorFailure(mirror.Target.Path, cause);
         if (client is not null)
         {
             await client.DisposeAsync();
@@ -106,7 +108,7 @@ public sealed partial class OverlayDisk
         }
 
         await DropMirrorAsync(mirror, hasJob: false);
-        throw ReportMirrorFailure(mirror.Target.Path, cause);
+        throw failure;
     }
 
     /// <summary>Switches to the target. Requests stay paused until the rename is durable.</summary>

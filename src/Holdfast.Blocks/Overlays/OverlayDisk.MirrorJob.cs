@@ -48,7 +48,6 @@ public sealed partial class OverlayDisk
                 }
             );
             _mirror = new(target, node, job, new(target.Path, 0, Length, IsReady: false));
-            _problems.Resolve(MirrorFailedCode);
         }
         catch
         {
@@ -75,8 +74,9 @@ public sealed partial class OverlayDisk
             _closing.Token.ThrowIfCancellationRequested(); // Closing fails the job, which must still restart later.
             if (job.HasConcluded)
             {
-                await DropMirrorAsync(mirror, hasJob: true);
+                // In this order, so that no status shows neither the mirror nor its failure.
                 ReportMirrorFailure(mirror.Target.Path, job.Error ?? "the copy ended");
+                await DropMirrorAsync(mirror, hasJob: true);
                 return;
             }
 

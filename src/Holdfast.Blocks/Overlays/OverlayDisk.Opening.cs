@@ -158,7 +158,7 @@ public sealed partial class OverlayDisk
                 ErrorKind.Unavailable,
                 "overlay.moved",
                 $"Disk {_files.Disk} was moved to {record.Target}, and its overlay is out of date. {error.Message}",
-                $"Make the target available. If its path has changed, correct it in {_files.Moved}.",
+                $"Make the target available. If you moved or copied it, correct the entries in {_files.Moved}.",
                 error
             );
         }

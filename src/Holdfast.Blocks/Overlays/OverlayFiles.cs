@@ -8,7 +8,7 @@ namespace Holdfast.Blocks.Overlays;
 /// <summary>The content of a disk's JSON files.</summary>
 /// <param name="Image">The tree of the image under the overlay.</param>
 /// <param name="Target">The path of a mirror's target.</param>
-/// <param name="TargetIdentity">What tells the target from another with the same path, if anything does.</param>
+/// <param name="TargetIdentity">What tells the target from another with the same path.</param>
 internal sealed record DiskRecord(int Version, string Image, string? Target = null, string? TargetIdentity = null)
 {
     public const int NewestVersion = 1;

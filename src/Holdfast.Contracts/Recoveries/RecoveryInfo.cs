@@ -67,6 +67,16 @@ public sealed record RecoveryInfo
             Status = status,
         };
 
+    /// <summary>Whether its progress is that of a mirror, which stays unfinished even when it has caught up.</summary>
+    public bool HasMirror() => Kind is RecoveryKind.Iscsi or RecoveryKind.Vm && Status?.Progress is not null;
+
+    /// <summary>What to know before stopping it; null if there is nothing.</summary>
+    public string? StopWarning() =>
+        HasMirror()
+            ? $"The mirror of {Name} is not finished. The next start begins it again and overwrites its target, "
+                + "so do not use the target."
+            : null;
+
     /// <exception cref="HoldfastException"><c>recovery.not-running</c>.</exception>
     public RecoveryStatus RequireRunning() =>
         Status

@@ -42,7 +42,10 @@ internal static class RecoveryDiskCommands
             HelpName = "PATH",
         };
         var overwrite = new Option<bool>("--overwrite") { Description = "Overwrite the data on the target." };
-        var finish = new Option<bool>("--finish") { Description = "Switch the disk to its complete mirror." };
+        var finish = new Option<bool>("--finish")
+        {
+            Description = "Switch the disk to its mirror, once that is ready.",
+        };
         var cancel = new Option<bool>("--cancel") { Description = "End the mirror. The disk stays on its overlay." };
         var verb = new Verb(
             "mirror",

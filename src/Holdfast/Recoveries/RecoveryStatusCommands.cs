@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Holdfast.Blocks.Overlays;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Recoveries;
@@ -25,7 +26,7 @@ internal static class RecoveryStatusCommands
         var client = new RecoveryClient();
         var wait = new Option<bool>("--wait")
         {
-            Description = "Wait until it is running and its hydration or mirror is complete.",
+            Description = "Wait until it is running and its hydration is complete or its mirror is ready.",
         };
         var timeout = new DurationOption("--timeout", "How long --wait waits.", TimeSpan.FromDays(1));
         var verb = new Verb(
@@ -62,8 +63,11 @@ internal static class RecoveryStatusCommands
         var time = run.Surroundings.Time;
         var start = time.GetTimestamp();
         HashSet<string> reported = [];
+        var hadMirror = false;
         while (recovery.Status is null or { Progress.IsComplete: false })
         {
+            hadMirror |= recovery.HasMirror();
+            RequireNoFailedMirror(recovery);
             if (recovery.State is RecoveryState.Stopped or RecoveryState.Failed)
                 recovery.RequireRunning();
             foreach (var problem in (recovery.Status?.Problems ?? []).Where(one => reported.Add(one.Code)))
@@ -86,7 +90,21 @@ internal static class RecoveryStatusCommands
                 );
         }
 
-        return recovery;
+        RequireNoFailedMirror(recovery);
+        return !hadMirror || recovery.HasMirror()
+            ? recovery
+            : throw new HoldfastException(
+                ErrorKind.Conflict,
+                "mirror.not-running",
+                $"The mirror of {recovery.Name} was cancelled or finished by another command during the wait.",
+                "Its target is a usable copy only if it was finished."
+            );
+    }
+
+    private static void RequireNoFailedMirror(RecoveryInfo recovery)
+    {
+        if (recovery.Status?.Problems.FirstOrDefault(one => one.Code == OverlayDisk.MirrorFailedCode) is { } failure)
+            throw new HoldfastException(ErrorKind.Conflict, failure.Code, failure.Message);
     }
 
     private static void Write(Report report, RecoveryList list)
@@ -100,7 +118,7 @@ internal static class RecoveryStatusCommands
                 Phrases.Word(recovery.State),
                 Phrases.OrNothing(recovery.Node),
                 SizeText.Format(recovery.Status?.ChangedBytes),
-                recovery.Status?.Progress is { } progress ? PercentOf(progress) : Phrases.Nothing,
+                recovery.Status?.Progress is { } progress ? PercentOf(recovery, progress) : Phrases.Nothing,
                 Phrases.OrNothing(recovery.Status?.Location)
             );
         }
@@ -139,7 +157,7 @@ internal static class RecoveryStatusCommands
         if (status?.Progress is { } progress)
         {
             var sizes = $"{SizeText.Format(progress.DoneBytes)} of {SizeText.Format(progress.TotalBytes)}";
-            Field("Progress", $"{progress.Activity}: {PercentOf(progress)}, {sizes}");
+            Field("Progress", $"{progress.Activity}: {PercentOf(recovery, progress)}, {sizes}");
         }
 
         Field("Backup", recovery.Backup?.Message);
@@ -156,8 +174,8 @@ internal static class RecoveryStatusCommands
     private static string KindOf(RecoveryInfo recovery) =>
         recovery.Kind == RecoveryKind.InstantRestore ? "instant-restore" : Phrases.Word(recovery.Kind);
 
-    private static string PercentOf(RecoveryProgress progress) =>
+    private static string PercentOf(RecoveryInfo recovery, RecoveryProgress progress) =>
         progress.IsComplete
-            ? "complete"
+            ? (recovery.HasMirror() ? "ready; finish it" : "complete")
             : $"{Math.Min(99, progress.DoneBytes * 100 / Math.Max(1, progress.TotalBytes))} %";
 }

@@ -21,6 +21,8 @@ internal static class RecoveryStopCommands
                 async (run, cancellationToken) =>
                 {
                     var recovery = await client.FindAsync(run, cancellationToken);
+                    if (recovery.StopWarning() is { } warning)
+                        run.Report.Warn(warning);
                     await StopAsync(run, client, recovery, cancellationToken);
                     var isKept = !client.IsDirect(recovery) || StateDirectory.Exists(recovery.StateDirectory);
                     var next =

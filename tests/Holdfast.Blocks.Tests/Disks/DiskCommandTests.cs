@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Holdfast.Blocks.Tests.Iscsi;
 using Holdfast.Blocks.Tests.Support;
 using static Holdfast.Blocks.Tests.Disks.DiskWorld;
 
@@ -34,6 +35,12 @@ public sealed class DiskCommandTests
         world.AssertContent(await File.ReadAllBytesAsync(space["saved"]));
 
         (await space.HoldfastAsync("recovery", "mirror", "lab", "--target", space["target"])).Succeeded();
+        Assert.Contains(
+            "ready; finish it",
+            (await space.HoldfastAsync("recovery", "show", "lab", "--wait")).Succeeded()
+        );
+        Assert.Contains("overwrites its target", (await space.HoldfastAsync("recovery", "stop", "lab")).Errors);
+        server = await ServeAsync();
         (await space.HoldfastAsync("recovery", "show", "lab", "--wait")).Succeeded();
         (await space.HoldfastAsync("recovery", "mirror", "lab", "--finish")).Succeeded();
         await WriteAsync(2, 4 * MiB);
@@ -72,6 +79,19 @@ public sealed class DiskCommandTests
             ).Succeeded();
             world.Content.AsSpan(offset, 4096).Fill(value);
         }
+    }
+
+    [Fact]
+    public async Task Waiting_for_a_mirror_fails_when_the_mirror_does()
+    {
+        await using var world = await CreateAsync();
+        var space = world.Space;
+        world.DamagePack();
+        await ServedTarget.StartAsync(space, "state", "latest", "--name", "lab");
+
+        (await space.HoldfastAsync("recovery", "mirror", "lab", "--target", space["target"])).Succeeded();
+
+        (await space.HoldfastAsync("recovery", "show", "lab", "--wait")).FailedWith("mirror.failed");
     }
 
     private static string FreePortal()

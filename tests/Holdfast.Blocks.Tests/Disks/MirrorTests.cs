@@ -30,8 +30,39 @@ public sealed class MirrorTests
         await using (var reopened = await world.OpenAsync())
             await world.AssertContentAsync(reopened);
         world.AssertContent(await File.ReadAllBytesAsync(target));
-        File.Delete(target);
+        File.Move(target, target + ".old");
         await FailsAsync("overlay.moved", world.OpenAsync);
+        await File.WriteAllBytesAsync(target, new byte[8 * MiB]);
+        await FailsAsync("overlay.moved", world.OpenAsync);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(4)]
+    [InlineData(16)]
+    public async Task A_kill_while_a_mirror_is_finished_loses_no_flushed_write(int delayMilliseconds)
+    {
+        await using var world = await CreateAsync();
+        var target = world.Space["target"];
+        string storage;
+        await using (var disk = await world.OpenAsync())
+        {
+            await disk.StartMirrorAsync(target, overwrite: false, default);
+            await ReadyAsync(disk);
+            await world.WriteAsync(disk, 5 * MiB, 4096, 4);
+            await disk.FlushAsync(default);
+
+            var finishing = Record.ExceptionAsync(() => disk.FinishMirrorAsync(default));
+            await Task.Delay(TimeSpan.FromMilliseconds(delayMilliseconds), TimeProvider.System);
+            await KillDaemonAsync(disk);
+            var error = await finishing.WaitAsync(Wait.Limit);
+            storage = error is null ? target : Path.Join(world.Overlays, "disk-0.qcow2");
+        }
+
+        await using var reopened = await world.OpenAsync();
+        Assert.Equal(storage, reopened.StoragePath);
+        await world.AssertContentAsync(reopened);
     }
 
     [Fact]

@@ -7,6 +7,7 @@ import type { Recovery } from '../api/management';
 import { Act } from './Act';
 import { ConfirmDialog } from './ConfirmDialog';
 import { bytes } from './format';
+import { hasMirror } from './RecoveryStatus';
 import { told } from './told';
 
 const touches = ['/recoveries', '/cluster'];
@@ -39,7 +40,13 @@ export function RecoveryActions({ recovery, size, onDiscarded }: Props) {
           confirm={{
             title: `Stop ${name}`,
             verb: 'Stop',
-            children: <Text size="sm">Its clients lose access. Its changes are kept.</Text>,
+            children: (
+              <Text size="sm">
+                Its clients lose access. Its changes are kept.
+                {hasMirror(recovery) &&
+                  ' Its mirror is not finished. The next start begins it again and overwrites its target.'}
+              </Text>
+            ),
           }}
         >
           Stop

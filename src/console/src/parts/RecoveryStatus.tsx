@@ -32,6 +32,9 @@ export function RecoveryLocation({ of }: { of: Recovery }) {
   );
 }
 
+/** A mirror stays unfinished even when it has caught up. */
+export const hasMirror = ({ kind, status }: Recovery) => (kind === 'iscsi' || kind === 'vm') && !!status?.progress;
+
 /** Its problems, its progress, and why it is not running. */
 export function RecoveryActivity({ of }: { of: Recovery }) {
   const progress = of.status?.progress;
@@ -45,7 +48,12 @@ export function RecoveryActivity({ of }: { of: Recovery }) {
         </Text>
       ))}
       {of.reason && <Text size="sm">{of.reason}</Text>}
-      {progress && <Text size="sm">{progress.activity}</Text>}
+      {progress && (
+        <Text size="sm">
+          {progress.activity}
+          {hasMirror(of) && progress.isComplete && ': ready; finish it'}
+        </Text>
+      )}
       {progress && !progress.isComplete && (
         <ProgressBar
           label={progress.activity}
