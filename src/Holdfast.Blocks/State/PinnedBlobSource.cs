@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 
@@ -10,6 +11,10 @@ namespace Holdfast.Blocks.State;
 public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems) : IBlobSource
 {
     private const string UnavailableCode = "recovery.vault-unavailable";
+    private const string DamagedCode = "recovery.data-damaged";
+    private const int MaxFailedBlobs = 4096;
+
+    private readonly ConcurrentDictionary<(BlobKind Kind, BlobId Id), bool> _failed = new();
 
     public VaultRepository Vault => vault;
 
@@ -18,8 +23,43 @@ public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems)
     public async Task<byte[]> LoadAsync(BlobKind kind, BlobId id, CancellationToken cancellationToken)
     {
         byte[] content = [];
-        await ReadAsync(async () => content = await vault.LoadAsync(kind, id, cancellationToken), cancellationToken);
-        return content;
+        try
+        {
+            await ReadAsync(
+                async () => content = await vault.LoadAsync(kind, id, cancellationToken),
+                cancellationToken
+            );
+            return content;
+        }
+        catch (HoldfastException)
+        {
+            if (_failed.Count < MaxFailedBlobs)
+                _failed.TryAdd((kind, id), true);
+            throw;
+        }
+    }
+
+    /// <summary>Reads the blobs that failed again, until one still fails. If none does, the problems end.</summary>
+    public async Task RetryFailedAsync(CancellationToken cancellationToken)
+    {
+        if (_failed.IsEmpty || !problems.Current.Any(problem => problem.Code is DamagedCode or UnavailableCode))
+            return;
+        try
+        {
+            foreach (var blob in _failed.Keys)
+            {
+                await LoadAsync(blob.Kind, blob.Id, cancellationToken);
+                _failed.TryRemove(blob, out _);
+            }
+
+            if (_failed.IsEmpty)
+                problems.Resolve(DamagedCode);
+        }
+        catch (HoldfastException error)
+        {
+            if (IsLoss(error))
+                problems.Resolve(UnavailableCode); // The vault has answered.
+        }
     }
 
     /// <summary>Runs any read that looks its blobs up in the index, such as one of a whole pack.</summary>
@@ -32,7 +72,7 @@ public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems)
         }
         catch (HoldfastException error)
         {
-            var code = IsLoss(error) ? "recovery.data-damaged" : UnavailableCode;
+            var code = IsLoss(error) ? DamagedCode : UnavailableCode;
             problems.Report(new HoldfastException(error.Kind, code, error.Message, error.Hint));
             throw;
         }

@@ -5,9 +5,11 @@ namespace Holdfast.Blocks.State;
 /// <summary>The content of <c>recovery.json</c>: what a state directory belongs to.</summary>
 /// <param name="Id">Names the recovery's pin in the vault and its control socket.</param>
 /// <param name="Vault">The vault's location without credentials; null if no snapshot is used.</param>
+/// <param name="Name">The name that it was created with. Only the resource of that name may discard the state.</param>
 public sealed record RecoveryRecord(
     int Version,
     string Id,
+    string Name,
     string Kind,
     DateTimeOffset Created,
     string? Vault,

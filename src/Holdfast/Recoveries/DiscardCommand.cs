@@ -29,6 +29,12 @@ internal sealed class DiscardCommand
         Description = "Leave the pin in the vault, if the vault cannot be reached.",
     };
 
+    private readonly Option<string?> _owner = Arguments.Text(
+        "--name",
+        "Discard only if the directory belongs to the recovery with this name.",
+        "NAME"
+    );
+
     public static Verb Create()
     {
         var command = new DiscardCommand();
@@ -43,6 +49,7 @@ internal sealed class DiscardCommand
         {
             command._yes,
             command._keepPin,
+            command._owner,
         };
         return command._access.AddTo(command._client.AddTo(verb)).Does(command.RunAsync);
     }
@@ -55,6 +62,8 @@ internal sealed class DiscardCommand
             name.Contains('/', StringComparison.Ordinal)
             || (Directory.Exists(name) && !list.Recoveries.Any(one => name == one.Name || name == one.Role));
         var recovery = isPath ? _client.FindRunningAt(list, name) : list.Find(name);
+        if (recovery is not null)
+            RequireOwner(run, recovery.StateDirectory, recovery.Name);
         run.Report.Done(
             recovery is null ? await DiscardStoppedAsync(run, name, cancellationToken)
             : _client.IsDirect(recovery) ? await DiscardRunningAsync(run, recovery, cancellationToken)
@@ -127,6 +136,7 @@ internal sealed class DiscardCommand
                 $"{path} is neither the state directory of a recovery nor the target of an unfinished restore.",
                 "'holdfast vault pins' lists the state directories."
             );
+        RequireOwner(run, stopped.Path, stopped.Record.Name);
         var (record, changedBytes) = (stopped.Record, stopped.MeasureChanges());
         if (changedBytes != 0)
             Confirm(run, stopped.Path, changedBytes);
@@ -144,6 +154,18 @@ internal sealed class DiscardCommand
             );
             return await SnapshotPins.RemoveAsync(vault.Repository, record.Id, cancellationToken);
         }
+    }
+
+    private void RequireOwner(Invocation run, string directory, string owner)
+    {
+        if (run.Get(_owner) is not { } expected || expected == owner)
+            return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "recovery.other-owner",
+            $"The state in {directory} belongs to the recovery {owner}, not to {expected}, so it is kept.",
+            $"To delete it anyway, run on that machine: holdfast recovery discard {directory}"
+        );
     }
 
     // The variable is used only for the same vault, because it may hold the credentials that the record lacks.

@@ -16,12 +16,18 @@ namespace Holdfast.Cli.Recoveries;
 /// </summary>
 internal sealed class RecoverySession : IAsyncDisposable
 {
+    private static readonly TimeSpan PinCheckInterval = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CheckStopLimit = TimeSpan.FromSeconds(5);
+
     private readonly Invocation _run;
     private readonly RecoveryRequest _request;
     private readonly CancellationTokenSource _stopping;
     private OpenedVault? _vault;
     private PinnedBlobSource? _source;
+    private PinKeeper? _pin;
     private RecoveryControlServer? _server;
+    private Task _checks = Task.CompletedTask;
 
     private RecoverySession(Invocation run, RecoveryRequest request, CancellationToken cancellationToken)
     {
@@ -43,7 +49,7 @@ internal sealed class RecoverySession : IAsyncDisposable
 
     public PinnedBlobSource Source => _source ?? throw new InvalidOperationException("This recovery has no vault.");
 
-    public string Name => _request.Name ?? $"{Record.Kind}-{Record.Id[..6]}";
+    public string Name => _request.Name ?? DefaultName(Record.Kind, Record.Id);
 
     /// <summary>Gets the token that a signal or <c>holdfast recovery stop</c> cancels.</summary>
     public CancellationToken Stopping => _stopping.Token;
@@ -78,16 +84,31 @@ internal sealed class RecoverySession : IAsyncDisposable
     )
     {
         _server = RecoveryControlServer.Start(RecoveryLocations.Control(_run).SocketOf(Record.Id), ReplyAsync);
-        return describe(Status());
+        if (_pin is not null)
+        {
+            _checks = Task.WhenAll(
+                RepeatAsync(PinCheckInterval, _pin.CheckAsync),
+                RepeatAsync(RetryInterval, Source.RetryFailedAsync)
+            );
+        }
+
+        return Describe();
+
+        // The problems are read last: a mirror reports its failure before its progress disappears.
+        RecoveryStatus Describe() =>
+            describe(Status()) with
+            {
+                Problems = [.. Problems.Current.Select(one => new RecoveryProblem(one.Code, one.Message, one.Since))],
+            };
 
         async Task<RecoveryReply> ReplyAsync(RecoveryCommand command, CancellationToken token)
         {
             if (command is RecoveryCommand.Shutdown)
                 await _stopping.CancelAsync();
-            if (command is RecoveryCommand.Unpin)
-                await UnpinAsync(token);
+            if (command is RecoveryCommand.Unpin && _pin is not null)
+                await _pin.RemoveAsync(token);
             if (command is RecoveryCommand.Status or RecoveryCommand.Shutdown or RecoveryCommand.Unpin)
-                return new() { Status = describe(Status()) };
+                return new() { Status = Describe() };
             return (handle is null ? null : await handle(command, token))
                 ?? throw new HoldfastException(
                     ErrorKind.Invalid,
@@ -100,8 +121,10 @@ internal sealed class RecoverySession : IAsyncDisposable
     /// <summary>Removes the pin, when nothing will be read from the snapshots again.</summary>
     public async Task UnpinAsync(CancellationToken cancellationToken)
     {
-        if (_vault is not null && State.Record is { } record)
-            await SnapshotPins.RemoveAsync(_vault.Repository, record.Id, cancellationToken);
+        if (_pin is null || State.Record is null)
+            return;
+        _pin.Release();
+        await _pin.RemoveAsync(cancellationToken);
     }
 
     /// <summary>Removes the pin and the state, with all overlays.</summary>
@@ -121,14 +144,27 @@ internal sealed class RecoverySession : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        // A vault that hangs must not hold up a stop.
+        await _stopping.CancelAsync();
+        await Task.WhenAny(_checks, Task.Delay(CheckStopLimit, _run.Surroundings.Time));
         if (_server is not null)
             await _server.DisposeAsync();
         else if (IsNew)
             await DiscardAsync();
         if (_vault is not null)
             await _vault.DisposeAsync();
+        _pin?.Dispose();
         State.Dispose();
         _stopping.Dispose();
+    }
+
+    private static string DefaultName(string kind, string id) => $"{kind}-{id[..6]}";
+
+    private async Task RepeatAsync(TimeSpan interval, Func<CancellationToken, Task> check)
+    {
+        using var timer = new PeriodicTimer(interval, _run.Surroundings.Time);
+        while (await timer.WaitForNextTickAsync(Stopping))
+            await check(Stopping);
     }
 
     private async Task LoadAsync(CancellationToken cancellationToken)
@@ -153,6 +189,7 @@ internal sealed class RecoverySession : IAsyncDisposable
             await _vault.LoadedAsync(_run, cancellationToken);
             await vault.RefreshIndexAsync(cancellationToken);
             Snapshots = await RecoverySnapshots.FindRecordedAsync(_run, vault, _request, Record, cancellationToken);
+            _pin = KeeperOf(vault);
             return;
         }
 
@@ -162,18 +199,26 @@ internal sealed class RecoverySession : IAsyncDisposable
             ? await RecoverySnapshots.ChooseAsync(_run, vault, _request, cancellationToken)
             : await RecoverySnapshots.FindRecordedAsync(_run, vault, _request, Record, cancellationToken);
         Initialize(kind, vault);
-        if (held is not null)
+        _pin = KeeperOf(vault);
+        if (held is null)
+            await _pin.CheckAsync(cancellationToken);
+        else
             await SnapshotPins.EnsureAsync(vault, Pin(), cancellationToken);
     }
+
+    private PinKeeper KeeperOf(VaultRepository vault) =>
+        new(vault, Pin(), Problems, _run.Surroundings.Time, _run.Report.Warn);
 
     private void Initialize(string kind, VaultRepository? vault)
     {
         if (!IsNew)
             return;
+        var id = RandomNumberGenerator.GetHexString(16, lowercase: true);
         State.Initialize(
             new(
                 RecoveryRecord.NewestVersion,
-                RandomNumberGenerator.GetHexString(16, lowercase: true),
+                id,
+                _request.Name ?? DefaultName(kind, id),
                 kind,
                 _run.Surroundings.Time.GetUtcNow(),
                 vault?.Backend.Location,
@@ -200,6 +245,6 @@ internal sealed class RecoverySession : IAsyncDisposable
             StateDirectory = State.Path,
             Vault = _vault?.Repository.Backend.Location,
             Snapshots = [.. Snapshots.Select(snapshot => snapshot.Id)],
-            Problems = [.. Problems.Current.Select(one => new RecoveryProblem(one.Code, one.Message, one.Since))],
+            Problems = [],
         };
 }

@@ -28,7 +28,10 @@ public sealed class RecoveryCommandTests
         await Wait.UntilAsync(async () => (await workspace.Control.ListAsync(default))[0].ChangedBytes > 0, "changes");
 
         (await workspace.HoldfastAsync("recovery", "discard", "lun", "--json")).FailedWith("recovery.has-changes");
+        string[] discardOther = ["recovery", "discard", state, "--yes", "--name", "other"];
+        (await workspace.HoldfastAsync(discardOther)).FailedWith("recovery.other-owner");
         (await workspace.HoldfastAsync("recovery", "stop", "lun")).Succeeded();
+        (await workspace.HoldfastAsync(discardOther)).FailedWith("recovery.other-owner");
         (await workspace.HoldfastAsync("recovery", "discard", state)).FailedWith("--yes");
         workspace.Variables["HOLDFAST_PASSWORD"] = "wrong";
         (await workspace.HoldfastAsync("recovery", "discard", state, "--yes")).FailedWith("recovery.unpin-failed");
@@ -36,7 +39,9 @@ public sealed class RecoveryCommandTests
         Assert.Single(await PinsAsync(workspace));
 
         workspace.Variables["HOLDFAST_PASSWORD"] = Workspace.Password;
-        var output = (await workspace.HoldfastAsync("recovery", "discard", state, "--yes")).Succeeded();
+        var output = (
+            await workspace.HoldfastAsync("recovery", "discard", state, "--yes", "--name", "lun")
+        ).Succeeded();
 
         Assert.Contains($"Deleted the recovery's state and changes in {state}.", output);
         Assert.False(Directory.Exists(state));
@@ -62,9 +67,11 @@ public sealed class RecoveryCommandTests
 
         var waited = await workspace.HoldfastAsync("recovery", "show", "files", "--wait", "--timeout", "1ms");
         var unconfirmed = await workspace.HoldfastAsync("recovery", "discard", "files");
-        var discarded = await workspace.HoldfastAsync("recovery", "discard", target, "--yes");
+        var foreign = await workspace.HoldfastAsync("recovery", "discard", target, "--yes", "--name", "other");
+        var discarded = await workspace.HoldfastAsync("recovery", "discard", target, "--yes", "--name", "files");
 
         waited.FailedWith("wait.timed-out");
+        foreign.FailedWith("recovery.other-owner");
         unconfirmed.FailedWith("recovery.has-changes");
         Assert.Contains("Deleted the partly restored files", discarded.Succeeded());
         (await restore.EndedAsync()).Succeeded();
