@@ -90,6 +90,7 @@ internal sealed class LocalRecoveries(string runDirectory, VaultLogins logins, E
             .. (string[])["recovery", "discard", "--json", "--local", "--run-dir", runDirectory],
             .. request.Options.DiscardChanges ? (string[])["--yes"] : [],
             .. request.Options.KeepPin ? (string[])["--keep-pin"] : [],
+            .. Option("--name", request.Name),
             .. Option("--vault", request.Vault),
             .. Option("--password-file", request.PasswordFile),
             .. Option("--cacert", request.CertificateAuthority),

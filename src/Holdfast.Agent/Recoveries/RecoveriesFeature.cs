@@ -50,16 +50,7 @@ internal sealed class RecoveriesFeature(
         routes.Map(RecoveryApi.Backup, async (http, request) =>
             await _nodes.StartBackupAsync(await FindAsync(http), request.Disk, http.RequestAborted)
         );
-        routes.Map(RecoveryApi.Mirror, (http, request) =>
-            request.Target?.StartsWith('/') == true
-                ? SendAsync(http, new RecoveryCommand.Mirror(request.Disk, request.Target, request.Overwrite))
-                : throw new HoldfastException(
-                    ErrorKind.Invalid,
-                    "request.invalid",
-                    "target: must be an absolute path on the recovery's node.",
-                    "Nothing was changed."
-                )
-        );
+        routes.Map(RecoveryApi.Mirror, (http, request) => StartMirrorAsync(http, request, lifecycle));
         routes.Map(RecoveryApi.FinishMirror, (http, request) =>
             SendAsync(http, new RecoveryCommand.FinishMirror(request.Disk, request.Cancel))
         );
@@ -101,6 +92,28 @@ internal sealed class RecoveriesFeature(
 
     private async Task<string> SendAsync(HttpContext http, RecoveryCommand command) =>
         (await _nodes.SendAsync(await FindAsync(http), command, http.RequestAborted)).Message ?? "Done.";
+
+    private async Task<string> StartMirrorAsync(
+        HttpContext http,
+        MirrorDiskRequest request,
+        RecoveryLifecycle lifecycle
+    )
+    {
+        if (request.Target?.StartsWith('/') != true || request.Target.Any(char.IsControl))
+        {
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "request.invalid",
+                "target: must be an absolute path on the recovery's node.",
+                "Nothing was changed."
+            );
+        }
+
+        var recovery = await FindAsync(http);
+        lifecycle.RequireSharedTarget(recovery, request.Target);
+        var command = new RecoveryCommand.Mirror(request.Disk, request.Target, request.Overwrite);
+        return (await _nodes.SendAsync(recovery, command, http.RequestAborted)).Message ?? "Done.";
+    }
 
     private async Task WriteScreenAsync(HttpContext http)
     {

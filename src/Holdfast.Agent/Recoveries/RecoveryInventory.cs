@@ -29,7 +29,7 @@ internal static class RecoveryInventory
         {
             if (report is null)
             {
-                warnings.Add(new(node, $"Node {node} does not respond, so the state of its recoveries is unknown."));
+                warnings.Add(RecoveryWarning.SilentNode(node));
                 continue;
             }
 

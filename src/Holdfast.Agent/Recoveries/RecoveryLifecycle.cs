@@ -1,4 +1,5 @@
 using Holdfast.Agent.Operations;
+using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Status;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
@@ -29,7 +30,7 @@ internal sealed class RecoveryLifecycle(
             await cluster.StopAsync(role.Name, cancellationToken);
         else
             await SetDesiredAsync(recovery, DesiredState.Offline, cancellationToken);
-        return $"The recovery {recovery.Name} is stopping.";
+        return $"The recovery {recovery.Name} is stopping. {recovery.StopWarning()}".TrimEnd();
     }
 
     public async Task<string> ResumeAsync(RecoveryInfo recovery, CancellationToken cancellationToken)
@@ -82,6 +83,34 @@ internal sealed class RecoveryLifecycle(
             byHand: true
         );
         return $"{deleted} Removed resource {resource.Name} from role {role.Name}.";
+    }
+
+    /// <summary>Refuses a mirror target that the next owner of the role would not have.</summary>
+    /// <exception cref="HoldfastException"><c>mirror.target-not-shared</c>.</exception>
+    public void RequireSharedTarget(RecoveryInfo recovery, string target)
+    {
+        if (recovery.Role is null)
+            return;
+        var (role, _, resource) = Read(recovery);
+        RequireSharedTarget(role, resource, target);
+    }
+
+    internal static void RequireSharedTarget(RoleSpec role, ResourceSpec resource, string target)
+    {
+        // The recovery itself refuses a device that has no serial number or UUID.
+        target = Path.GetFullPath(target);
+        var isDevice =
+            RoleDisks.IsWithin(target, "/dev")
+            && !RoleDisks.IsWithin(target, "/dev/shm")
+            && !target.StartsWith("/dev/loop", StringComparison.Ordinal);
+        if (role.PossibleOwners.Length == 1 || isDevice || RoleDisks.Find(role, resource, target) is not null)
+            return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "mirror.target-not-shared",
+            $"{target} is not on a disk in the depends-on of {resource.Name}, so it would be lost in a failover.",
+            "Choose a file on such a disk, or a shared device."
+        );
     }
 
     /// <summary>The node on which the state can be deleted.</summary>
@@ -163,6 +192,7 @@ internal sealed class RecoveryLifecycle(
         var discard = new NodeDiscard(
             recovery.StateDirectory,
             request,
+            recovery.Name,
             recovery.Vault,
             RecoveryInventory.Text(resource, "password-file"),
             RecoveryInventory.Text(resource, "cacert")
@@ -170,6 +200,10 @@ internal sealed class RecoveryLifecycle(
         try
         {
             return (await nodes.DiscardAsync(node, discard, cancellationToken)).Message;
+        }
+        catch (HoldfastException error) when (error.Code == "recovery.other-owner")
+        {
+            return error.Message;
         }
         catch (HoldfastException error) when (error.Code == "recovery.not-found")
         {

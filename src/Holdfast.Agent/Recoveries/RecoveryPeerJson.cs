@@ -14,9 +14,11 @@ internal sealed record NodeBackup(string Id, int Disk);
 
 /// <summary>The arguments of <c>holdfast recovery discard</c>.</summary>
 /// <param name="Target">The ID of a running recovery, or a state directory.</param>
+/// <param name="Name">The recovery that the directory must belong to.</param>
 internal sealed record NodeDiscard(
     string Target,
     DiscardRecoveryRequest Options,
+    string? Name = null,
     string? Vault = null,
     string? PasswordFile = null,
     string? CertificateAuthority = null

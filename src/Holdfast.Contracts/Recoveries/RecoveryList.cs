@@ -45,6 +45,9 @@ public sealed record RecoveryList(
 /// <param name="Node">The node whose recoveries are not all known; null if no agent was asked.</param>
 public sealed record RecoveryWarning(string? Node, string Message)
 {
+    public static RecoveryWarning SilentNode(string node) =>
+        new(node, $"Node {node} does not respond, so the state of its recoveries is unknown.");
+
     public static RecoveryWarning Unresponsive(string id, string? node) =>
         new(node, $"The recovery {id}{(node is null ? "" : $" on {node}")} does not respond.");
 }

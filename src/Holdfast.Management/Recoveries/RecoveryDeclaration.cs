@@ -77,12 +77,12 @@ internal static class RecoveryDeclaration
             .Add("vault", vault.Location)
             .Add("password-file", vault.PasswordFile);
         if (request.Kind != RecoveryKind.InstantRestore)
-            resource.Add("state", request.StateDirectory ?? Path.Join(defaults.States, role));
+            resource.Add("state", defaults.StateOf(request, role));
         _ = request.Kind switch
         {
             RecoveryKind.Mount => resource
                 .Add("snapshot", request.Snapshot)
-                .Add("target", request.Target ?? Path.Join(defaults.Mounts, role))
+                .Add("target", defaults.TargetOf(request, role))
                 .Add("inside", Flag(request.Inside)),
             RecoveryKind.InstantRestore => AddRestore(resource, request),
             RecoveryKind.Iscsi => AddTarget(resource.Add("snapshots", [request.Snapshot!]), role, request.Iscsi!),

@@ -41,8 +41,9 @@ internal sealed class RecoveryService(
         EntityName.Require(role, "role");
         request = request with { Node = node.Name };
         await CheckSourceAsync(vault, request, cancellationToken);
+        var others = (await agent.CallAsync(RecoveryApi.List, cancellationToken)).Recoveries;
         if (request.Kind == RecoveryKind.Iscsi)
-            request = request with { Iscsi = await CompleteAsync(request.Iscsi ?? new(), node, cancellationToken) };
+            request = request with { Iscsi = Complete(request.Iscsi ?? new(), node, others) };
 
         var yaml = RecoveryDeclaration.Write(role, request, vault.ToJobVault(), directories);
         var plan = await agent.CallAsync(ClusterApi.Apply.With("dryRun", true), yaml, cancellationToken, by.Caller);
@@ -56,6 +57,7 @@ internal sealed class RecoveryService(
             );
         }
 
+        directories.RequireUnused(request, role, others);
         await agent.CallAsync(ClusterApi.Apply, yaml, cancellationToken, by.Caller);
         return new($"{role}.{resource}", role, $"Role {role} is starting on {node.Name}.");
     }
@@ -98,13 +100,12 @@ internal sealed class RecoveryService(
     }
 
     /// <summary>Adds the node's address, and the first port that no running target on it uses.</summary>
-    private async Task<IscsiTargetRequest> CompleteAsync(
+    private static IscsiTargetRequest Complete(
         IscsiTargetRequest options,
         NodeStatus node,
-        CancellationToken token
+        IReadOnlyList<RecoveryInfo> recoveries
     )
     {
-        var recoveries = (await agent.CallAsync(RecoveryApi.List, token)).Recoveries;
         var locations = recoveries
             .Where(one => one.Node == node.Name)
             .Select(one => one.Status?.Location ?? "")

@@ -11,7 +11,12 @@ internal static class RecoverySignals
     public const string Source = "recoveries";
 
     /// <param name="open">The signals of this source's open alerts. One stays while its recovery is silent.</param>
-    public static ImmutableArray<AlertSignal> Of(RecoveryList list, IEnumerable<AlertSignal> open)
+    /// <param name="hung">The signals of <see cref="HungRecoveries"/>.</param>
+    public static ImmutableArray<AlertSignal> Of(
+        RecoveryList list,
+        IEnumerable<AlertSignal> open,
+        params IEnumerable<AlertSignal> hung
+    )
     {
         // The management service of the first release cannot read a stored alert with this trigger.
         if (list.Format < RecoveryResources.SinceFormat)
@@ -21,7 +26,7 @@ internal static class RecoverySignals
         return
         [
             .. list.Recoveries.Where(recovery => recovery.Status?.Problems.Count > 0).Select(SignalOf),
-            .. open.Where(IsSilent).DistinctBy(signal => signal.Subject),
+            .. open.Where(IsSilent).Concat(hung).DistinctBy(signal => signal.Subject),
         ];
 
         bool IsSilent(AlertSignal signal) =>
@@ -31,7 +36,7 @@ internal static class RecoverySignals
     }
 
     // The recovery of a role keeps its alert across a failover.
-    private static string SubjectOf(RecoveryInfo recovery) =>
+    public static string SubjectOf(RecoveryInfo recovery) =>
         recovery.Role is null ? $"recovery:{recovery.Name}@{recovery.Node}" : $"recovery:{recovery.Name}";
 
     private static AlertSignal SignalOf(RecoveryInfo recovery) =>

@@ -20,6 +20,7 @@ internal sealed partial class RecoveryWatch(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
+    private readonly HungRecoveries _hung = new();
     private HashSet<string> _cataloged = [];
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -33,7 +34,7 @@ internal sealed partial class RecoveryWatch(
                 var open = alerts
                     .State.Alerts.Values.Where(alert => alert.Holds && alert.Source == RecoverySignals.Source)
                     .Select(alert => alert.Signal);
-                var signals = RecoverySignals.Of(list, open);
+                var signals = RecoverySignals.Of(list, open, _hung.Observe(list, time.GetUtcNow()));
                 await alerts.TellAsync(new AlertInput.Observed(RecoverySignals.Source, signals), cancellationToken);
                 RefreshCatalogs(list);
             }

@@ -64,6 +64,60 @@ public sealed class RecoveryListTests
         Assert.Empty(RecoverySignals.Of(List(owner: "a", a: Report(Status(name)), b: null), open));
     }
 
+    [Theory]
+    [InlineData(false, "recovery:shop.vm")]
+    [InlineData(true, "recovery:unresponsive@a")]
+    public void A_recovery_that_hangs_for_minutes_on_a_live_node_raises_an_alert(bool roleReplies, string subject)
+    {
+        var report = Report() with { Survey = new(roleReplies ? [Status("shop.vm")] : [], ["0a0a"]) };
+        var (hanging, down) = (List(owner: "a", a: report, b: null), List(owner: "a", a: null, b: null));
+        var (hung, start) = (new HungRecoveries(), DateTimeOffset.UnixEpoch);
+
+        Assert.Empty(hung.Observe(hanging, start));
+        var open = RecoverySignals.Of(hanging, [], hung.Observe(hanging, start.AddMinutes(3)));
+
+        Assert.Equal(subject, Assert.Single(open).Subject);
+        Assert.Empty(hung.Observe(down, start.AddMinutes(4)));
+        Assert.Empty(RecoverySignals.Of(List(owner: "a", a: Report(Status("shop.vm")), b: null), open));
+    }
+
+    [Theory]
+    [InlineData("a", "/state/", true)]
+    [InlineData("a", "/other/../state/inner", true)]
+    [InlineData("a", "/state2", false)]
+    [InlineData("b", "/state", false)]
+    public void A_directory_of_another_recovery_on_the_node_is_refused(string node, string target, bool isRefused)
+    {
+        var others = List(owner: "a", a: Report(), b: Report()).Recoveries;
+        var request = new StartRecoveryRequest(RecoveryKind.InstantRestore, "main", node, Target: target);
+
+        var error = Record.Exception(() => new RecoveryDirectories("/s", "/m").RequireUnused(request, "new", others));
+
+        Assert.Equal(isRefused ? "recovery.directory-in-use" : null, (error as HoldfastException)?.Code);
+    }
+
+    [Theory]
+    [InlineData("/shared/disk.raw", false)]
+    [InlineData("/dev/disk/by-id/wwn-1", false)]
+    [InlineData("/shared/../local.raw", true)]
+    [InlineData("/dev/shm/disk.raw", true)]
+    public void A_role_that_can_move_is_mirrored_only_to_what_moves_with_it(string target, bool isRefused)
+    {
+        var disk = new ResourceSpec
+        {
+            Name = new ResourceName("disk"),
+            Type = "disk",
+            Properties = Vm.Properties.Clear().Add("target", PropertyValue.Of("/shared")),
+        };
+        var vm = Vm with { DependsOn = [disk.Name] };
+        var role = Role with { Resources = [disk, vm] };
+
+        var error = Record.Exception(() => RecoveryLifecycle.RequireSharedTarget(role, vm, target));
+
+        Assert.Equal(isRefused ? "mirror.target-not-shared" : null, (error as HoldfastException)?.Code);
+        RecoveryLifecycle.RequireSharedTarget(role with { PossibleOwners = [new NodeName("a")] }, vm, target);
+    }
+
     [Fact]
     public void Record_format_1_gets_no_alert_and_no_new_recovery()
     {

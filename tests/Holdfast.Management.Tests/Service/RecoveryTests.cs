@@ -20,6 +20,13 @@ public sealed class RecoveryTests(DevService dev)
         await RecoverySteps.RunAsync("qemu-io", "-f", "raw", "-c", "write -q -P 7 60M 64k", url);
 
         Assert.Equal("recovery.name-taken", (await Api.RefusedAsync(HttpMethod.Post, "recoveries", request)).Code);
+        var state = running.Text("stateDirectory")!;
+        var sharing = new Dictionary<string, object>(request) { ["name"] = "sharing", ["stateDirectory"] = state };
+        Assert.Equal(
+            "recovery.directory-in-use",
+            (await Api.RefusedAsync(HttpMethod.Post, "recoveries", sharing)).Code
+        );
+        await DiscardIntruderAsync(vault, state);
         await Api.PostAsync("recoveries/lun/stop");
         await Api.WaitForStateAsync("lun", "stopped");
         Assert.Equal((HttpStatusCode.Conflict, "recovery.has-changes"), await RefusedAsync(Api, "lun/discard"));
@@ -132,8 +139,9 @@ public sealed class RecoveryTests(DevService dev)
     [Fact]
     public async Task An_operator_can_neither_see_nor_change_the_data_of_a_recovery()
     {
-        using var client = await dev.WithTokenAsync("operator", "cluster", "vaults");
+        using var client = await dev.WithTokenAsync("operator", "cluster", "vaults", "history");
 
+        Assert.Equal("access.denied", (await client.RefusedAsync(HttpMethod.Get, "job-runs/any/screenshot")).Code);
         Assert.Equal("access.denied", (await client.RefusedAsync(HttpMethod.Get, "recoveries/any/screen")).Code);
         foreach (var operation in (string[])["keys", "discard", "backup", "mirror", "mirror/finish"])
             Assert.Equal("access.denied", (await RefusedAsync(client, $"any/{operation}")).Code);
@@ -171,6 +179,30 @@ public sealed class RecoveryTests(DevService dev)
             noAuth = true,
         };
         return request;
+    }
+
+    /// <summary>Declares a role on the state directory of another recovery, and discards it.</summary>
+    private async Task DiscardIntruderAsync(KnownVault vault, string state)
+    {
+        var yaml = $"""
+            roles:
+              intruder:
+                possible-owners: [{await NodeAsync()}]
+                resources:
+                  iscsi:
+                    type: iscsi-target
+                    iqn: iqn.2026-01.test:intruder
+                    address: 127.0.0.1
+                    images: [{vault.Folder}/disk.img]
+                    state: {state}
+            """;
+        using var declaration = new StringContent(yaml, System.Text.Encoding.UTF8, "application/yaml");
+        await Api.PostAsync("apply", declaration);
+        await Api.WaitForAsync("recoveries", list => list.GetRawText().Contains("intruder.iscsi"));
+
+        var done = await Api.PostAsync("recoveries/intruder/discard", new { discardChanges = true });
+
+        Assert.Contains("belongs to the recovery lun.iscsi", done.Text("message"));
     }
 
     private async Task RunJobAsync(string path, object request)
