@@ -38,8 +38,22 @@ public sealed record RecoveryStatus
     /// <summary>Gets the progress of hydration or of a mirror; null if there is neither.</summary>
     public RecoveryProgress? Progress { get; init; }
 
+    /// <summary>Gets the disks of an iSCSI target or a virtual machine; null for other kinds.</summary>
+    public IReadOnlyList<RecoveryDiskStatus>? Disks { get; init; }
+
+    /// <summary>Gets the database of an instant database restore; otherwise null.</summary>
+    public RecoveryDatabaseStatus? Database { get; init; }
+
     public required IReadOnlyList<RecoveryProblem> Problems { get; init; }
 }
+
+/// <param name="Path">The overlay, image file or device that receives the writes.</param>
+/// <param name="HasOverlay">False for an image file and for a moved disk. A discard keeps their data.</param>
+/// <param name="Snapshot">The snapshot that it started from; null for an image file.</param>
+public sealed record RecoveryDiskStatus(int Number, string Path, bool HasOverlay, string? Snapshot = null);
+
+/// <param name="StartCommand">The shell command that starts its server; null if unknown.</param>
+public sealed record RecoveryDatabaseStatus(string Name, string? StartCommand = null);
 
 /// <param name="Activity">A short phrase such as "Hydrating" or "Mirroring LUN 0 to /dev/sdb".</param>
 public sealed record RecoveryProgress(string Activity, long DoneBytes, long TotalBytes, bool IsComplete);
