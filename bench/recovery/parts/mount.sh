@@ -10,8 +10,8 @@ if [[ $(printf '%s\n' 0.18 "$version" | sort -V | sed -n 1p) != 0.18 ]]; then
   exit 1
 fi
 
-mib=4096 reads=3000 segments=3700
-[[ ! $SMALL ]] || mib=512 reads=500 segments=400
+mib=4096 sequential_mib=1024 reads=3000 segments=3700
+[[ ! $SMALL ]] || mib=512 sequential_mib=512 reads=500 segments=400
 export RESTIC_REPOSITORY=$WORK/restic
 mkdir mnt
 
@@ -22,6 +22,7 @@ holdfast vault init >/dev/null
 holdfast backup --image "$WORK/disk.img" &>backup.log
 "$restic" init -q >/dev/null
 "$restic" backup -q "$WORK/disk.img"
+sync
 
 # measure PROGRAM FIO_OPTIONS... sets iops, speed (MB/s) and memory (peak, MB) for a new mount with an empty page cache.
 measure() {
@@ -46,7 +47,7 @@ for ((run = 0; run < RUNS; run++)); do
   for program in "$HOLDFAST_PROGRAM" "$restic"; do
     measure "$program" --rw=randread --bs=4k --number_ios=$reads --randseed=$((run + 1))
     random[$program]+=" $iops" peak[$program]+=" $memory"
-    measure "$program" --rw=read --bs=1M --fadvise_hint=0
+    measure "$program" --rw=read --bs=1M --size=${sequential_mib}M --fadvise_hint=0
     sequential[$program]+=" $speed" peak[$program]+=" $memory"
   done
 done
@@ -67,7 +68,7 @@ truncate -s 2000GB disk.img
 fio --name=spread --filename=disk.img --offset=${mib}M --rw=write:$((512 * 1024 - 4))k --bs=4k \
   --number_ios=$segments --refill_buffers --fallocate=none >/dev/null
 holdfast backup --image "$WORK/disk.img" &>backup.log
-measure "$HOLDFAST_PROGRAM" --rw=read --bs=1M --size=${mib}M --fadvise_hint=0
+measure "$HOLDFAST_PROGRAM" --rw=read --bs=1M --size=${sequential_mib}M --fadvise_hint=0
 first=$memory
 measure "$HOLDFAST_PROGRAM" --rw=randread --bs=4k --number_ios=$reads --norandommap
 row "Mount: peak memory, sparse 2 TB image" MB "$(highest "$first" "$memory")" limit 300 "at most 1"
