@@ -48,6 +48,7 @@ public sealed class VaultMounts(PinnedBlobSource source, ProblemLog problems, bo
                 CheckPermissions = allowOther,
                 PosixAcls = allowOther,
                 ReadAheadBytes = 1 << 20,
+                Threads = 8, // A read of an image in a local vault occupies one.
             }
         );
 }

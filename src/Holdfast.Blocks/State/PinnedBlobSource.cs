@@ -78,6 +78,24 @@ public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems)
         }
     }
 
+    public async Task LoadBatchAsync(
+        IReadOnlyList<BlobId> ids,
+        Action<BlobId, ReadOnlyMemory<byte>> receive,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await ReadAsync(() => vault.LoadBatchAsync(ids, receive, cancellationToken), cancellationToken);
+        }
+        catch (HoldfastException)
+        {
+            foreach (var id in ids.Take(MaxFailedBlobs - _failed.Count))
+                _failed.TryAdd((BlobKind.Data, id), true);
+            throw;
+        }
+    }
+
     private static bool IsLoss(HoldfastException error) => error.Kind is ErrorKind.Conflict or ErrorKind.NotFound;
 
     private async Task RepeatAfterPruneAsync(Func<Task> read, CancellationToken cancellationToken)

@@ -11,11 +11,13 @@ public sealed class ImageReader(StoredImage image, IBlobSource source, int cache
 {
     private const int UsualBlob = 64 << 10;
     private const int ParallelLoads = 32;
+    private const int BatchBytes = 1 << 20;
 
     private readonly ImageLayout _layout = image.Layout;
     // By tree, so that all empty segments are one entry.
     private readonly LoadCache<(BlobId Tree, int Blobs), BlobId[]> _segments = new(cachedSegments);
-    private readonly LoadCache<BlobId, byte[]> _blobs = new(cachedBlobs);
+    private readonly BlobCache _blobs =
+        new(source, image.Layout.BlobSize, Math.Max(1, cachedBlobs / Math.Max(1, image.Layout.BlobSize / UsualBlob)));
     private readonly ReadAhead _readAhead = new(Math.Min(cachedBlobs / 4, 64) * UsualBlob);
 
     /// <summary>Gets the length of the image in bytes.</summary>
@@ -25,26 +27,33 @@ public sealed class ImageReader(StoredImage image, IBlobSource source, int cache
     public StoredImage Image => image;
 
     /// <summary>Fills the buffer from a place; how much was filled: less than asked for only at the end.</summary>
+    /// <remarks>With a vault in a directory, it may block the calling thread while it reads up to 1 MiB.</remarks>
     /// <exception cref="HoldfastException"><c>blob.missing</c>, <c>blob.damaged</c>, <c>image.damaged</c>, or what the vault answers.</exception>
     public async ValueTask<int> ReadAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         var wanted = (int)Math.Clamp(Length - offset, 0, buffer.Length);
         var ahead = _readAhead.After(offset, wanted);
-        var loads = new Queue<(Task<byte[]> Content, long Offset, Memory<byte> Part)>();
         for (var done = 0; done < wanted;)
         {
-            var (segment, blob, within) = PlaceOf(offset + done);
-            var part = buffer.Slice(done, Math.Min(_layout.LengthOf(segment, blob) - within, wanted - done));
-            var id = (await BlobsOfAsync(segment, cancellationToken))[blob];
-            if (id.IsNone) part.Span.Clear();
-            else loads.Enqueue((Load(id), offset + done, part));
-            if (loads.Count == ParallelLoads) await CopyAsync(loads.Dequeue(), cancellationToken);
+            var (segment, first, within) = PlaceOf(offset + done);
+            var ids = await BlobsOfAsync(segment, cancellationToken);
+            var room = (Math.Min(ids.Length - first, ParallelLoads) * _layout.BlobSize) - within;
+            var part = buffer.Slice(done, Math.Min(room, wanted - done));
+            var blobs = new CachedBlob?[(within + part.Length + _layout.BlobSize - 1) / _layout.BlobSize];
+            var missing = new List<CachedBlob>();
+            for (var i = 0; i < blobs.Length; i++)
+                blobs[i] = ids[first + i].IsNone ? null : _blobs.Acquire(ids[first + i], missing);
             done += part.Length;
+
+            // One batch is loaded on this thread: waking another costs more than a blob does.
+            var own = Math.Min(missing.Count, BlobsPerBatch);
+            LoadInBackground(missing, own);
+            if (done == wanted && ahead.End > ahead.Start) _ = PrefetchAsync(ahead.Start, Math.Min(ahead.End, Length));
+            if (own > 0) _ = _blobs.LoadAsync(missing[..own]);
+            await CopyAsync(blobs, segment, first, within, part, cancellationToken);
         }
 
-        if (ahead.End > ahead.Start) _ = PrefetchAsync(ahead.Start, Math.Min(ahead.End, Length));
-        while (loads.TryDequeue(out var load)) await CopyAsync(load, cancellationToken);
         return wanted;
     }
 
@@ -76,25 +85,59 @@ public sealed class ImageReader(StoredImage image, IBlobSource source, int cache
     internal static HoldfastException Damaged(int segment, int blob, int expected, int actual) =>
         new(ErrorKind.Conflict, "image.damaged", $"Blob {blob} of segment {segment} has {actual} bytes; expected {expected}.", "Run 'holdfast vault check'.");
 
-    private Task<byte[]> Load(BlobId id) =>
-        _blobs.Start(id, token => source.LoadAsync(BlobKind.Data, id, token), Math.Max(1, _layout.BlobSize / UsualBlob));
+    private int BlobsPerBatch => BatchBytes / _layout.BlobSize;
 
-    private async ValueTask CopyAsync((Task<byte[]> Content, long Offset, Memory<byte> Part) load, CancellationToken cancellationToken)
+    private void LoadInBackground(List<CachedBlob> missing, int first)
     {
-        var content = await load.Content.WaitAsync(cancellationToken);
-        var (segment, blob, within) = PlaceOf(load.Offset);
-        var length = _layout.LengthOf(segment, blob);
-        if (content.Length != length) throw Damaged(segment, blob, length, content.Length);
-        content.AsMemory(within, load.Part.Length).CopyTo(load.Part);
+        for (; first < missing.Count; first += BlobsPerBatch)
+        {
+            var batch = missing.GetRange(first, Math.Min(BlobsPerBatch, missing.Count - first));
+            _ = Task.Run(() => _blobs.LoadAsync(batch), CancellationToken.None);
+        }
+    }
+
+    // Copies consecutive blobs, null where they are zero, and releases them.
+    private async ValueTask CopyAsync(
+        CachedBlob?[] blobs, int segment, int first, int within, Memory<byte> buffer, CancellationToken token)
+    {
+        try
+        {
+            for (var i = 0; i < blobs.Length; i++, within = 0)
+            {
+                var length = _layout.LengthOf(segment, first + i);
+                var part = buffer[..Math.Min(length - within, buffer.Length)];
+                buffer = buffer[part.Length..];
+                if (blobs[i] is not { } blob)
+                {
+                    part.Span.Clear();
+                    continue;
+                }
+
+                await blob.Loaded.WaitAsync(token);
+                if (blob.Length != length) throw Damaged(segment, first + i, length, blob.Length);
+                blob.Content.Slice(within, part.Length).CopyTo(part.Span);
+            }
+        }
+        finally
+        {
+            foreach (var blob in blobs) blob?.Release();
+        }
     }
 
     // Nobody waits for it. A failure is met again by the read that needs the blob.
     private async Task PrefetchAsync(long start, long end)
     {
-        for (var at = start - (start % _layout.BlobSize); at < end; at += _layout.BlobSize)
+        for (var at = start - (start % _layout.BlobSize); at < end;)
         {
             var (segment, blob, _) = PlaceOf(at);
-            if ((await BlobsOfAsync(segment, CancellationToken.None))[blob] is { IsNone: false } id) _ = Load(id);
+            var ids = await BlobsOfAsync(segment, CancellationToken.None);
+            var missing = new List<CachedBlob>();
+            for (; at < end && blob < ids.Length; at += _layout.BlobSize, blob++)
+            {
+                if (!ids[blob].IsNone) _blobs.Acquire(ids[blob], missing).Release();
+            }
+
+            LoadInBackground(missing, 0);
         }
     }
 

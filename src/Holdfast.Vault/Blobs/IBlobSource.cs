@@ -9,4 +9,16 @@ public interface IBlobSource
     /// <summary>Reads a blob, decrypted, decompressed and compared with its id.</summary>
     /// <exception cref="HoldfastException"><c>blob.missing</c>, <c>blob.damaged</c>, or what the back end says.</exception>
     Task<byte[]> LoadAsync(BlobKind kind, BlobId id, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Reads and verifies data blobs with one request per run of a pack. It skips those that it cannot read this way,
+    /// which is all of them in a source without packs. Load those with <see cref="LoadAsync"/>.
+    /// </summary>
+    /// <param name="receive">May be called concurrently. The memory is reused when it returns.</param>
+    /// <exception cref="HoldfastException">The vault is unavailable.</exception>
+    Task LoadBatchAsync(
+        IReadOnlyList<BlobId> ids,
+        Action<BlobId, ReadOnlyMemory<byte>> receive,
+        CancellationToken cancellationToken
+    ) => Task.CompletedTask;
 }
