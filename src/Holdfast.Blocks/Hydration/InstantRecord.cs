@@ -17,6 +17,12 @@ public sealed record InstantRecord(int Version, string Id, DateTimeOffset Create
     /// <summary>Gets the inode of the finished target, so that a copy of the attribute is not valid.</summary>
     public ulong? Inode { get; init; }
 
+    /// <summary>Gets the name of the restored database; null for files.</summary>
+    public string? Database { get; init; }
+
+    /// <summary>Gets the shell command that starts the server of <see cref="Database"/>.</summary>
+    public string? StartCommand { get; init; }
+
     internal static InstantRecord Parse(ReadOnlySpan<byte> json, string path)
     {
         try

@@ -28,6 +28,7 @@ public sealed class InstantServer : IAsyncDisposable
     private readonly ChunkFetcher _fetcher;
     private readonly List<BackingNodes> _nodes = [];
     private readonly Stack<FuseMount> _mounts = [];
+    private FuseMount? _main;
 
     private InstantServer(InstantDirectory directory, PinnedBlobSource source, ProblemLog problems, TimeProvider time)
     {
@@ -60,6 +61,7 @@ public sealed class InstantServer : IAsyncDisposable
             // The main target appears last and disappears first.
             foreach (var target in directory.RequireTargets().Reverse())
                 await server.MountAsync(target);
+            server._main = server._mounts.Peek();
             return server;
         }
         catch
@@ -82,6 +84,21 @@ public sealed class InstantServer : IAsyncDisposable
     }
 
     public void MarkUnpinned() => TryMark(HydrationMarkers.Unpinned);
+
+    /// <summary>Unmounts the main target, which completes <see cref="Unmounted"/>, or changes nothing.</summary>
+    /// <exception cref="HoldfastException"><c>recovery.in-use</c>.</exception>
+    public async Task UnmountIfUnusedAsync()
+    {
+        try
+        {
+            await _main!.UnmountAsync();
+        }
+        catch (FuseMountException error) when (error.IsBusy)
+        {
+            var message = $"The instant restore keeps running, because {_target} is in use.";
+            throw new HoldfastException(ErrorKind.Conflict, "recovery.in-use", message, error.Hint, error);
+        }
+    }
 
     /// <summary>Unmounts the targets. While one is in use, it reports that and keeps serving.</summary>
     public async Task UnmountAsync()

@@ -60,6 +60,9 @@ public sealed class Skeleton
         return Claim(path);
     }
 
+    public void RecordDatabase(string name, string? startCommand) =>
+        _directory.Save(_record = _record with { Database = name, StartCommand = startCommand });
+
     /// <summary>Turns an empty file into a sparse one with the content of a node. Thread safe.</summary>
     /// <exception cref="HoldfastException"><c>restore.incomplete</c>: the vault lacks part of the content.</exception>
     public unsafe void Defer(string path, Node node)

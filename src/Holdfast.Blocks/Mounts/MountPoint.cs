@@ -44,10 +44,13 @@ public static class MountPoint
     {
         try
         {
+            var mounted = ImageMounts.At(path);
+            if (mounted?.FileSystem == FuseMount.FileSystemType)
+                throw BadDirectory(path, "is already mounted");
             if (!Directory.Exists(path))
                 throw BadDirectory(path, Path.Exists(path) ? "is not a directory" : "does not exist");
             if (Directory.EnumerateFileSystemEntries(path).Any())
-                throw BadDirectory(path, "is not empty");
+                throw BadDirectory(path, mounted is null ? "is not empty" : "is already mounted and not empty");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -79,7 +79,7 @@ internal sealed class MirrorTarget : IDisposable
                         ErrorKind.Conflict,
                         "mirror.target-not-empty",
                         $"{path} holds data.",
-                        "To destroy it, add --overwrite."
+                        "To destroy it, add --overwrite (overwrite in the request)."
                     );
                 if (!target.IsDevice)
                     DurableFolder.Sync(System.IO.Path.GetDirectoryName(path)!, ifSupported: true);

@@ -61,6 +61,9 @@ public sealed partial class OverlayDisk : IBlockDevice
     /// <summary>Gets the file or device that receives the writes.</summary>
     public string StoragePath => _movedTo?.Path ?? _files.Overlay;
 
+    /// <summary>Gets whether the writes go to the overlay, and not to the target of a finished mirror.</summary>
+    public bool HasOverlay => _movedTo is null;
+
     internal int DaemonId => _daemon.Process.Id;
 
     internal CancellationToken Closing => _closing.Token;

@@ -14,7 +14,11 @@ public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems)
     private const string DamagedCode = "recovery.data-damaged";
     private const int MaxFailedBlobs = 4096;
 
+    /// <summary>The pauses between retries double, so one this long follows some seconds of failures.</summary>
+    private static readonly TimeSpan OutagePause = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<(BlobKind Kind, BlobId Id), bool> _failed = new();
+    private int _runningReads;
 
     public VaultRepository Vault => vault;
 
@@ -37,6 +41,15 @@ public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems)
                 _failed.TryAdd((kind, id), true);
             throw;
         }
+    }
+
+    /// <summary>Call it before each retry of the vault's back end. The read that waits ends the problem.</summary>
+    public void ReportWaiting(HoldfastException error, TimeSpan pause)
+    {
+        if (pause < OutagePause || Volatile.Read(ref _runningReads) == 0)
+            return;
+        var message = $"Reads are waiting for the vault. {error.Message}";
+        problems.Report(new HoldfastException(error.Kind, UnavailableCode, message, error.Hint));
     }
 
     /// <summary>Reads the blobs that failed again, until one still fails. If none does, the problems end.</summary>
@@ -67,7 +80,7 @@ public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems)
     {
         try
         {
-            await RepeatAfterPruneAsync(read, cancellationToken);
+            await CountAsync(RepeatAfterPruneAsync(read, cancellationToken));
             problems.Resolve(UnavailableCode);
         }
         catch (HoldfastException error)
@@ -97,6 +110,19 @@ public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems)
     }
 
     private static bool IsLoss(HoldfastException error) => error.Kind is ErrorKind.Conflict or ErrorKind.NotFound;
+
+    private async Task CountAsync(Task read)
+    {
+        Interlocked.Increment(ref _runningReads);
+        try
+        {
+            await read;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _runningReads);
+        }
+    }
 
     private async Task RepeatAfterPruneAsync(Func<Task> read, CancellationToken cancellationToken)
     {

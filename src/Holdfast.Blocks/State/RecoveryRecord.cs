@@ -20,7 +20,8 @@ public sealed record RecoveryRecord(
 }
 
 /// <summary>A snapshot that a recovery is based on. A change of tags changes only its <paramref name="Id"/>.</summary>
-public sealed record RecordedSnapshot(string Id, string LastingId, string Tree);
+/// <param name="Tags">Its tags when it was chosen.</param>
+public sealed record RecordedSnapshot(string Id, string LastingId, string Tree, IReadOnlyList<string>? Tags = null);
 
 internal sealed record RecordVersion(int Version);
 

@@ -7,7 +7,7 @@ namespace Holdfast.Contracts.Recoveries;
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "command")]
 [JsonDerivedType(typeof(Status), "status")]
 [JsonDerivedType(typeof(Shutdown), "shutdown")]
-[JsonDerivedType(typeof(Unpin), "unpin")]
+[JsonDerivedType(typeof(Discard), "discard")]
 [JsonDerivedType(typeof(Screenshot), "screenshot")]
 [JsonDerivedType(typeof(SendKeys), "send-keys")]
 [JsonDerivedType(typeof(Backup), "backup")]
@@ -19,11 +19,12 @@ public abstract record RecoveryCommand
 
     public sealed record Status : RecoveryCommand;
 
-    /// <summary>Stops the recovery as SIGTERM does. The reply comes before it has ended.</summary>
+    /// <summary>Stops the recovery, unless it is an instant restore in use. It replies before it has ended.</summary>
     public sealed record Shutdown : RecoveryCommand;
 
-    /// <summary>Removes the pin before a discard, which then needs no vault password.</summary>
-    public sealed record Unpin : RecoveryCommand;
+    /// <summary>Stops like <see cref="Shutdown"/>, deletes the state, removes the pin, and then replies.</summary>
+    /// <param name="DeleteChanges">If false, a recovery that turns out to have changes is only stopped.</param>
+    public sealed record Discard(bool DeleteChanges, bool KeepPin) : RecoveryCommand;
 
     /// <summary>Returns the screen of a virtual machine in <see cref="RecoveryReply.Png"/>.</summary>
     public sealed record Screenshot : RecoveryCommand;

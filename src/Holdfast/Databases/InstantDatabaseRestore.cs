@@ -144,6 +144,7 @@ internal sealed class InstantDatabaseRestore(
         var plan = _planned ?? await PlanAsync(session.Source.Vault, session.Snapshots[0], cancellationToken);
         var restored = await plan.Restore.WriteAsync(new SkeletonFiles(skeleton), session.Source, cancellationToken);
         DatabaseTexts.Warn(run.Report, restored.Warnings);
+        skeleton.RecordDatabase(Name, restored.StartCommand);
         _written = DatabaseRestoreCommand.Info(Name, plan.Request, restored, plan.Unreadable);
         _planned = null; // The chain can be large, and this process runs for long.
     }
@@ -163,7 +164,10 @@ internal sealed class InstantDatabaseRestore(
             var outcome = status.Progress is { IsComplete: true }
                 ? "Its earlier restore is complete, so nothing was restored or mounted."
                 : $"{status.Name} has resumed its hydration.";
-            report.Line($"'{Name}' is ready in {status.Location}. {outcome} Start the server as before.");
+            report.Line($"'{Name}' is ready in {status.Location}. {outcome}");
+            report.Line("If its earlier server is still running, stop it first.");
+            if (status.Database?.StartCommand is { } start)
+                report.Line($"Start the server:\n  {start}");
         }
         else
         {

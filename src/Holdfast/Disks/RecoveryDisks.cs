@@ -51,7 +51,7 @@ internal sealed class RecoveryDisks : IAsyncDisposable
         }
     }
 
-    /// <summary>Adds the changed bytes, and the progress of all mirrors together.</summary>
+    /// <summary>Adds the disks, the changed bytes, and the progress of all mirrors together.</summary>
     public RecoveryStatus Describe(RecoveryStatus status)
     {
         var mirrors = _disks
@@ -60,6 +60,13 @@ internal sealed class RecoveryDisks : IAsyncDisposable
             .ToList();
         return status with
         {
+            Disks =
+            [
+                .. _disks.Select(
+                    (disk, number) =>
+                        new RecoveryDiskStatus(number, disk.StoragePath, disk.HasOverlay, status.Snapshots[number])
+                ),
+            ],
             ChangedBytes = _disks.Sum(disk => disk.ChangedBytes),
             Progress =
                 mirrors.Count == 0

@@ -38,6 +38,7 @@ internal sealed class FinishedRestore(Invocation run, InstantRestoreRequest requ
         if (!directory.IsUnpinned)
             await TryUnpinAsync(run, record.Id, UnpinAsync);
         directory.Finish();
+        RecoveryLocations.DeleteLog(run, record.Id);
         return record;
 
         async Task UnpinAsync(CancellationToken cancellationToken)
@@ -60,6 +61,7 @@ internal sealed class FinishedRestore(Invocation run, InstantRestoreRequest requ
             Snapshots = [record.Snapshot],
             Location = directory.Target,
             ChangedBytes = 0,
+            Database = MountedRestore.DatabaseOf(record),
             Progress = new(MountedRestore.CompleteActivity, 0, 0, IsComplete: true),
             Problems = [],
         };
@@ -79,8 +81,10 @@ internal sealed class FinishedRestore(Invocation run, InstantRestoreRequest requ
 
         async Task<RecoveryReply> ReplyAsync(RecoveryCommand command, CancellationToken _)
         {
-            if (command is RecoveryCommand.Shutdown)
+            if (command is RecoveryCommand.Shutdown or RecoveryCommand.Discard)
                 await stopping.CancelAsync();
+            if (command is RecoveryCommand.Discard)
+                return new() { Message = "Its restored files are kept." };
             return command is RecoveryCommand.Status or RecoveryCommand.Shutdown
                 ? new() { Status = status }
                 : throw new HoldfastException(

@@ -96,6 +96,7 @@ internal sealed class InstantRestore(Invocation run, InstantRestoreRequest reque
             };
             await using var session = await RecoverySession.OpenAsync(run, recovery, cancellationToken);
             await ServeAsync(session, cancellationToken);
+            RecoveryLocations.DeleteLog(run, session.State.Record!.Id);
         }
         catch
         {
@@ -111,10 +112,10 @@ internal sealed class InstantRestore(Invocation run, InstantRestoreRequest reque
         {
             if (isUnused)
                 await BuildAsync(session, cancellationToken);
-            var time = run.Surroundings.Time;
+            var (time, record) = (run.Surroundings.Time, _directory.Record); // The mount hides the record.
             await using var server = await InstantServer.MountAsync(_directory, session.Source, session.Problems, time);
             var serving = new MountedRestore(run, request, session, server);
-            var status = serving.Serve(_directory.Target);
+            var status = serving.Serve(_directory.Target, record);
             isUnused = false;
             await serving.RunAsync(status, daemon);
         }
@@ -129,7 +130,7 @@ internal sealed class InstantRestore(Invocation run, InstantRestoreRequest reque
 
         if (_directory.IsHydrated)
             _directory.Finish();
-        else
+        else if (!session.IsDiscarding)
             run.Report.Warn(
                 $"Hydration is incomplete. {_directory.Target} is unusable until you run the command again."
             );

@@ -20,11 +20,18 @@ internal sealed class MountedRestore(
     private volatile bool _isComplete;
     private bool _isUnpinned;
 
-    public RecoveryStatus Serve(string target) =>
-        session.Serve(status =>
+    public static RecoveryDatabaseStatus? DatabaseOf(InstantRecord? record) =>
+        record?.Database is { } name ? new(name, record.StartCommand) : null;
+
+    public RecoveryStatus Serve(string target, InstantRecord? record)
+    {
+        session.BeforeStopAsync = server.UnmountIfUnusedAsync;
+        return session.Serve(status =>
             status with
             {
                 Location = target,
+                Database = DatabaseOf(record),
+                ChangedBytes = _isComplete ? 0 : null, // A discard keeps the files of a complete restore.
                 Progress = new(
                     _isComplete ? CompleteActivity : "Hydrating",
                     server.DoneBytes,
@@ -33,10 +40,11 @@ internal sealed class MountedRestore(
                 ),
             }
         );
+    }
 
     public async Task RunAsync(RecoveryStatus status, Daemon? daemon)
     {
-        var log = Path.Join(RecoveryLocations.Control(run).SocketDirectory, $"{status.Id}.log");
+        var log = RecoveryLocations.LogOf(run, status.Id);
         PrintReady(status, daemon is null ? "" : $" Log: {log}");
         if (daemon is not null)
             BackgroundServer.Detach(run, daemon, log);

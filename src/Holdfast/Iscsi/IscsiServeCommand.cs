@@ -77,7 +77,7 @@ internal sealed class IscsiServeCommand
             await using (var server = new IscsiServer(target, options, time, run.Report.Warn))
             {
                 var url = $"iscsi://{server.Portals[0]}/{options.TargetName}";
-                var status = session.Serve(one => disks.Describe(one) with { Location = url }, disks.HandleAsync);
+                var status = session.Serve(one => Describe(disks.Describe(one), url, paths), disks.HandleAsync);
                 ReportReady(run, status, disks.Disks.Count + images.Count);
                 await disks.WaitAsync(session.Stopping);
             }
@@ -114,12 +114,21 @@ internal sealed class IscsiServeCommand
         };
     }
 
+    private static RecoveryStatus Describe(RecoveryStatus status, string url, List<string> images)
+    {
+        var first = status.Snapshots.Count;
+        var disks = images.Select((path, index) => new RecoveryDiskStatus(first + index, path, HasOverlay: false));
+        return status with { Location = url, Disks = [.. status.Disks!, .. disks] };
+    }
+
     private static void ReportReady(Invocation run, RecoveryStatus status, int luns)
     {
+        var range = luns == 1 ? "LUN 0" : $"LUNs 0 to {luns - 1}";
+        var sources = string.Join(", ", status.Snapshots.Select(id => $"snapshot {id[..8]}"));
         if (run.Json)
             run.Report.JsonLine(status, RecoveryJson.Default.RecoveryStatus);
         else
-            run.Report.Line($"Serving {(luns == 1 ? "LUN 0" : $"LUNs 0 to {luns - 1}")} at {status.Location}");
+            run.Report.Line($"Serving {range}{(sources.Length > 0 ? $" ({sources})" : "")} at {status.Location}");
         run.Report.Out.Flush();
     }
 

@@ -66,6 +66,11 @@ internal static class MountCommand
                 else
                     await mount.ServeVaultAsync(path, cancellationToken);
             }
+            catch (FuseMountException error) when (error.Message.Contains("allow_other", StringComparison.Ordinal))
+            {
+                const string Hint = "Without root, --allow-other needs the line user_allow_other in /etc/fuse.conf.";
+                throw MountErrors.From(new(error.Message, Hint));
+            }
             catch (FuseMountException error)
             {
                 throw MountErrors.From(error);

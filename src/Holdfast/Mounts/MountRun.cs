@@ -8,6 +8,7 @@ using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Linux.Fuse;
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Mounts;
@@ -18,6 +19,8 @@ internal sealed record SnapshotMountOptions(string Snapshot, bool Inside, string
 internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoiceOptions filter)
 {
     private const string HowToStop = "Press Ctrl-C to unmount it.";
+
+    private static readonly TimeSpan UnlockLimit = TimeSpan.FromSeconds(5);
 
     public bool AllowOther { get; init; }
 
@@ -35,20 +38,15 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
 
     public async Task ServeVaultAsync(string path, CancellationToken cancellationToken)
     {
-        await using var opened = await access.OpenAsync(run, cancellationToken);
-        var vault = await opened.LockedAsync(run, cancellationToken);
-        var problems = new ProblemLog(Time, run.Report.Warn);
-        MountPoint.RequireEmpty(path); // Again: the cache may have been created there.
-        var mounts = new VaultMounts(new(vault, problems), problems, AllowOther);
-        await using var mount = await mounts.MountVaultAsync(path, () => filter.Read(run), Time, cancellationToken);
-        if (run.Json)
-            run.Report.JsonLine(
-                new(RecoveryKind.Mount, vault.Backend.Location, path),
-                MountJson.Default.VaultMountLine
-            );
-        else
-            run.Report.Line($"Mounted the vault on {run.Report.Name(path)}. {HowToStop}");
-        await UnmountWhenStoppedAsync(mount, cancellationToken);
+        var opened = await access.OpenAsync(run, cancellationToken);
+        try
+        {
+            await ServeLockedAsync(await opened.LockedAsync(run, cancellationToken), path, cancellationToken);
+        }
+        finally
+        {
+            await CloseAsync(opened);
+        }
     }
 
     public async Task ServeSnapshotAsync(string path, SnapshotMountOptions options, CancellationToken cancellationToken)
@@ -77,6 +75,34 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
             if (temporary is not null)
                 await session.DiscardAsync();
         }
+    }
+
+    private async Task CloseAsync(OpenedVault vault)
+    {
+        try
+        {
+            await vault.DisposeAsync().AsTask().WaitAsync(UnlockLimit, Time);
+        }
+        catch (TimeoutException)
+        {
+            run.Report.Warn("The vault does not answer, so the lock remains. Remove it later: holdfast vault unlock");
+        }
+    }
+
+    private async Task ServeLockedAsync(VaultRepository vault, string path, CancellationToken cancellationToken)
+    {
+        var problems = new ProblemLog(Time, run.Report.Warn);
+        MountPoint.RequireEmpty(path); // Again: the cache may have been created there.
+        var mounts = new VaultMounts(new(vault, problems), problems, AllowOther);
+        await using var mount = await mounts.MountVaultAsync(path, () => filter.Read(run), Time, cancellationToken);
+        if (run.Json)
+            run.Report.JsonLine(
+                new(RecoveryKind.Mount, vault.Backend.Location, path),
+                MountJson.Default.VaultMountLine
+            );
+        else
+            run.Report.Line($"Mounted the vault on {run.Report.Name(path)}. {HowToStop}");
+        await UnmountWhenStoppedAsync(mount, cancellationToken);
     }
 
     private async Task ServeFilesAsync(RecoverySession session, string path, string directory)

@@ -10,19 +10,18 @@ using Holdfast.Vault.Locks;
 namespace Holdfast.Cli.Recoveries;
 
 /// <summary>
-/// <c>holdfast recovery discard</c>. The pin is removed before the state that names it, so an interrupted discard can
-/// be repeated. A recovery that resumes instead pins its snapshots again.
+/// <c>holdfast recovery discard</c>. It stops the recovery, deletes the state and only then removes the pin, so that
+/// an interruption never leaves data that depends on an unpinned snapshot.
 /// </summary>
 internal sealed class DiscardCommand
 {
-    private static readonly TimeSpan UnpinLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan ClusterLimit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
     private readonly RecoveryClient _client = new();
     private readonly VaultAccess _access = new();
     private readonly Option<bool> _yes = new("--yes", "-y")
     {
-        Description = "Delete its changes without asking. Required in a script, unless it is known to have none.",
+        Description = "Do not ask. A script needs it if the recovery may have changes or serves an image file.",
     };
     private readonly Option<bool> _keepPin = new("--keep-pin")
     {
@@ -77,11 +76,11 @@ internal sealed class DiscardCommand
         CancellationToken cancellationToken
     )
     {
-        if (recovery.MayHaveChanges)
-            Confirm(run, recovery.Name, recovery.Status?.ChangedBytes);
-        run.Agent.AnswerLimit = ClusterLimit;
-        var request = new DiscardRecoveryRequest(recovery.MayHaveChanges || run.Get(_yes), run.Get(_keepPin));
-        return await run.Agent.CallAsync(RecoveryApi.Discard.At(recovery.Id), request, cancellationToken);
+        var isConfirmed = ConfirmIfNeeded(run, recovery);
+        run.Agent.AnswerLimit = Limit;
+        var request = new DiscardRecoveryRequest(isConfirmed, run.Get(_keepPin));
+        var done = await run.Agent.CallAsync(RecoveryApi.Discard.At(recovery.Id), request, cancellationToken);
+        return new(done.Message + KeptDisks(recovery));
     }
 
     private async Task<Done> DiscardRunningAsync(
@@ -90,40 +89,27 @@ internal sealed class DiscardCommand
         CancellationToken cancellationToken
     )
     {
-        if (recovery.MayHaveChanges)
-            Confirm(run, recovery.Name, recovery.Status?.ChangedBytes);
-        var pin = await UnpinAsync(run, recovery.Id, recovery.Vault, AskRecoveryAsync);
+        ConfirmIfNeeded(run, recovery);
+        var deleteChanges = recovery.Status?.ChangedBytes != 0 || run.Get(_yes);
         try
         {
-            await RecoveryStopCommands.StopAsync(run, _client, recovery, cancellationToken);
-        }
-        catch (WaitTimeoutException error)
-        {
-            throw new WaitTimeoutException(error.Message + pin, "Close its open files, then repeat the command.");
-        }
-
-        using var stopped = StoppedRecovery.Open(recovery.StateDirectory);
-        if (!recovery.MayHaveChanges && !run.Get(_yes) && stopped is not null && stopped.MeasureChanges() != 0)
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "recovery.has-changes",
-                $"The recovery {recovery.Name} was written to before it stopped, so its state is kept.{pin}",
-                $"Start it again to pin its snapshots, or run: holdfast recovery discard {stopped.Path} --yes"
-            );
-        }
-
-        var deleted = stopped?.Delete()
-            ?? (recovery.Kind == RecoveryKind.InstantRestore ? "Its restored files are kept." : "It left no state.");
-        return new($"Stopped {recovery.Name}. {deleted}{pin}");
-
-        async Task<bool> AskRecoveryAsync()
-        {
-            await RecoveryLocations
+            var reply = await RecoveryLocations
                 .Control(run)
-                .SendAsync(recovery.Id, new RecoveryCommand.Unpin(), cancellationToken)
-                .WaitAsync(UnpinLimit, run.Surroundings.Time, cancellationToken);
-            return true;
+                .SendAsync(
+                    recovery.Id,
+                    new RecoveryCommand.Discard(deleteChanges, run.Get(_keepPin)),
+                    cancellationToken
+                )
+                .WaitAsync(Limit, run.Surroundings.Time, cancellationToken);
+            await RecoveryStopCommands.WaitUntilStoppedAsync(run, _client, recovery, cancellationToken);
+            return new($"Stopped {recovery.Name}. {reply.Message}{KeptDisks(recovery)}");
+        }
+        catch (TimeoutException)
+        {
+            throw new WaitTimeoutException(
+                $"The recovery {recovery.Name} is not discarded after {Durations.Format(Limit)}.",
+                $"The discard continues. Look for problems: holdfast recovery show {recovery.Name}"
+            );
         }
     }
 
@@ -140,19 +126,33 @@ internal sealed class DiscardCommand
         var (record, changedBytes) = (stopped.Record, stopped.MeasureChanges());
         if (changedBytes != 0)
             Confirm(run, stopped.Path, changedBytes);
-        var pin = await UnpinAsync(run, record.Id, record.Vault, OpenAndUnpinAsync);
-        return new(stopped.Delete() + pin);
+        if (record.Vault is not { } location || stopped.IsUnpinned)
+            return new(Delete());
+        var pin = new PinRemoval(record.Id, location, run.Surroundings.Time);
+        if (run.Get(_keepPin))
+            return new(Delete() + pin.KeptMessage);
 
-        async Task<bool> OpenAndUnpinAsync()
-        {
-            await using var vault = await _access.Connection.OpenAsync(
+        await using var vault = await pin.CheckAsync(() =>
+            _access.Connection.OpenAsync(
                 run,
-                VaultOf(run, record.Vault!),
+                VaultOf(run, location),
                 () => _access.PasswordAsync(run, cancellationToken),
                 new() { Time = run.Surroundings.Time },
                 cancellationToken
-            );
-            return await SnapshotPins.RemoveAsync(vault.Repository, record.Id, cancellationToken);
+            )
+        );
+        await pin.CheckAsync(() => SnapshotPins.ListAsync(vault.Repository, cancellationToken));
+        var deleted = Delete();
+        return new(
+            deleted + await pin.RemoveAsync(token => SnapshotPins.RemoveAsync(vault.Repository, record.Id, token))
+        );
+
+        string Delete()
+        {
+            var result = stopped.Delete();
+            if (record.Kind == "instant-restore")
+                RecoveryLocations.DeleteLog(run, record.Id);
+            return result;
         }
     }
 
@@ -178,34 +178,39 @@ internal sealed class DiscardCommand
                 : recorded
         );
 
+    private static string KeptDisks(RecoveryInfo recovery) =>
+        string.Concat(
+            from disk in recovery.Status?.Disks ?? []
+            where !disk.HasOverlay
+            select $" The data of disk {disk.Number} stays in {disk.Path}."
+        );
+
+    /// <returns>Whether the user has confirmed the discard.</returns>
+    private bool ConfirmIfNeeded(Invocation run, RecoveryInfo recovery)
+    {
+        var (kept, changedBytes) = (KeptDisks(recovery), recovery.Status?.ChangedBytes);
+        if (recovery.MayHaveChanges && changedBytes != 0)
+        {
+            Confirm(run, recovery.Name, changedBytes);
+            return true;
+        }
+
+        if (kept.Length == 0)
+            return run.Get(_yes);
+        var effect = $"Discarding {recovery.Name} stops it, even if its disks are in use.{kept}";
+        if (!CanConfirm(run))
+            throw new HoldfastException(ErrorKind.Conflict, "recovery.unconfirmed", effect, "To continue, use --yes.");
+        Confirmation.Ask(run, _yes, $"{effect} Continue?");
+        return true;
+    }
+
     private void Confirm(Invocation run, string name, long? changedBytes)
     {
-        if (!run.Get(_yes) && (run.Json || !run.Surroundings.CanAsk))
+        if (!CanConfirm(run))
             throw RecoveryInfo.Unconfirmed(name, changedBytes);
         var changes = changedBytes is null ? "any changes it has" : $"{SizeText.Format(changedBytes)} of changes";
         Confirmation.Ask(run, _yes, $"Discard {name} and permanently delete {changes}?");
     }
 
-    /// <returns>What happened to the pin, to append to the result.</returns>
-    private async Task<string> UnpinAsync(Invocation run, string id, string? vault, Func<Task<bool>> remove)
-    {
-        if (vault is null)
-            return "";
-        if (run.Get(_keepPin))
-            return $" The pin remains in {vault}. Remove it later: holdfast vault unpin {id}";
-        try
-        {
-            return await remove() ? $" Removed the pin from {vault}." : $" The vault had no pin {id}.";
-        }
-        catch (Exception error) when (error is TimeoutException or (HoldfastException and not UsageException))
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "recovery.unpin-failed",
-                $"The pin {id} cannot be removed from {vault}: {error.Message.TrimEnd('.')}. No changes were deleted.",
-                "Fix the access to the vault, or use --keep-pin (keepPin in the request).",
-                error
-            );
-        }
-    }
+    private bool CanConfirm(Invocation run) => run.Get(_yes) || (!run.Json && run.Surroundings.CanAsk);
 }

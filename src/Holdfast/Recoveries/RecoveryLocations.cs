@@ -12,6 +12,15 @@ internal static class RecoveryLocations
             ? RecoveryControl.In(run.Socket.RunDirectory)
             : new(Path.Join(UserState(run), "recovery-sockets"));
 
+    /// <summary>The output of an instant restore that has detached.</summary>
+    public static string LogOf(Invocation run, string id) => Path.Join(Control(run).SocketDirectory, $"{id}.log");
+
+    public static void DeleteLog(Invocation run, string id)
+    {
+        if (File.Exists(LogOf(run, id)))
+            File.Delete(LogOf(run, id));
+    }
+
     /// <summary>The parent of state directories that the user did not choose.</summary>
     public static string DefaultStateParent(Invocation run) =>
         Environment.IsPrivilegedProcess ? "/var/lib/holdfast-recoveries" : Path.Join(UserState(run), "recoveries");

@@ -14,7 +14,7 @@ namespace Holdfast.Cli.Recoveries;
 /// What every mount, instant restore, iSCSI target and virtual machine needs: a locked state directory, pinned
 /// snapshots and a control socket. A new recovery that fails before <see cref="Serve"/> leaves nothing behind.
 /// </summary>
-internal sealed class RecoverySession : IAsyncDisposable
+internal sealed partial class RecoverySession : IAsyncDisposable
 {
     private static readonly TimeSpan PinCheckInterval = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
@@ -23,6 +23,7 @@ internal sealed class RecoverySession : IAsyncDisposable
     private readonly Invocation _run;
     private readonly RecoveryRequest _request;
     private readonly CancellationTokenSource _stopping;
+    private RecoveryRecord? _record;
     private OpenedVault? _vault;
     private PinnedBlobSource? _source;
     private PinKeeper? _pin;
@@ -54,7 +55,8 @@ internal sealed class RecoverySession : IAsyncDisposable
     /// <summary>Gets the token that a signal or <c>holdfast recovery stop</c> cancels.</summary>
     public CancellationToken Stopping => _stopping.Token;
 
-    private RecoveryRecord Record => State.Record!;
+    // Cached, because commands can still arrive after the state is deleted.
+    private RecoveryRecord Record => _record ??= State.Record!;
 
     public static async Task<RecoverySession> OpenAsync(
         Invocation run,
@@ -103,11 +105,11 @@ internal sealed class RecoverySession : IAsyncDisposable
 
         async Task<RecoveryReply> ReplyAsync(RecoveryCommand command, CancellationToken token)
         {
+            if (command is RecoveryCommand.Discard discard)
+                return new() { Message = await StopAndDiscardAsync(discard, token) };
             if (command is RecoveryCommand.Shutdown)
-                await _stopping.CancelAsync();
-            if (command is RecoveryCommand.Unpin && _pin is not null)
-                await _pin.RemoveAsync(token);
-            if (command is RecoveryCommand.Status or RecoveryCommand.Shutdown or RecoveryCommand.Unpin)
+                await StopAsync();
+            if (command is RecoveryCommand.Status or RecoveryCommand.Shutdown)
                 return new() { Status = Describe() };
             return (handle is null ? null : await handle(command, token))
                 ?? throw new HoldfastException(
@@ -118,39 +120,21 @@ internal sealed class RecoverySession : IAsyncDisposable
         }
     }
 
-    /// <summary>Removes the pin, when nothing will be read from the snapshots again.</summary>
-    public async Task UnpinAsync(CancellationToken cancellationToken)
-    {
-        if (_pin is null || State.Record is null)
-            return;
-        _pin.Release();
-        await _pin.RemoveAsync(cancellationToken);
-    }
-
-    /// <summary>Removes the pin and the state, with all overlays.</summary>
-    public async Task DiscardAsync()
-    {
-        try
-        {
-            await UnpinAsync(CancellationToken.None);
-        }
-        catch (HoldfastException error)
-        {
-            _run.Report.Warn($"{error.Message} Remove the pin later: holdfast vault unpin {Record.Id}");
-        }
-
-        State.Delete();
-    }
-
     public async ValueTask DisposeAsync()
     {
         // A vault that hangs must not hold up a stop.
         await _stopping.CancelAsync();
         await Task.WhenAny(_checks, Task.Delay(CheckStopLimit, _run.Surroundings.Time));
         if (_server is not null)
+        {
+            await CompleteDiscardAsync();
             await _server.DisposeAsync();
+        }
         else if (IsNew)
+        {
             await DiscardAsync();
+        }
+
         if (_vault is not null)
             await _vault.DisposeAsync();
         _pin?.Dispose();
@@ -172,6 +156,7 @@ internal sealed class RecoverySession : IAsyncDisposable
         var kind = JsonNamingPolicy.KebabCaseLower.ConvertName(_request.Kind.ToString());
         if (State.Record is { } other && (other.Kind != kind || (other.Vault is null) != (_request.Access is null)))
             throw RecoverySnapshots.OtherSnapshots(_request, other);
+        await RequireUnusedNameAsync(cancellationToken);
         if (_request.Access is not { } access)
         {
             Initialize(kind, vault: null);
@@ -181,6 +166,7 @@ internal sealed class RecoverySession : IAsyncDisposable
         _vault = await access.OpenAsync(_run, cancellationToken);
         var vault = _vault.Repository;
         _source = new(vault, Problems);
+        access.Connection.Waiting += _source.ReportWaiting;
 
         // A pinned recovery resumes without a lock, so that a running prune cannot delay a failover.
         var pins = IsNew ? [] : await SnapshotPins.ListAsync(vault, cancellationToken);
@@ -206,6 +192,21 @@ internal sealed class RecoverySession : IAsyncDisposable
             await SnapshotPins.EnsureAsync(vault, Pin(), cancellationToken);
     }
 
+    private async Task RequireUnusedNameAsync(CancellationToken cancellationToken)
+    {
+        if (_request.Name is not { } name)
+            return;
+        var survey = await RecoveryLocations.Control(_run).SurveyAsync(_run.Surroundings.Time, cancellationToken);
+        if (survey.Running.FirstOrDefault(one => one.Name == name) is not { } other)
+            return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "recovery.name-in-use",
+            $"A recovery named {name} is already running, with its state in {other.StateDirectory}.",
+            "Choose another --name, or stop that recovery."
+        );
+    }
+
     private PinKeeper KeeperOf(VaultRepository vault) =>
         new(vault, Pin(), Problems, _run.Surroundings.Time, _run.Report.Warn);
 
@@ -222,7 +223,7 @@ internal sealed class RecoverySession : IAsyncDisposable
                 kind,
                 _run.Surroundings.Time.GetUtcNow(),
                 vault?.Backend.Location,
-                [.. Snapshots.Select(one => new RecordedSnapshot(one.Id, one.LastingId, one.Tree.ToString()))]
+                [.. Snapshots.Select(one => new RecordedSnapshot(one.Id, one.LastingId, one.Tree.ToString(), one.Tags))]
             )
         );
     }

@@ -54,10 +54,18 @@ internal static class RecoverySnapshots
 
         bool Matches((int Index, SnapshotChoice Choice) entry) =>
             entry.Choice.IsLatest
-            || entry.Choice.Name.Length > 0
-                && new[] { snapshots[entry.Index].Id, record.Snapshots[entry.Index].Id }.Any(id =>
-                    id.StartsWith(entry.Choice.Name, StringComparison.OrdinalIgnoreCase)
-                );
+                ? MatchesFilter(snapshots[entry.Index], record.Snapshots[entry.Index])
+                : entry.Choice.Name.Length > 0
+                    && new[] { snapshots[entry.Index].Id, record.Snapshots[entry.Index].Id }.Any(id =>
+                        id.StartsWith(entry.Choice.Name, StringComparison.OrdinalIgnoreCase)
+                    );
+
+        // The original command must still resume after a change of tags, so the earlier ones count too.
+        bool MatchesFilter(Snapshot snapshot, RecordedSnapshot recorded)
+        {
+            var filter = (request.Filter ?? SnapshotFilter.All) with { Trash = true };
+            return filter.Matches(snapshot) || filter.Matches(snapshot with { Tags = [.. recorded.Tags ?? []] });
+        }
 
         // The tree is compared too, because a repaired copy has the lasting ID of its original.
         Snapshot Find(RecordedSnapshot recorded) =>
@@ -82,6 +90,7 @@ internal static class RecoverySnapshots
                         : string.Join(", ", record.Snapshots.Select(one => one.Id[..8]))
                 )
                 + ".",
-            $"Choose another state directory, or first run: holdfast recovery discard {request.StateDirectory}"
+            "Resume it with its original snapshots and filters, choose another state directory, "
+                + $"or first run: holdfast recovery discard {request.StateDirectory}"
         );
 }

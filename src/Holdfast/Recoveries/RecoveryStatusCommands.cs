@@ -160,6 +160,10 @@ internal static class RecoveryStatusCommands
             Field("Progress", $"{progress.Activity}: {PercentOf(recovery, progress)}, {sizes}");
         }
 
+        foreach (var disk in status?.Disks ?? [])
+            Field($"Disk {disk.Number}", disk.HasOverlay ? $"overlay {disk.Path}" : disk.Path);
+        Field("Database", status?.Database?.Name);
+        Field("Start command", status?.Database?.StartCommand);
         Field("Backup", recovery.Backup?.Message);
         foreach (var problem in status?.Problems ?? [])
             Field("Problem", $"{problem.Message} [{problem.Code}]");

@@ -23,7 +23,11 @@ internal static class RecoveryStopCommands
                     var recovery = await client.FindAsync(run, cancellationToken);
                     if (recovery.StopWarning() is { } warning)
                         run.Report.Warn(warning);
-                    await StopAsync(run, client, recovery, cancellationToken);
+                    if (client.IsDirect(recovery))
+                        await ShutDownAsync(run, recovery, cancellationToken);
+                    else
+                        await run.Agent.CallAsync(RecoveryApi.Stop.At(recovery.Id), cancellationToken);
+                    await WaitUntilStoppedAsync(run, client, recovery, cancellationToken);
                     var isKept = !client.IsDirect(recovery) || StateDirectory.Exists(recovery.StateDirectory);
                     var next =
                         recovery.Role is not null ? $" Start it again: holdfast recovery resume {recovery.Name}"
@@ -42,14 +46,23 @@ internal static class RecoveryStopCommands
             client.Name,
         }.Does(
             async (run, cancellationToken) =>
-                run.Report.Done(
-                    await run.Agent.CallAsync(RecoveryApi.Resume.At(run.Get(client.Name)), cancellationToken)
-                )
+            {
+                try
+                {
+                    var request = RecoveryApi.Resume.At(run.Get(client.Name));
+                    run.Report.Done(await run.Agent.CallAsync(request, cancellationToken));
+                }
+                catch (HoldfastException error)
+                    when (error.Code is "agent.not-running" or "node.unconfigured" or "recovery.not-found")
+                {
+                    const string Hint = "To resume a recovery that is not in a role, run its original command again.";
+                    throw new HoldfastException(error.Kind, error.Code, error.Message, Hint, error);
+                }
+            }
         );
     }
 
-    /// <summary>Stops a recovery and waits until it has ended.</summary>
-    public static async Task StopAsync(
+    public static async Task WaitUntilStoppedAsync(
         Invocation run,
         RecoveryClient client,
         RecoveryInfo recovery,
@@ -57,11 +70,6 @@ internal static class RecoveryStopCommands
     )
     {
         var isDirect = client.IsDirect(recovery);
-        if (isDirect)
-            await ShutDownAsync(run, recovery, cancellationToken);
-        else
-            await run.Agent.CallAsync(RecoveryApi.Stop.At(recovery.Id), cancellationToken);
-
         var start = run.Surroundings.Time.GetTimestamp();
         while (!await HasStoppedAsync() || (isDirect && IsLocked(recovery.StateDirectory)))
         {

@@ -16,6 +16,13 @@ internal sealed class StoppedRecovery : IDisposable
 
     public string Path => _restore?.Target ?? _state.Path;
 
+    /// <summary>Gets whether it is a complete restore that has removed its pin.</summary>
+    public bool IsUnpinned => _restore is { IsUnpinned: true };
+
+    /// <summary>Uses a state directory that the caller has locked and will dispose; null if it has no state.</summary>
+    public static StoppedRecovery? Of(StateDirectory state) =>
+        StateDirectory.Exists(state.Path) ? new(state, InstantDirectory.Find(state.Path)) : null;
+
     /// <summary>Opens a state directory or the target of an instant restore; null if it has no state.</summary>
     /// <exception cref="HoldfastException"><c>recovery.running</c> or <c>recovery.state-*</c>.</exception>
     public static StoppedRecovery? Open(string path)
@@ -48,9 +55,10 @@ internal sealed class StoppedRecovery : IDisposable
         {
             if (_restore is null)
             {
+                var changes = MeasureChanges() == 0 ? "" : " and changes";
                 _state.Delete();
                 RemoveIfEmpty();
-                return $"Deleted the recovery's state and changes in {Path}.";
+                return $"Deleted the recovery's state{changes} in {Path}.";
             }
 
             var isHydrated = _restore.IsHydrated;

@@ -21,6 +21,9 @@ internal sealed class ConnectionOptions
     private readonly Option<string?> _cacheFolder = Arguments.Text("--cache-dir", "Metadata cache for remote vaults. Default: $XDG_CACHE_HOME/holdfast or ~/.cache/holdfast.", "DIR");
     private readonly Option<bool> _noCache = new("--no-cache") { Description = "Disable the metadata cache and the key cache in the kernel keyring." };
 
+    /// <summary>Occurs before each retry of an unreachable vault, with the error and the length of the pause.</summary>
+    public event Action<HoldfastException, TimeSpan>? Waiting;
+
     public void AddTo(Command command)
     {
         foreach (var option in (ReadOnlySpan<Option>)[_authority, _upload, _download, _giveUpAfter, _cacheFolder, _noCache]) command.Add(option);
@@ -33,6 +36,7 @@ internal sealed class ConnectionOptions
     public IVaultBackend Open(Invocation run, string url, bool asItIs = false)
     {
         var place = VaultUrl.Parse(url);
+        var notice = new WaitNotice(run);
         var backend = VaultBackends.Open(place, new()
         {
             CertificateAuthorityFile = run.Get(_authority),
@@ -41,7 +45,11 @@ internal sealed class ConnectionOptions
             Time = run.Surroundings.Time,
             Environment = VaultLogin.EnvironmentOf(run.Surroundings.Logins, url, run.Surroundings.Environment),
             Retry = new() { GiveUpAfter = run.Get(_giveUpAfter) },
-            Waiting = new WaitNotice(run).Tell,
+            Waiting = (error, pause) =>
+            {
+                notice.Tell(error, pause);
+                Waiting?.Invoke(error, pause);
+            },
         });
         return VaultCache.Before(backend, place, asItIs ? null : CacheFolder(run), run.Surroundings.Time);
     }

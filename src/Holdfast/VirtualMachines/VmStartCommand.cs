@@ -6,6 +6,7 @@ using Holdfast.Cli.Disks;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Protection.Databases;
 
 namespace Holdfast.Cli.VirtualMachines;
 
@@ -106,6 +107,8 @@ internal sealed class VmStartCommand
             isChanged = disks.Disks.Any(disk => disk.ChangedBytes > 0);
         }
 
+        if (session.IsDiscarding)
+            return;
         var path = session.State.Path;
         if (run.Get(_state) is null && !isChanged)
         {
@@ -114,11 +117,30 @@ internal sealed class VmStartCommand
             return;
         }
 
-        var snapshots = string.Join(' ', session.Snapshots.Select(snapshot => snapshot.ShortId));
+        // The vault is not repeated as typed, because its URL may hold a password.
+        string[] resume =
+        [
+            .. session.Snapshots.Select(snapshot => snapshot.ShortId),
+            "--state",
+            path,
+            "--vault",
+            session.Source.Vault.Backend.Location,
+            .. TypedOptions(run, name => name is not ("--state" or "--vault")),
+        ];
+        string[] discard = [path, .. TypedOptions(run, name => name is "--password-file" or "--cacert")];
         run.Report.Line($"The VM's disks are kept in {path}, and their snapshots stay pinned.");
-        run.Report.Line($"  Resume:  holdfast vm start {snapshots} --state {path}");
-        run.Report.Line($"  Discard: holdfast recovery discard {path}");
+        run.Report.Line($"  Resume:  holdfast vm start {ShellCommand.Format(resume)}");
+        run.Report.Line($"  Discard: holdfast recovery discard {ShellCommand.Format(discard)}");
     }
+
+    private static IEnumerable<string> TypedOptions(Invocation run, Func<string, bool> includes) =>
+        run
+            .Parsed.CommandResult.Command.Options.Where(option => run.Has(option) && includes(option.Name))
+            .SelectMany(option =>
+                run.Parsed.GetResult(option)!.Tokens is { Count: > 0 } tokens
+                    ? tokens.SelectMany(token => new[] { option.Name, token.Value })
+                    : [option.Name]
+            );
 
     private async Task RunGuestAsync(
         Invocation run,
@@ -137,7 +159,9 @@ internal sealed class VmStartCommand
         );
         run.Report.Result(status, RecoveryJson.Default.RecoveryStatus, _ =>
             run.Report.Line(
-                $"VM {session.Name} is running ({VmOptions.Describe(vm)}). State: {session.State.Path}. "
+                $"VM {session.Name} is running ({VmOptions.Describe(vm)}) "
+                    + $"from {string.Join(", ", session.Snapshots.Select(one => $"snapshot {one.ShortId}"))}. "
+                    + $"State: {session.State.Path}. "
                     + $"Screen: {location ?? $"holdfast recovery screenshot {session.Name} -o FILE"}"
             )
         );

@@ -70,7 +70,9 @@ public sealed class VmStartTests : IAsyncLifetime
         var output = (await vm.StopAsync()).Succeeded();
 
         Assert.Contains("The guest has powered off.", output);
-        Assert.Contains($"holdfast recovery discard {State}", output);
+        Assert.Contains($"holdfast recovery discard '{State}'", output);
+        Assert.Contains($"--state '{State}' --vault {_workspace.Vault} ", output);
+        Assert.Contains("--shutdown-timeout 2m", output);
     }
 
     [Theory]
