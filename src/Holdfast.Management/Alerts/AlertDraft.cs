@@ -56,6 +56,15 @@ internal sealed class AlertDraft
         }
     }
 
+    /// <summary>Closes the alerts that count a subject's events, unless there was one after the given time.</summary>
+    public void CloseCounted(string subject, DateTimeOffset until)
+    {
+        var open = _alerts.Values.Where(alert =>
+            alert is { Source: null, Status: AlertStatus.Open or AlertStatus.Acknowledged });
+        foreach (var alert in open.Where(alert => alert.Signal.Subject == subject && alert.Last <= until).ToList())
+            Close(alert);
+    }
+
     /// <summary>Somebody knows.</summary>
     public void Acknowledge(string id, string by, string? comment)
     {

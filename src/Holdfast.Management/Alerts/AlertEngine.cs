@@ -24,6 +24,9 @@ public static class AlertEngine
             case AlertInput.Happened happened:
                 draft.Count(happened.Signal, happened.At);
                 break;
+            case AlertInput.Deleted deleted:
+                draft.CloseCounted(deleted.Subject, deleted.At);
+                break;
             case AlertInput.Acknowledged acknowledged:
                 draft.Acknowledge(acknowledged.Alert, acknowledged.By, acknowledged.Comment);
                 break;

@@ -15,6 +15,9 @@ public abstract record AlertInput
     /// <summary>Something happened once. What happened to one subject at one time counts once, however often it is told.</summary>
     public sealed record Happened(AlertSignal Signal, DateTimeOffset At) : AlertInput;
 
+    /// <summary>A subject was deleted, so what happened to it until then needs no attention.</summary>
+    public sealed record Deleted(string Subject, DateTimeOffset At) : AlertInput;
+
     /// <summary>Somebody knows.</summary>
     public sealed record Acknowledged(string Alert, string By, string? Comment) : AlertInput;
 

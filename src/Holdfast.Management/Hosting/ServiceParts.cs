@@ -141,6 +141,8 @@ internal sealed class ServiceParts : IAsyncDisposable
         {
             _follower.Tell(StreamEvent.Of(StreamEvent.Kept, item, RestJson.Default.EventRow, _repository.Identity is { } database ? new StreamPosition(database, item.Id) : null));
             if (RoleEvents.Of(new ClusterEvent(item.At, 0, item.Node, item.Kind, item.Role, item.Resource, item.Epoch, item.Message, item.Because)) is { } happened) _ = _alerts.TellAsync(happened, cancellationToken);
+            if (item is { Kind: "role.removed", Role: { } removed })
+                _ = _alerts.TellAsync(new AlertInput.Deleted($"role:{removed}", item.At), cancellationToken);
         }
 
         foreach (var run in collected.Runs)

@@ -170,6 +170,20 @@ public sealed class AlertEngineTests
     }
 
     [Fact]
+    public void Deleting_a_role_closes_the_alert_about_its_earlier_failovers()
+    {
+        _world.Settings = _world.Settings with { Rules = [AlertWorld.Rule("flapping", AlertTrigger.RoleFlapping)] };
+        var signal = AlertWorld.Failed() with { Trigger = AlertTrigger.RoleFlapping, Subject = "role:db" };
+        _world.Tell(new AlertInput.Happened(signal, _world.Now));
+
+        _world.Tell(new AlertInput.Deleted("role:db", _world.Now.AddMinutes(-1)));
+        _world.Tell(new AlertInput.Deleted("role:web", _world.Now));
+        Assert.Equal(AlertStatus.Open, _world.Only.Status);
+        _world.Tell(new AlertInput.Deleted("role:db", _world.Now));
+        Assert.Equal(AlertStatus.Closed, _world.Only.Status);
+    }
+
+    [Fact]
     public void What_happened_too_long_ago_in_all_is_no_alert()
     {
         _world.Settings = _world.Settings with { Rules = [AlertWorld.Rule("flapping", AlertTrigger.RoleFlapping) with { Count = 2, Within = TimeSpan.FromHours(1) }] };
