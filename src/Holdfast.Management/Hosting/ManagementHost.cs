@@ -110,7 +110,7 @@ public sealed class ManagementHost
             http.Response.ContentType = MetricsText.ContentType;
             return http.Response.WriteAsync(metrics.Write(), http.RequestAborted);
         }));
-        app.MapFallback(ConsolePageAsync);
+        app.MapFallback("{*path}", ConsolePageAsync); // The default pattern skips a name with a dot.
         return app;
     }
 
@@ -128,7 +128,8 @@ public sealed class ManagementHost
     private Task ConsolePageAsync(HttpContext http)
     {
         var page = _options.ConsoleDirectory is { } folder ? Path.Combine(folder, "index.html") : null;
-        if (!HttpMethods.IsGet(http.Request.Method) || page is null || !File.Exists(page))
+        var isAsset = http.Request.Path.StartsWithSegments("/assets");
+        if (!HttpMethods.IsGet(http.Request.Method) || isAsset || page is null || !File.Exists(page))
         {
             http.Response.StatusCode = StatusCodes.Status404NotFound;
             return http.Response.WriteAsync("Not found. The API is at /api/v1 and is described by /openapi/v1.json.\n", http.RequestAborted);
