@@ -2,6 +2,7 @@ using System.Text.Json;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Logins;
 using Holdfast.Agent.Looks;
+using Holdfast.Agent.Resources.Recoveries;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
 
@@ -82,9 +83,19 @@ internal sealed class LocalRecoveries(string runDirectory, VaultLogins logins, E
         return running.IsCompleted ? await running : started;
     }
 
+    /// <summary>Only FUSE mounts count: the files of a finished restore need no server.</summary>
+    public static Task<DirectoryUser[]> FindUsersAsync(NodeUsage request) =>
+        Task.Run<DirectoryUser[]>(() =>
+            RecoveryMounts.FindMounted(request.Directories) is { Count: > 0 } mounted
+                ? [.. DirectoryUsers.Find(mounted, request.ExemptUnits)]
+                : []
+        );
+
     /// <summary>Runs <c>holdfast recovery discard</c>, which checks for changes again after the stop.</summary>
     public async Task<Done> DiscardAsync(NodeDiscard request, CancellationToken cancellationToken)
     {
+        if (request.MountPoint is { } mountPoint)
+            RecoveryMounts.RemoveIfDefault(mountPoint);
         string[] arguments =
         [
             .. (string[])["recovery", "discard", "--json", "--local", "--run-dir", runDirectory],

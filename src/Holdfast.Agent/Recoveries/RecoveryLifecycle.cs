@@ -1,5 +1,7 @@
 using Holdfast.Agent.Operations;
+using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.Recoveries;
 using Holdfast.Agent.Status;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
@@ -24,6 +26,7 @@ internal sealed class RecoveryLifecycle(
 
     public async Task<string> StopAsync(RecoveryInfo recovery, CancellationToken cancellationToken)
     {
+        await RequireUnusedAsync(recovery, cancellationToken);
         if (recovery.Role is null)
             await nodes.SendAsync(recovery, new RecoveryCommand.Shutdown(), cancellationToken);
         else if (Read(recovery) is { Role: { Resources.Length: 1 } role })
@@ -51,8 +54,8 @@ internal sealed class RecoveryLifecycle(
         CancellationToken cancellationToken
     )
     {
-        if (recovery.MayHaveChanges && !request.DiscardChanges)
-            throw RecoveryInfo.Unconfirmed(recovery.Name, recovery.Status?.ChangedBytes);
+        if (!request.DiscardChanges)
+            RequireNothingToConfirm(recovery);
         if (recovery.Role is null)
         {
             var discard = new NodeDiscard(recovery.Id, request);
@@ -113,6 +116,35 @@ internal sealed class RecoveryLifecycle(
         );
     }
 
+    /// <exception cref="HoldfastException"><c>recovery.has-changes</c> or <c>recovery.serves-disks</c>.</exception>
+    internal static void RequireNothingToConfirm(RecoveryInfo recovery)
+    {
+        if (recovery.MayHaveChanges)
+            throw RecoveryInfo.Unconfirmed(recovery.Name, recovery.Status?.ChangedBytes);
+        if (recovery.Status?.Disks?.Where(disk => !disk.HasOverlay).ToList() is not { Count: > 0 } disks)
+            return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "recovery.serves-disks",
+            $"The recovery {recovery.Name} serves {string.Join(", ", disks.Select(disk => disk.Path))}. "
+                + "Discarding it keeps that data, but its clients lose access. Nothing was changed.",
+            "To confirm, use --yes, or set discardChanges to true in the request."
+        );
+    }
+
+    /// <summary>The mounts of a resource, and the units that the role stops with it.</summary>
+    internal static NodeUsage UsageOf(RoleSpec role, ResourceSpec resource) =>
+        new(
+            [.. RecoveryResourceType.Of(resource)!.MountPointsOf(resource).Select(mount => mount.Path)],
+            [
+                .. role
+                    .Resources.Where(other =>
+                        Dependencies.Of(role, other).Append(other).Any(one => one.Name == resource.Name)
+                    )
+                    .Select(other => $"{role.Name}/{other.Name}"),
+            ]
+        );
+
     /// <summary>The node on which the state can be deleted.</summary>
     /// <exception cref="HoldfastException"><c>recovery.discard-refused</c>.</exception>
     internal static string NodeWithState(RoleSpec role, RoleSummary summary, ResourceSpec resource)
@@ -152,6 +184,34 @@ internal sealed class RecoveryLifecycle(
         var resource = role.Resources.FirstOrDefault(one => one.Name.Value == recovery.Resource)
             ?? throw new HoldfastException(ErrorKind.NotFound, "recovery.not-found", $"{recovery.Name} was removed.");
         return (role, summary, resource);
+    }
+
+    /// <summary>A role kills a restore that does not stop in time, and its users then get I/O errors.</summary>
+    /// <exception cref="HoldfastException"><c>recovery.in-use</c>.</exception>
+    private async Task RequireUnusedAsync(RecoveryInfo recovery, CancellationToken cancellationToken)
+    {
+        if (recovery is not { Kind: RecoveryKind.InstantRestore, Role: not null, Node: { } node })
+            return;
+        var mayServe =
+            recovery.Status is not null
+            || (
+                recovery.State == RecoveryState.Unknown && await nodes.TryListAsync(node, cancellationToken) is not null
+            );
+        if (!mayServe)
+            return;
+
+        var (role, _, resource) = Read(recovery);
+        var users = await nodes.FindUsersAsync(node, UsageOf(role, resource), cancellationToken);
+        if (users is not [var first, ..])
+            return;
+        var others = users.Length > 1 ? $" and {users.Length - 1} more" : "";
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "recovery.in-use",
+            $"The recovery {recovery.Name} cannot stop: {first.Directory} on {node} is in use by process "
+                + $"{first.ProcessId} ({first.Program}){others}. Nothing was changed.",
+            $"Stop the programs that use it, then retry. To list them, run on {node}: fuser -vm {first.Directory}"
+        );
     }
 
     private Task SetDesiredAsync(RecoveryInfo recovery, DesiredState desired, CancellationToken cancellationToken) =>
@@ -195,7 +255,8 @@ internal sealed class RecoveryLifecycle(
             recovery.Name,
             recovery.Vault,
             RecoveryInventory.Text(resource, "password-file"),
-            RecoveryInventory.Text(resource, "cacert")
+            RecoveryInventory.Text(resource, "cacert"),
+            recovery.Kind == RecoveryKind.Mount ? RecoveryInventory.Text(resource, "target") : null
         );
         try
         {

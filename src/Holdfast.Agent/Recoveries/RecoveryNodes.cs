@@ -30,6 +30,11 @@ internal sealed class RecoveryNodes(
         Map("command", Json.NodeCommand, (http, body) => local.SendAsync(body, http.RequestAborted));
         Map("backup", Json.NodeBackup, (_, body) => local.StartBackupAsync(body));
         Map("discard", Json.NodeDiscard, (http, body) => local.DiscardAsync(body, http.RequestAborted));
+        routes.MapPeer(
+            $"POST /{Root}/users",
+            () => Json.DirectoryUserArray,
+            async http => await LocalRecoveries.FindUsersAsync(await NodeApi.BodyAsync(http, Json.NodeUsage))
+        );
 
         void Map<TBody, T>(string name, JsonTypeInfo<TBody> type, Func<HttpContext, TBody, Task<T>> handle) =>
             routes.MapPeer($"POST /{Root}/{name}", ContractJson.Of<T>, async http =>
@@ -60,6 +65,15 @@ internal sealed class RecoveryNodes(
 
     public Task<Done> DiscardAsync(string node, NodeDiscard body, CancellationToken token) =>
         CallAsync(node, "discard", body, Json.NodeDiscard, () => local.DiscardAsync(body, token), token);
+
+    public async Task<DirectoryUser[]> FindUsersAsync(string node, NodeUsage body, CancellationToken token)
+    {
+        var record = cluster.FindNode(new NodeName(node)).Value;
+        if (clientFor(record) is not { } peer)
+            return await LocalRecoveries.FindUsersAsync(body);
+        var answer = await peer.PostForBytesAsync(record, $"{Root}/users", body, Json.NodeUsage, token);
+        return JsonSerializer.Deserialize(answer, Json.DirectoryUserArray)!;
+    }
 
     private async Task<T> CallAsync<TBody, T>(
         string node,

@@ -51,7 +51,13 @@ public sealed record RecoveryInfo
     public RecoveryBackup? Backup { get; init; }
 
     /// <summary>Gets whether discarding it may lose data, and therefore needs confirmation.</summary>
-    public bool MayHaveChanges => Kind != RecoveryKind.Mount && Status?.ChangedBytes != 0;
+    public bool MayHaveChanges =>
+        Kind switch
+        {
+            RecoveryKind.Mount => false,
+            RecoveryKind.InstantRestore when Status?.Progress?.IsComplete == true => false,
+            _ => Status?.ChangedBytes != 0,
+        };
 
     public static RecoveryInfo Standalone(RecoveryStatus status, string? node) =>
         new()

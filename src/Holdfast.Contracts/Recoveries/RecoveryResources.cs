@@ -6,6 +6,9 @@ public static class RecoveryResources
     /// <summary>The record format that introduced them.</summary>
     public const int SinceFormat = 2;
 
+    /// <summary>Where a mount goes if its request names no directory. Only root can enter it.</summary>
+    public const string DefaultMountParent = "/mnt/holdfast";
+
     private static readonly (RecoveryKind Kind, string Type)[] All =
     [
         (RecoveryKind.Mount, "snapshot-mount"),

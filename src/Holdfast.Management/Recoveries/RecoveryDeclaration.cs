@@ -53,7 +53,7 @@ internal static class RecoveryDeclaration
     public static void RequireId(string? snapshot)
     {
         if (string.IsNullOrEmpty(snapshot) || !snapshot.All(char.IsAsciiHexDigitLower))
-            throw Invalid($"snapshot: '{snapshot}' is not a snapshot ID.");
+            throw Invalid($"snapshot: '{snapshot}' is not a snapshot ID. GET /snapshots lists the IDs.");
     }
 
     public static void RequirePath(string field, string? path)

@@ -8,7 +8,7 @@ internal sealed record RecoveryDirectories(string States, string Mounts)
     /// <summary>A development cluster keeps everything in its own directory.</summary>
     public static RecoveryDirectories Beside(string nodeState) =>
         nodeState == "/var/lib/holdfast"
-            ? new("/var/lib/holdfast-recoveries", "/mnt/holdfast")
+            ? new("/var/lib/holdfast-recoveries", RecoveryResources.DefaultMountParent)
             : new(Path.Join(nodeState, "recovery-states"), Path.Join(nodeState, "mounts"));
 
     public string? StateOf(StartRecoveryRequest request, string role) =>

@@ -46,7 +46,7 @@ internal sealed class RecoveryService(
             request = request with { Iscsi = Complete(request.Iscsi ?? new(), node, others) };
 
         var yaml = RecoveryDeclaration.Write(role, request, vault.ToJobVault(), directories);
-        var plan = await agent.CallAsync(ClusterApi.Apply.With("dryRun", true), yaml, cancellationToken, by.Caller);
+        var plan = await PlanAsync(yaml, by, cancellationToken);
         if (plan.Changes is not [{ Action: "create" }])
         {
             throw new HoldfastException(
@@ -59,7 +59,15 @@ internal sealed class RecoveryService(
 
         directories.RequireUnused(request, role, others);
         await agent.CallAsync(ClusterApi.Apply, yaml, cancellationToken, by.Caller);
-        return new($"{role}.{resource}", role, $"Role {role} is starting on {node.Name}.");
+        var message = $"Role {role} is starting on {node.Name}.";
+        if (request.Database is { } database)
+        {
+            message +=
+                $" It restores the database {database.Name} to {request.Target} and starts no server."
+                + " When it is running, its page and status.database.startCommand show how to start one.";
+        }
+
+        return new($"{role}.{resource}", role, message);
     }
 
     public async Task<ExportStarted> ExportAsync(ExportRequest request, Person by, CancellationToken cancellationToken)
@@ -72,6 +80,18 @@ internal sealed class RecoveryService(
         var options = new ExportJob(vault.ToJobVault(), request.Snapshot, request.Format, request.Target, false);
         var (operation, job) = await jobs.BeginAsync("export", node, options, by, cancellationToken);
         return new(operation, job, $"Export job {job} started on {node}.");
+    }
+
+    private async Task<ApplyResponse> PlanAsync(string yaml, Person by, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await agent.CallAsync(ClusterApi.Apply.With("dryRun", true), yaml, cancellationToken, by.Caller);
+        }
+        catch (HoldfastException error) when (error.Code == "declaration.invalid")
+        {
+            throw RecoveryErrors.Translate(error);
+        }
     }
 
     private NodeStatus RequireNode(string name) =>

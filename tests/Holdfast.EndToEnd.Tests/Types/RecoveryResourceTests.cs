@@ -78,6 +78,36 @@ public sealed partial class RecoveryResourceTests(ThreeNodesWithDisk lab) : IAsy
     }
 
     [ClusterFact]
+    public async Task An_instant_restore_is_not_stopped_under_a_program_outside_its_role()
+    {
+        const string Target = "/srv/by-hand";
+        var (a, b) = (lab["a"], lab["b"]);
+        await Cluster.ApplyAsync(
+            a,
+            $$"""
+            roles:
+              manual:
+                possible-owners: [b]
+                resources:
+                  restore: { type: instant-restore, snapshot: latest, host: files, target: {{Target}}, {{Vault}} }
+                  user: { type: process, depends-on: [restore], command: [env, -C, {{Target}}, sleep, infinity] }
+            """
+        );
+        await lab.OnlineAsync("manual");
+        var program = b.Start(["env", "-C", Target, "sh", "-c", "touch started; exec sleep infinity"]);
+        await b.ShellAsync($"until [ -e {Target}/started ]; do sleep 0.1; done");
+
+        var refusal = await a.ShellAsync("! holdfast recovery stop manual 2>&1");
+
+        Assert.Contains("recovery.in-use", refusal, StringComparison.Ordinal);
+        Assert.Contains("fuse", await MountsAsync(b, Target), StringComparison.Ordinal);
+        b.Send(program.Id!.Value, Signal.Kill);
+        await program.WaitForExitAsync();
+        await a.ShellAsync("holdfast recovery stop manual");
+        Assert.Equal("", await MountsAsync(b, Target));
+    }
+
+    [ClusterFact]
     public async Task An_instant_restore_keeps_its_writers_data_through_an_outage_a_kill_and_a_lost_lease()
     {
         var (a, client) = (lab["a"], lab.Lab.Client);

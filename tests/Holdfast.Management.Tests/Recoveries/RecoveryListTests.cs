@@ -153,6 +153,25 @@ public sealed class RecoveryListTests
             );
     }
 
+    [Fact]
+    public void A_discard_needs_confirmation_for_an_image_file_but_not_for_a_complete_restore()
+    {
+        var image = Status("san") with { ChangedBytes = 0, Disks = [new(0, "/lun0.img", HasOverlay: false)] };
+        var restore = Status("files") with { Kind = RecoveryKind.InstantRestore };
+
+        Assert.Equal("recovery.serves-disks", CodeOf(image));
+        Assert.Equal("recovery.has-changes", CodeOf(restore with { Progress = new("Hydrating", 1, 2, false) }));
+        Assert.Null(CodeOf(restore with { Progress = new("Hydrated", 2, 2, true) }));
+
+        static string? CodeOf(RecoveryStatus status) =>
+            (
+                (HoldfastException?)
+                    Record.Exception(() =>
+                        RecoveryLifecycle.RequireNothingToConfirm(RecoveryInfo.Standalone(status, "a"))
+                    )
+            )?.Code;
+    }
+
     private static RecoveryList List(string owner, NodeRecoveries? a, NodeRecoveries? b) =>
         RecoveryInventory.Join(
             [(Role, Summary(owner))],

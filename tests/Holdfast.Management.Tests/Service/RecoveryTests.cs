@@ -137,6 +137,33 @@ public sealed class RecoveryTests(DevService dev)
     }
 
     [Fact]
+    public async Task An_error_of_the_declaration_names_the_keys_of_the_request()
+    {
+        await using var vault = await KnownVault.CreateAsync(dev, "keys");
+        var request = await RequestAsync("iscsi", vault, await vault.BackUpImageAsync(), "open");
+        request["iscsi"] = new { address = "192.0.2.1" };
+
+        using var response = await Api.SendAsync(HttpMethod.Post, "recoveries", request);
+
+        var detail = JsonElement.Parse(await response.Content.ReadAsStringAsync()).Text("detail");
+        Assert.StartsWith("iscsi.chapUser", detail);
+        Assert.EndsWith("set iscsi.chapUser and iscsi.chapSecretFile, or iscsi.noAuth: true.", detail);
+    }
+
+    [Fact]
+    public async Task A_console_route_with_a_dot_is_served_like_any_other()
+    {
+        Assert.Equal(await GetAsync("recoveries/shop"), await GetAsync("recoveries/shop.vm"));
+        Assert.Equal(HttpStatusCode.NotFound, (await GetAsync("assets/missing.js")).Status);
+
+        async Task<(HttpStatusCode Status, string Body)> GetAsync(string path)
+        {
+            using var response = await Api.Http.GetAsync(path);
+            return (response.StatusCode, await response.Content.ReadAsStringAsync());
+        }
+    }
+
+    [Fact]
     public async Task An_operator_can_neither_see_nor_change_the_data_of_a_recovery()
     {
         using var client = await dev.WithTokenAsync("operator", "cluster", "vaults", "history");

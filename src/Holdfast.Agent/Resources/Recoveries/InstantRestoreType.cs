@@ -1,9 +1,12 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Holdfast.Agent.Resources.Disks;
+using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Linux.Mounts;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Agent.Resources.Recoveries;
 
@@ -11,6 +14,10 @@ namespace Holdfast.Agent.Resources.Recoveries;
 internal sealed partial class InstantRestoreType()
     : RecoveryResourceType("instant-restore", RecoveryKind.InstantRestore, [.. OwnKeys, .. DatabaseKeys])
 {
+    // What an unfinished and a finished restore leave in their target. A start accepts both.
+    private const string HiddenDirectory = ".holdfast-instant";
+    private const string FinishedAttribute = "trusted.holdfast.instant-restore";
+
     private static readonly RecoveryKey[] OwnKeys =
     [
         RecoveryKey.Directory(
@@ -94,6 +101,26 @@ internal sealed partial class InstantRestoreType()
         MountTable.At(directory) is { } mount && mount.FileSystem.StartsWith("fuse.", StringComparison.Ordinal)
         || Directory.Exists(directory)
             && Directory.EnumerateFileSystemEntries(directory).Any(entry => Path.GetFileName(entry) != "lost+found");
+
+    protected override IEnumerable<(string Key, string Message)> CheckNewState(
+        RoleSpec role,
+        ResourceSpec resource,
+        NodeName node
+    )
+    {
+        var target = StateOf(resource);
+        if (RoleDisks.Find(role, resource, target) is not null || RecoveryMounts.FindMounted([target]).Count > 0)
+            yield break;
+        if (!Directory.Exists(target) || Xattr.Exists(target, FinishedAttribute))
+            yield break;
+
+        var names = Directory
+            .EnumerateFileSystemEntries(target, "*", new EnumerationOptions { AttributesToSkip = FileAttributes.None })
+            .Select(entry => Path.GetFileName(entry))
+            .Where(name => name != "lost+found");
+        if (names.Any() && !names.Any(name => name.StartsWith(HiddenDirectory, StringComparison.Ordinal)))
+            yield return ("target", $"{target} is not empty on node {node}; choose an empty or new directory.");
+    }
 
     protected override IEnumerable<(string Key, string Message)> ValidateKeys(RoleSpec role, ResourceSpec resource)
     {

@@ -84,8 +84,7 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
     private async Task<int> StartAsync(CancellationToken cancellationToken)
     {
         // Unlike a restore, the mount command does not create its directory.
-        string[] prepare =
-            type.Kind == RecoveryKind.Mount ? ["sh", "-c", "mkdir -p \"$0\" && exec \"$@\"", MountPoints[0]] : [];
+        var prepare = type.Kind == RecoveryKind.Mount ? RecoveryMounts.CreateCommand(MountPoints[0]) : [];
         var request = new StartRequest
         {
             Unit = context.Unit,

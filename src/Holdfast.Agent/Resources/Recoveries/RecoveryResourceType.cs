@@ -101,10 +101,13 @@ internal abstract class RecoveryResourceType : IResourceType
             select (key.Name, $"there is no file {file} on node {context.Node}; put it there, or on the role's disk.");
         var problems = missingFiles
             .Concat(CheckNode(role, resource, context.Node))
+            .Concat(IsNew() ? CheckNewState(role, resource, context.Node) : [])
             .Concat(context.Present is { } present ? CheckChange(role, resource, present) : []);
         if (MountPointsOf(resource).Any() && !File.Exists("/dev/fuse"))
             problems = problems.Append(("type", $"node {context.Node} has no /dev/fuse; run 'modprobe fuse' there."));
         return Task.FromResult<IReadOnlyList<SpecProblem>>(AsProblems(role, resource, problems));
+
+        bool IsNew() => context.Present?.Resources.Any(old => StateOf(old) == StateOf(resource)) != true;
     }
 
     public IResource Create(ResourceContext context) => new RecoveryResource(context, this);
@@ -131,6 +134,13 @@ internal abstract class RecoveryResourceType : IResourceType
         [];
 
     protected virtual IEnumerable<(string Key, string Message)> CheckNode(
+        RoleSpec role,
+        ResourceSpec resource,
+        NodeName node
+    ) => [];
+
+    /// <summary>Checks a state directory that the role has not used so far.</summary>
+    protected virtual IEnumerable<(string Key, string Message)> CheckNewState(
         RoleSpec role,
         ResourceSpec resource,
         NodeName node

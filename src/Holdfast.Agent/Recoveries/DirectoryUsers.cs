@@ -1,0 +1,83 @@
+using System.Globalization;
+using Holdfast.Agent.Resources.Disks;
+
+namespace Holdfast.Agent.Recoveries;
+
+/// <summary>Finds the processes that keep a mount busy. It reads only /proc, so a hung mount cannot block it.</summary>
+internal static class DirectoryUsers
+{
+    private const string UnitVariable = "HOLDFAST_UNIT=";
+
+    /// <param name="directories">Paths without symbolic links.</param>
+    /// <param name="exemptUnits">The leash units whose processes and their descendants are left out.</param>
+    public static List<DirectoryUser> Find(IReadOnlyList<string> directories, IReadOnlyList<string> exemptUnits)
+    {
+        List<DirectoryUser> users = [];
+        foreach (var process in Directory.GetDirectories("/proc"))
+        {
+            if (!int.TryParse(Path.GetFileName(process), CultureInfo.InvariantCulture, out var id))
+                continue;
+            var used = PathsOf(process)
+                .SelectMany(path => directories.Where(directory => RoleDisks.IsWithin(path, directory)))
+                .FirstOrDefault();
+            if (used is not null && !BelongsTo(id, exemptUnits) && Read($"{process}/comm") is { Length: > 0 } name)
+                users.Add(new(id, name.TrimEnd(), used));
+        }
+
+        return users;
+    }
+
+    private static IEnumerable<string> PathsOf(string process)
+    {
+        // Listing fd itself would call stat on every open file.
+        var descriptors = Try(() => Directory.GetFiles($"{process}/fdinfo")) ?? [];
+        var mapped =
+            from line in Read($"{process}/maps").Split('\n')
+            let start = line.IndexOf('/', StringComparison.Ordinal)
+            where start >= 0
+            select line[start..];
+        return descriptors
+            .Select(info => $"fd/{Path.GetFileName(info)}")
+            .Concat(["cwd", "root"])
+            .Select(link => Try(() => new FileInfo($"{process}/{link}").LinkTarget))
+            .OfType<string>()
+            .Where(Path.IsPathRooted)
+            .Concat(mapped);
+    }
+
+    // Ancestors count, because a server such as PostgreSQL overwrites its environment with its title.
+    private static bool BelongsTo(int id, IReadOnlyList<string> units)
+    {
+        for (; id > 0; id = ParentOf(id))
+        {
+            var environment = Read($"/proc/{id}/environ").Split('\0');
+            if (units.Any(unit => environment.Contains(UnitVariable + unit)))
+                return true;
+        }
+
+        return false;
+    }
+
+    // The format is "PID (NAME) STATE PPID ...", and NAME may contain anything.
+    private static int ParentOf(int id) =>
+        Read($"/proc/{id}/stat").Split(')')[^1].Split(' ') is [_, _, var parent, ..]
+            ? int.Parse(parent, CultureInfo.InvariantCulture)
+            : 0;
+
+    private static string Read(string path) => Try(() => File.ReadAllText(path)) ?? "";
+
+    private static T? Try<T>(Func<T?> read)
+        where T : class
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null; // The process has exited, or has closed the file.
+        }
+    }
+}
+
+internal sealed record DirectoryUser(int ProcessId, string Program, string Directory);
