@@ -24,6 +24,8 @@ export function Recovery({ recovery }: { recovery: string }) {
       </PageFrame>
     );
   const runs = (...kinds: string[]) => Boolean(data.status) && kinds.includes(data.kind);
+  const database = data.status?.database;
+  const disks = data.status?.disks ?? [];
   return (
     <PageFrame
       title={data.name}
@@ -57,6 +59,37 @@ export function Recovery({ recovery }: { recovery: string }) {
           ]}
         />
       </Panel>
+      {database && (
+        <Panel title="Database">
+          <Facts
+            of={[
+              ['Name', database.name],
+              ['Server', `This recovery runs no server. Unless one is running already, start it on ${data.node}.`],
+              [
+                'Start command',
+                database.startCommand && (
+                  <span key="command" className="mono">
+                    {database.startCommand}
+                  </span>
+                ),
+              ],
+            ]}
+          />
+        </Panel>
+      )}
+      {disks.length > 0 && (
+        <Panel title="Disks">
+          <Facts
+            of={disks.map((disk) => [
+              `${data.kind === 'iscsi' ? 'LUN' : 'Disk'} ${disk.number}`,
+              <>
+                {disk.hasOverlay ? 'Overlay ' : disk.snapshot ? 'Moved to ' : 'Image file '}
+                <span className="mono">{disk.path}</span>
+              </>,
+            ])}
+          />
+        </Panel>
+      )}
       {runs('vm', 'iscsi') && can('POST /recoveries/{recovery}/backup') && <RecoveryDisks recovery={data} />}
     </PageFrame>
   );

@@ -6,12 +6,19 @@ import { useChange } from '../api/hooks';
 import type { Recovery } from '../api/management';
 import { Act } from './Act';
 import { ConfirmDialog } from './ConfirmDialog';
-import { bytes } from './format';
+import { keptDisks, lossOf } from './recoveries';
 import { hasMirror } from './RecoveryStatus';
 import { told } from './told';
 
 const touches = ['/recoveries', '/cluster'];
 const discards = 'POST /recoveries/{recovery}/discard';
+
+const stopEffects: Record<Recovery['kind'], string> = {
+  mount: 'The snapshot is unmounted, and programs that read it lose access.',
+  instantRestore: 'Resources that depend on it stop too. Its files and changes are kept.',
+  iscsi: 'Its clients lose access. Its changes are kept.',
+  vm: 'Its clients lose access. Its changes are kept.',
+};
 
 interface Props {
   recovery: Recovery;
@@ -28,8 +35,8 @@ export function RecoveryActions({ recovery, size, onDiscarded }: Props) {
   return (
     <>
       {(state === 'stopped' || state === 'failed') && (
-        <Act needs="POST /recoveries/{recovery}/resume" label={`Start ${name}`} {...shared}>
-          Start
+        <Act needs="POST /recoveries/{recovery}/resume" label={`Resume ${name}`} {...shared}>
+          Resume
         </Act>
       )}
       {state !== 'stopped' && state !== 'stopping' && (
@@ -42,7 +49,7 @@ export function RecoveryActions({ recovery, size, onDiscarded }: Props) {
             verb: 'Stop',
             children: (
               <Text size="sm">
-                Its clients lose access. Its changes are kept.
+                {stopEffects[recovery.kind]}
                 {hasMirror(recovery) &&
                   ' Its mirror is not finished. The next start begins it again and overwrites its target.'}
               </Text>
@@ -68,7 +75,8 @@ function DiscardDialog({ recovery, onDiscarded, onClose }: Props & { onClose: ()
   const [keepPin, setKeepPin] = useState(false);
   const discard = useChange(discards, touches);
   const secondPerson = useSecondPerson()(discards);
-  const discardChanges = recovery.mayHaveChanges !== false;
+  const losesData = recovery.mayHaveChanges !== false;
+  const discardChanges = losesData || keptDisks(recovery).length > 0;
   const submit = async (reason: string) => {
     const answer = await discard.mutateAsync({
       params: { recovery: recovery.id },
@@ -80,7 +88,7 @@ function DiscardDialog({ recovery, onDiscarded, onClose }: Props & { onClose: ()
   return (
     <ConfirmDialog
       title={`Discard ${recovery.name}`}
-      verb={discardChanges ? 'Discard changes' : 'Discard'}
+      verb={losesData ? 'Discard changes' : 'Discard'}
       typed={discardChanges ? recovery.name : undefined}
       secondPerson={secondPerson}
       onConfirm={submit}
@@ -90,9 +98,10 @@ function DiscardDialog({ recovery, onDiscarded, onClose }: Props & { onClose: ()
         {lossOf(recovery)}
       </Text>
       <Text size="sm">
-        The recovery is stopped and removed. Its snapshot stays in the vault, and retention applies to it again.
+        The recovery is stopped and removed.
+        {recovery.snapshots.length > 0 && ' Its snapshot stays in the vault, and retention applies to it again.'}
       </Text>
-      {discard.error && (
+      {discard.error && recovery.vault && (
         <Checkbox
           label="Leave the pin in the vault, because the vault cannot be reached"
           checked={keepPin}
@@ -101,16 +110,4 @@ function DiscardDialog({ recovery, onDiscarded, onClose }: Props & { onClose: ()
       )}
     </ConfirmDialog>
   );
-}
-
-function lossOf({ kind, status, mayHaveChanges }: Recovery): string {
-  if (kind === 'instantRestore') {
-    return status?.progress?.isComplete
-      ? 'Hydration is complete, so the restored files are kept.'
-      : 'Unless hydration is complete, all restored files and every change to them are permanently deleted.';
-  }
-  if (mayHaveChanges === false) return 'It has no changes.';
-  return status?.changedBytes
-    ? `${bytes(status.changedBytes)} of changes are permanently deleted.`
-    : 'Any changes it has are permanently deleted.';
 }

@@ -1,4 +1,4 @@
-import { Button, Checkbox, Group, NumberInput, Stack, Text, TextInput } from '@mantine/core';
+import { Button, Checkbox, Group, Select, Stack, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useSecondPerson } from '../api/acts';
 import { useChange } from '../api/hooks';
@@ -13,23 +13,25 @@ const mirrors = 'POST /recoveries/{recovery}/mirror';
 
 /** The ways to keep the changes of a disk: a backup, or a mirror to a real disk. */
 export function RecoveryDisks({ recovery }: { recovery: Recovery }) {
-  const [disk, setDisk] = useState(0);
+  const overlays = recovery.status?.disks?.filter((one) => one.hasOverlay).map((one) => one.number) ?? [];
+  const [chosen, setChosen] = useState(0);
   const [mirroring, setMirroring] = useState(false);
   const shared = { params: { recovery: recovery.id }, touches };
   const progress = recovery.status?.progress;
+  const disk = overlays.includes(chosen) ? chosen : overlays[0];
+  if (disk === undefined) return null;
   return (
     <Panel title="Keep the changes">
       <Stack gap="sm">
         <Text size="sm">Save a disk as a new snapshot, or move it to a device or file while it is in use.</Text>
         <Group gap="xs" align="end">
-          <NumberInput
+          <Select
             label={recovery.kind === 'iscsi' ? 'LUN' : 'Disk'}
             w={90}
-            min={0}
-            allowDecimal={false}
-            hideControls
-            value={disk}
-            onChange={(value) => setDisk(Number(value))}
+            allowDeselect={false}
+            data={overlays.map(String)}
+            value={String(disk)}
+            onChange={(value) => setChosen(Number(value))}
           />
           <Act
             needs="POST /recoveries/{recovery}/backup"
@@ -48,6 +50,16 @@ export function RecoveryDisks({ recovery }: { recovery: Recovery }) {
                 needs="POST /recoveries/{recovery}/mirror/finish"
                 body={{ disk }}
                 disabled={!progress.isComplete}
+                confirm={{
+                  title: `Switch disk ${disk} of ${recovery.name} to its mirror`,
+                  verb: 'Switch',
+                  children: (
+                    <Text size="sm">
+                      From now on, the disk is read from and written to the target of the mirror only. You cannot switch
+                      back to its overlay.
+                    </Text>
+                  ),
+                }}
                 {...shared}
               >
                 Switch to the mirror

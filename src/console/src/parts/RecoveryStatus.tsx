@@ -75,9 +75,9 @@ export function RecoveryActivity({ of }: { of: Recovery }) {
   );
 }
 
-export const changesOf = (recovery: Recovery) =>
-  recovery.kind === 'mount'
-    ? 'Read-only'
-    : recovery.status?.changedBytes == null
-      ? 'Unknown'
-      : bytes(recovery.status.changedBytes);
+export function changesOf({ kind, status }: Recovery) {
+  if (kind === 'mount') return 'Read-only';
+  if (kind === 'instantRestore' && status?.progress?.isComplete) return 'Written in place';
+  if (status?.disks?.length && status.disks.every((disk) => !disk.hasOverlay)) return 'Written in place';
+  return status?.changedBytes == null ? 'Unknown' : bytes(status.changedBytes);
+}

@@ -29,7 +29,7 @@ type TextField = {
 }[keyof RecoveryDraft];
 
 const forms: Record<RecoveryKind, { verb: string; lead: string }> = {
-  mount: { verb: 'Mount', lead: 'Shows the snapshot read-only in a directory of the node, for root only.' },
+  mount: { verb: 'Mount', lead: 'Shows the snapshot read-only in a directory of the node.' },
   instantRestore: {
     verb: 'Start instant restore',
     lead: 'The directory is writable at once, while its data is fetched in the background.',
@@ -77,9 +77,19 @@ export function StartRecoveryDialog({ kind, source, isImage, initial, onClose }:
       onClose={onClose}
     >
       <Text size="sm">{lead}</Text>
+      {source.database && (
+        <Text size="sm">No database server is started. The page of the recovery shows how to start one.</Text>
+      )}
       <RestoreNode value={node} onChange={(node) => set({ node })} />
       {kind === 'mount' && (
-        <TextInput label="Directory" description="Default: a new one in /mnt/holdfast." {...text('target')} />
+        <TextInput
+          label="Directory"
+          description={
+            'Default: a new one in /mnt/holdfast, for root only.' +
+            (draft.inside ? ' Elsewhere, other users can read what the permissions in the image allow.' : '')
+          }
+          {...text('target')}
+        />
       )}
       {kind === 'mount' && isImage && (
         <Checkbox

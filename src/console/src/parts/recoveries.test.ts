@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
+import type { Recovery } from '../api/management';
 import { inputOf, KeyQueue, type KeyInput } from './keyboard';
-import { emptyRecoveryDraft, startRequest } from './recoveries';
+import { emptyRecoveryDraft, lossOf, startRequest } from './recoveries';
 
 const press = (key: string, held = {}) =>
   inputOf({ key, ctrlKey: false, altKey: false, shiftKey: false, metaKey: false, ...held });
@@ -39,6 +40,15 @@ describe('the keyboard of a virtual machine', () => {
     await vi.waitFor(() => expect(failed).toHaveBeenCalled());
     queue.add({ text: 'x' });
     expect(send.mock.calls).toEqual([[{ text: '#', keys: [] }], [{ text: 'x', keys: [] }]]);
+  });
+});
+
+describe('the text of a discard', () => {
+  it('names the disks whose data is kept', () => {
+    const disks = [{ number: 0, path: '/srv/lun0.img', hasOverlay: false }];
+    const recovery = { kind: 'iscsi', mayHaveChanges: false, status: { disks } } as Recovery;
+    expect(lossOf(recovery)).toBe('The data in /srv/lun0.img is kept, but its clients lose access.');
+    expect(lossOf({ ...recovery, mayHaveChanges: true })).toMatch(/permanently deleted.*lun0.img is kept/);
   });
 });
 

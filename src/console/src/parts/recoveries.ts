@@ -1,4 +1,5 @@
 import type { Recovery, StartRecoveryRequest } from '../api/management';
+import { bytes } from './format';
 
 export type RecoveryKind = Recovery['kind'];
 export type RecoverySource = Pick<StartRecoveryRequest, 'vault' | 'snapshot' | 'database'>;
@@ -9,6 +10,25 @@ export const kindNames: Record<RecoveryKind, string> = {
   iscsi: 'iSCSI target',
   vm: 'Virtual machine',
 };
+
+/** The image files and moved disks. They have no overlay, so a discard keeps their data. */
+export const keptDisks = ({ status }: Recovery) => status?.disks?.filter((disk) => !disk.hasOverlay) ?? [];
+
+/** What discarding a recovery deletes and what it keeps. */
+export function lossOf(recovery: Recovery): string {
+  const { kind, status, mayHaveChanges } = recovery;
+  if (kind === 'mount') return 'The snapshot is unmounted. No data is deleted.';
+  if (kind === 'instantRestore') {
+    return status?.progress?.isComplete
+      ? 'Hydration is complete, so the restored files and all changes are kept.'
+      : 'Unless hydration is complete, all restored files and every change to them are permanently deleted.';
+  }
+  const paths = keptDisks(recovery).map((disk) => disk.path);
+  const kept = paths.length > 0 ? `The data in ${paths.join(', ')} is kept, but its clients lose access.` : '';
+  if (mayHaveChanges === false) return kept || 'It has no changes.';
+  const changes = status?.changedBytes ? `${bytes(status.changedBytes)} of changes` : 'Any changes';
+  return `${changes} in its overlays are permanently deleted. ${kept}`.trimEnd();
+}
 
 /** The fields of the form that starts a recovery. An empty text means the default. */
 export const emptyRecoveryDraft = {
