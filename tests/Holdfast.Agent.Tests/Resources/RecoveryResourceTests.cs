@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Threading.Channels;
@@ -13,6 +14,7 @@ using Holdfast.Store;
 namespace Holdfast.Agent.Tests.Resources;
 
 /// <summary>The test plays the command: it writes the log, exits, and answers on the control socket.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class RecoveryResourceTests : IAsyncLifetime
 {
     private const string Vault = "rest:http://vault/a/";

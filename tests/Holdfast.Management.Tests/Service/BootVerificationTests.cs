@@ -3,8 +3,8 @@ using System.Text.Json;
 
 namespace Holdfast.Management.Tests.Service;
 
-[Collection(DevCollection.Name)]
-public sealed class BootVerificationTests(DevService dev)
+/// <summary>Has its own cluster, because it leaves jobs and alerts behind.</summary>
+public sealed class BootVerificationTests(DevService dev) : IClassFixture<DevService>
 {
     // mov dx, 0x3f8; mov al, 'u'; out dx, al; mov al, 'p'; out dx, al; hlt; jmp $-1
     private static readonly byte[] PrintUp = [0xBA, 0xF8, 0x03, 0xB0, 0x75, 0xEE, 0xB0, 0x70, 0xEE, 0xF4, 0xEB, 0xFD];

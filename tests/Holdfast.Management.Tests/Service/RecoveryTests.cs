@@ -4,8 +4,8 @@ using System.Text.Json;
 
 namespace Holdfast.Management.Tests.Service;
 
-[Collection(DevCollection.Name)]
-public sealed class RecoveryTests(DevService dev)
+/// <summary>Has its own cluster, because it leaves jobs and alerts behind.</summary>
+public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
 {
     private ApiClient Api => dev.Admin;
 
