@@ -18,8 +18,10 @@ internal static class RunReport
     public static RunSubject SubjectOf(JobSpec job, ResourceSpec resource)
     {
         var volumes = resource.Map("volumes");
+        var options = JobKinds.OptionsOf(job.Name.Value, resource);
         return new RunSubject(
-            job.Kind, resource.Text("vault") is { } vault ? VaultPlace.Split(vault).Place : null, JobKinds.OptionsOf(job.Name.Value, resource)?.SnapshotHost(),
+            job.Kind, resource.Text("vault") is { } vault ? VaultPlace.Split(vault).Place : null, options?.SnapshotHost(),
+            options is ImageJob image ? [image.Path] :
             [.. resource.List("paths").Concat(volumes.Where(volume => volume.Value == "in").Select(volume => volume.Key)).Except(volumes.Where(volume => volume.Value == "out").Select(volume => volume.Key))],
             [.. resource.List("tags")]);
     }
