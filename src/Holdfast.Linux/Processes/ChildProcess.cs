@@ -16,7 +16,11 @@ public sealed class ChildProcess : IDisposable
     private readonly Process _process;
     private readonly TaskCompletionSource _disposed = new();
 
-    private ChildProcess(Process process) => _process = process;
+    // Shared, because one of several concurrent calls of Process.WaitForExitAsync can miss the exit.
+    private readonly Lazy<Task> _exit;
+
+    private ChildProcess(Process process) =>
+        (_process, _exit) = (process, new(() => process.WaitForExitAsync(CancellationToken.None)));
 
     public int Id => _process.Id;
 
@@ -94,7 +98,7 @@ public sealed class ChildProcess : IDisposable
     }
 
     /// <summary>Waits for the program, not for the end of its output. Cancellation leaves it running.</summary>
-    public Task WaitForExitAsync(CancellationToken cancellationToken) => _process.WaitForExitAsync(cancellationToken);
+    public Task WaitForExitAsync(CancellationToken cancellationToken) => _exit.Value.WaitAsync(cancellationToken);
 
     /// <inheritdoc cref="WaitForExitAsync"/>
     public void WaitForExit() => _process.WaitForExit();
