@@ -43,6 +43,7 @@ internal sealed class ImageWorker(TimeProvider time) : Worker<ImageJob>(ImageJob
             Completed: true, $"image of {path}, {SizeText.Format(result.Info.Length)}, snapshot {snapshot.ShortId}{(result.Mismatches.IsEmpty ? "" : ", but changed block tracking was wrong: see the job's log")}",
             Snapshot: snapshot.Id,
             Figures: ImmutableSortedDictionary<string, long>.Empty.Add("bytes", result.Info.Length).Add("bytesRead", result.Image?.ReadBytes ?? 0).Add("bytesAdded", result.Image?.AddedBytes ?? 0)
+                .Add("incremental", snapshot.Facts.Type == SnapshotType.Full ? 0 : 1)
                 .Add("mismatched", result.Mismatches.TotalBytes).Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds));
     }
 
