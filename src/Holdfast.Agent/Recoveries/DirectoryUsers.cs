@@ -9,7 +9,7 @@ internal static class DirectoryUsers
     private const string UnitVariable = "HOLDFAST_UNIT=";
 
     /// <param name="directories">Paths without symbolic links.</param>
-    /// <param name="exemptUnits">The leash units whose processes and their descendants are left out.</param>
+    /// <param name="exemptUnits">The leash and systemd units whose processes and their descendants are left out.</param>
     public static List<DirectoryUser> Find(IReadOnlyList<string> directories, IReadOnlyList<string> exemptUnits)
     {
         List<DirectoryUser> users = [];
@@ -45,9 +45,15 @@ internal static class DirectoryUsers
             .Concat(mapped);
     }
 
+    /// <param name="cgroups">The content of <c>/proc/PID/cgroup</c>.</param>
+    internal static bool IsInService(string cgroups, IReadOnlyList<string> units) =>
+        cgroups.Split('/', '\n').Any(units.Contains);
+
     // Ancestors count, because a server such as PostgreSQL overwrites its environment with its title.
     private static bool BelongsTo(int id, IReadOnlyList<string> units)
     {
+        if (IsInService(Read($"/proc/{id}/cgroup"), units))
+            return true;
         for (; id > 0; id = ParentOf(id))
         {
             var environment = Read($"/proc/{id}/environ").Split('\0');

@@ -2,9 +2,11 @@ using Holdfast.Agent.Operations;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Recoveries;
+using Holdfast.Agent.Resources.Services;
 using Holdfast.Agent.Status;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
 
@@ -127,7 +129,8 @@ internal sealed class RecoveryLifecycle(
             ErrorKind.Conflict,
             "recovery.serves-disks",
             $"The recovery {recovery.Name} serves {string.Join(", ", disks.Select(disk => disk.Path))}. "
-                + "Discarding it keeps that data, but its clients lose access. Nothing was changed.",
+                + "Discarding it keeps that data, but its clients lose access, and any overlays are deleted. "
+                + "Nothing was changed.",
             "To confirm, use --yes, or set discardChanges to true in the request."
         );
     }
@@ -141,9 +144,12 @@ internal sealed class RecoveryLifecycle(
                     .Resources.Where(other =>
                         Dependencies.Of(role, other).Append(other).Any(one => one.Name == resource.Name)
                     )
-                    .Select(other => $"{role.Name}/{other.Name}"),
+                    .Select(other => SystemdUnitOf(other) ?? $"{role.Name}/{other.Name}"),
             ]
         );
+
+    private static string? SystemdUnitOf(ResourceSpec resource) =>
+        resource.Type == ServiceResourceType.TypeName ? ServiceUnit.NameOf(resource.Text("service") ?? "") : null;
 
     /// <summary>The node on which the state can be deleted.</summary>
     /// <exception cref="HoldfastException"><c>recovery.discard-refused</c>.</exception>

@@ -198,6 +198,8 @@ internal sealed class DiscardCommand
         if (kept.Length == 0)
             return run.Get(_yes);
         var effect = $"Discarding {recovery.Name} stops it, even if its disks are in use.{kept}";
+        if (recovery.Status?.Disks?.Any(disk => disk.HasOverlay) == true)
+            effect += " Any changes to its other disks are deleted.";
         if (!CanConfirm(run))
             throw new HoldfastException(ErrorKind.Conflict, "recovery.unconfirmed", effect, "To continue, use --yes.");
         Confirmation.Ask(run, _yes, $"{effect} Continue?");

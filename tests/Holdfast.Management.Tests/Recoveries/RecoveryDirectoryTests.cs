@@ -56,6 +56,26 @@ public sealed class RecoveryDirectoryTests : IDisposable
         Assert.Equal(isReported ? 2 : 0, users.Count);
     }
 
+    [Theory]
+    [InlineData("0::/system.slice/system-postgresql.slice/postgresql@15-main.service\n", true)]
+    [InlineData("0::/system.slice/system-postgresql.slice/postgresql@15-test.service\n", false)]
+    public void A_dependent_systemd_service_is_known_by_its_cgroup(string cgroups, bool isExempt)
+    {
+        var database = new ResourceSpec
+        {
+            Name = new("db"),
+            Type = "service",
+            DependsOn = [Restore.Name],
+            Properties = Restore.Properties.Clear().Add("service", PropertyValue.Of("postgresql@15-main")),
+        };
+        var usage = RecoveryLifecycle.UsageOf(
+            new RoleSpec { Name = new("shop"), Resources = [Restore, database] },
+            Restore
+        );
+
+        Assert.Equal(isExempt, DirectoryUsers.IsInService(cgroups, usage.ExemptUnits));
+    }
+
     [Fact]
     public async Task A_default_mount_point_is_private_and_only_such_a_one_is_removed()
     {

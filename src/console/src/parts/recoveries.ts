@@ -25,7 +25,9 @@ export function lossOf(recovery: Recovery): string {
   }
   const paths = keptDisks(recovery).map((disk) => disk.path);
   const kept = paths.length > 0 ? `The data in ${paths.join(', ')} is kept, but its clients lose access.` : '';
-  if (mayHaveChanges === false) return kept || 'It has no changes.';
+  if (mayHaveChanges === false && !kept) return 'It has no changes.';
+  // The confirmation for the kept disks also covers writes to the others before the stop.
+  if (mayHaveChanges === false && !status?.disks?.some((disk) => disk.hasOverlay)) return kept;
   const changes = status?.changedBytes ? `${bytes(status.changedBytes)} of changes` : 'Any changes';
   return `${changes} in its overlays are permanently deleted. ${kept}`.trimEnd();
 }
