@@ -57,7 +57,7 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
     /// <exception cref="StoreUnavailableException">The store cannot be asked.</exception>
     public static async Task<IReadOnlyList<AuditRecord>> LastAsync(LocalNode local, int limit, CancellationToken cancellationToken) =>
     [
-        .. (await local.Registry.Store.ReadAsync(RegistryKeys.Audit, cancellationToken)).Records.OrderByDescending(record => record.Key, StringComparer.Ordinal).Take(limit)
+        .. (await local.RetryingRegistry.Store.ReadAsync(RegistryKeys.Audit, cancellationToken)).Records.OrderByDescending(record => record.Key, StringComparer.Ordinal).Take(limit)
             .Select(record => RegistryJson.Decode(record.Value.Value, RegistryJson.Default.AuditRecord))
             .Select(record => record with { What = FenceSecrets.MaskQuoted(record.What) }),
     ];
@@ -107,7 +107,7 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
     };
 
     private static async Task<long> PutAsync(LocalNode local, string key, AuditRecord record, long revision, CancellationToken cancellationToken) =>
-        await local.Registry.PutAsync(key, record, RegistryJson.Default.AuditRecord, revision, cancellationToken) switch
+        await local.RetryingRegistry.PutAsync(key, record, RegistryJson.Default.AuditRecord, revision, cancellationToken) switch
         {
             CommitOutcome.Committed committed => committed.Revision,
             CommitOutcome.Unknown unknown => throw new StoreUnavailableException($"The cluster store did not respond: {unknown.Reason}"),
@@ -120,9 +120,9 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
         {
             await PutAsync(local, key, done, revision, CancellationToken.None);
             if (RandomNumberGenerator.GetInt32(ForgetEvery) != 0) return;
-            var all = (await local.Registry.Store.ReadAsync(RegistryKeys.Audit, CancellationToken.None)).Records.OrderBy(record => record.Key, StringComparer.Ordinal).ToList();
+            var all = (await local.RetryingRegistry.Store.ReadAsync(RegistryKeys.Audit, CancellationToken.None)).Records.OrderBy(record => record.Key, StringComparer.Ordinal).ToList();
             var old = all.Take(Math.Clamp(all.Count - Kept, 0, StoreTransaction.MaxOperations)).ToList();
-            if (old.Count > 0) await local.Registry.Store.CommitAsync(new([], [.. old.Select(record => new StoreWrite(record.Key, null))]), CancellationToken.None);
+            if (old.Count > 0) await local.RetryingRegistry.Store.CommitAsync(new([], [.. old.Select(record => new StoreWrite(record.Key, null))]), CancellationToken.None);
         }
         catch (HoldfastException)
         {

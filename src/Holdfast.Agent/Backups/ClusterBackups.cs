@@ -20,7 +20,7 @@ internal sealed class ClusterBackups(LocalNode local, ClusterOperations operatio
 {
     /// <summary>Takes a backup now; the file's bytes.</summary>
     public async Task<byte[]> TakeAsync(CancellationToken cancellationToken) =>
-        BackupFile.Write(ClusterBackup.Of(await local.Registry.Store.ReadAsync("", cancellationToken), local.Name.Value, time.GetUtcNow()));
+        BackupFile.Write(ClusterBackup.Of(await local.RetryingRegistry.Store.ReadAsync("", cancellationToken), local.Name.Value, time.GetUtcNow()));
 
     /// <summary>
     /// Makes the configuration that of a backup: in place when it is of this cluster, or as the first configuration of another one.
@@ -30,7 +30,7 @@ internal sealed class ClusterBackups(LocalNode local, ClusterOperations operatio
     public async Task<RestoreResponse> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
         var backup = BackupFile.Read(request.Backup);
-        var present = await local.Registry.Store.ReadAsync("", cancellationToken);
+        var present = await local.RetryingRegistry.Store.ReadAsync("", cancellationToken);
         if (!present.Records.TryGetValue(RegistryKeys.Settings, out var settingsRecord))
             throw new StoreUnavailableException("The cluster store is not initialized yet.");
         var settings = RegistryJson.Decode(settingsRecord.Value, RegistryJson.Default.ClusterSettings);
@@ -47,7 +47,7 @@ internal sealed class ClusterBackups(LocalNode local, ClusterOperations operatio
         var written = 0;
         foreach (var transaction in RestorePlan.Transactions(steps, present))
         {
-            if (await local.Registry.Store.CommitAsync(transaction, cancellationToken) is not CommitOutcome.Committed) throw Interrupted(written, steps.Length);
+            if (await local.RetryingRegistry.Store.CommitAsync(transaction, cancellationToken) is not CommitOutcome.Committed) throw Interrupted(written, steps.Length);
             written += transaction.Writes.Length;
         }
 
@@ -103,7 +103,7 @@ internal sealed class ClusterBackups(LocalNode local, ClusterOperations operatio
     private async Task OutgrowAsync(ClusterSettings settings, long revision, int generation, CancellationToken cancellationToken)
     {
         var next = settings with { Generation = Generations.Fresh(Math.Max(settings.Generation, generation), time.GetUtcNow()) };
-        if (await local.Registry.PutAsync(RegistryKeys.Settings, next, RegistryJson.Default.ClusterSettings, revision, cancellationToken) is not CommitOutcome.Committed) throw Interrupted(0, 0);
+        if (await local.RetryingRegistry.PutAsync(RegistryKeys.Settings, next, RegistryJson.Default.ClusterSettings, revision, cancellationToken) is not CommitOutcome.Committed) throw Interrupted(0, 0);
     }
 
     private static HoldfastException Interrupted(int written, int all) => new(

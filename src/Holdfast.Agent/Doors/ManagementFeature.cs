@@ -10,7 +10,7 @@ namespace Holdfast.Agent.Doors;
 /// <summary>Stores the management service's documents, and forwards requests to the node that runs it.</summary>
 internal sealed class ManagementFeature(NodeContext node) : IAgentFeature, IDisposable
 {
-    private readonly DocumentStore _documents = new(node.Registry);
+    private readonly DocumentStore _documents = new(node.Local.RetryingRegistry);
     private readonly Lazy<Forwarder> _forwarder = new(() => new Forwarder(node.Local.Keys, node.Options));
 
     public void MapEndpoints(NodeRoutes routes)

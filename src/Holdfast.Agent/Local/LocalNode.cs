@@ -44,6 +44,7 @@ internal sealed class LocalNode : IAsyncDisposable
         }
 
         Registry = new ClusterRegistry(Traces.IsOn ? new TracedStore(Store) : Store);
+        RetryingRegistry = new ClusterRegistry(new RetryingStore(Registry.Store, TimeProvider.System));
         Feed = new ClusterFeed(Store, NodeClock.Instance, TimeProvider.System);
         Feed.StoreWentBack += Doubt;
         Following = Feed.RunAsync(_ending.Token);
@@ -61,6 +62,9 @@ internal sealed class LocalNode : IAsyncDisposable
     public ClusterFeed Feed { get; }
 
     public ClusterRegistry Registry { get; }
+
+    /// <summary>Gets the registry for administrators' requests, which waits through a short stall of the store.</summary>
+    public ClusterRegistry RetryingRegistry { get; }
 
     public NodeName Name { get; }
 

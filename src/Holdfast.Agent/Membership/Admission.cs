@@ -31,7 +31,7 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
         var keys = RequireKeys();
         var token = JoinToken.Create(ClusterAuthority.FingerprintOf(keys.Authority()), local.Identity.Address, local.Identity.ApiPort);
         var expires = time.GetUtcNow() + lifetime;
-        await RequireCommittedAsync(local.Registry.PutAsync(RegistryKeys.Tokens + token.Id, token.ToRecord(expires), RegistryJson.Default.TokenRecord, 0, cancellationToken));
+        await RequireCommittedAsync(local.RetryingRegistry.PutAsync(RegistryKeys.Tokens + token.Id, token.ToRecord(expires), RegistryJson.Default.TokenRecord, 0, cancellationToken));
         return new TokenResponse(token.ToString(), expires);
     }
 
@@ -50,7 +50,7 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
         if (view.Settings is { } settings && request.Format < settings.Format)
             throw new HoldfastException(ErrorKind.Conflict, "node.outdated", $"Node {node} supports record formats up to {request.Format}, but this cluster uses format {settings.Format}.", $"Install {InstalledBuild.Own} or later on it, then join it.");
         var tokenKey = RegistryKeys.Tokens + request.TokenId;
-        var token = await local.Registry.FindAsync(tokenKey, RegistryJson.Default.TokenRecord, cancellationToken);
+        var token = await local.RetryingRegistry.FindAsync(tokenKey, RegistryJson.Default.TokenRecord, cancellationToken);
         var known = view.Nodes.GetValueOrDefault(node);
         var used = TokenUse.By(node, token?.Value, request.TokenSecret, ClusterAuthority.KeyOf(request.CertificateRequest), known.Value, time.GetUtcNow());
         var others = view.Nodes.Values.Select(other => other.Value).Where(other => other.Name != node && other.Intent != NodeIntent.Evicted).ToList();
@@ -78,7 +78,7 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
         };
         // A repeated join is given a new certificate; the one before may have reached the machine all the same.
         var (revoked, unchanged, revoking) = await RevokeAsync(known.Value is { Intent: not NodeIntent.Evicted } before ? before.Serials() : [], authority, cancellationToken);
-        await RequireCommittedAsync(local.Registry.Store.CommitAsync(
+        await RequireCommittedAsync(local.RetryingRegistry.Store.CommitAsync(
             new(
                 [new(tokenKey, token!.Value.Revision), new(RegistryKeys.Node(node), known.Revision), new(RegistryKeys.ClusterKey, keyRevision), new(RegistryKeys.Settings, view.SettingsRevision), new(RegistryKeys.Authority, view.Authority?.Revision ?? 0), .. unchanged], // A key that is rotated at this moment would be kept from it, a format raised at this moment might be none that it reads, and an authority that steps back at this moment would have signed for it.
                 [new(tokenKey, RegistryJson.Encode(used, RegistryJson.Default.TokenRecord)), new(RegistryKeys.Node(node), RegistryJson.Encode(record, RegistryJson.Default.NodeRecord)), new(RegistryKeys.Trust(node), null), PlannerMark.Write(local.Name), .. revoking]), // So that who raises the format, or has an authority step back, at this moment judges this node too; and not by what another machine of its name said.
@@ -209,7 +209,7 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
         await local.Feed.RefreshAsync(cancellationToken);
         var record = operations.FindNode(node);
         var (_, unchanged, writes) = await RevokeAsync(revoked(record.Value) is { Length: > 0 } serial ? [serial] : [], authority, cancellationToken);
-        await RequireCommittedAsync(local.Registry.Store.CommitAsync(
+        await RequireCommittedAsync(local.RetryingRegistry.Store.CommitAsync(
             new([new(RegistryKeys.Node(node), record.Revision), .. unchanged], [new(RegistryKeys.Node(node), RegistryJson.Encode(change(record.Value), RegistryJson.Default.NodeRecord)), .. writes]), cancellationToken));
         await local.Feed.RefreshAsync(cancellationToken);
     }
@@ -243,7 +243,7 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
     /// <summary>What is revoked once these serial numbers are too, and what a commit of that compares and writes; nothing to write when there is none.</summary>
     private async Task<(RevocationRecord? Revoked, StoreCondition[] Unchanged, StoreWrite[] Writes)> RevokeAsync(IReadOnlyList<string> serials, ClusterAuthority authority, CancellationToken cancellationToken)
     {
-        var found = await local.Registry.FindAsync(RegistryKeys.Revoked, RegistryJson.Default.RevocationRecord, cancellationToken);
+        var found = await local.RetryingRegistry.FindAsync(RegistryKeys.Revoked, RegistryJson.Default.RevocationRecord, cancellationToken);
         if (serials.Count == 0) return (found?.Value, [], []);
         var next = authority.Revoke(found?.Value, serials, time.GetUtcNow());
         return (next, [new(RegistryKeys.Revoked, found?.Revision ?? 0)], [new(RegistryKeys.Revoked, RegistryJson.Encode(next, RegistryJson.Default.RevocationRecord))]);
@@ -251,7 +251,7 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
 
     private async Task<ClusterAuthority> LoadAuthorityAsync(NodeKeys keys, byte[] clusterKey, CancellationToken cancellationToken)
     {
-        var secret = await local.Registry.FindAsync(RegistryKeys.AuthorityKey, RegistryJson.Default.SealedSecret, cancellationToken)
+        var secret = await local.RetryingRegistry.FindAsync(RegistryKeys.AuthorityKey, RegistryJson.Default.SealedSecret, cancellationToken)
             ?? throw new HoldfastException(ErrorKind.Unavailable, "trust.no-authority", "The certificate authority's key is missing from the cluster store.", "Restore the store from a backup.");
         return keys.OpenAuthority(clusterKey, secret.Value);
     }

@@ -32,7 +32,7 @@ internal sealed class MembershipFeature : IAgentFeature
         MemberTrust = new MemberTrust(node.Local, _member, _operations);
         NodeSettings = new NodeSettingsOperations(
             _operations,
-            node.Registry,
+            node.Local.RetryingRegistry,
             node.Journal,
             node.Local.Keys is null ? null : ClusterKeys.CurrentAsync
         );

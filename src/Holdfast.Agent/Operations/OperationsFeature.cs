@@ -14,7 +14,7 @@ namespace Holdfast.Agent.Operations;
 internal sealed class OperationsFeature(NodeContext node, PlanningFeature planning, PeerFeature peers) : IAgentFeature
 {
     public ClusterOperations Cluster { get; } =
-        new(node.Name, node.Registry, node.Feed, planning.Planner, node.Journal, node.Time);
+        new(node.Name, node.Local.RetryingRegistry, node.Feed, planning.Planner, node.Journal, node.Time);
 
     public void MapEndpoints(NodeRoutes routes)
     {

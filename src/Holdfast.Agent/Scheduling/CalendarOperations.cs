@@ -29,7 +29,7 @@ internal sealed class CalendarOperations(LocalNode local, ClusterOperations oper
         if (!view.Calendars.TryGetValue(name, out var calendar)) throw new HoldfastException(ErrorKind.NotFound, "calendar.not-found", $"There is no calendar {name}.", "See 'holdfast calendar list'.");
         if (JobsOf(view, name).ToList() is { Count: > 0 } jobs)
             throw new HoldfastException(ErrorKind.Conflict, "calendar.in-use", $"Calendar {name} is in use by {string.Join(", ", jobs)}.", "Remove it from those jobs first.");
-        switch (await local.Registry.Store.CommitAsync(new([new(RegistryKeys.Calendar(name), calendar.Revision)], [new(RegistryKeys.Calendar(name), null)]), cancellationToken))
+        switch (await local.RetryingRegistry.Store.CommitAsync(new([new(RegistryKeys.Calendar(name), calendar.Revision)], [new(RegistryKeys.Calendar(name), null)]), cancellationToken))
         {
             case CommitOutcome.Conflict: throw new HoldfastException(ErrorKind.Conflict, "store.conflict", $"Calendar {name} was modified concurrently. Nothing was changed.", "Review it and try again.");
             case CommitOutcome.Unknown unknown: throw new StoreUnavailableException($"The calendar may or may not have been deleted: {unknown.Reason}");

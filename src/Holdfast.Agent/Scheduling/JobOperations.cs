@@ -22,7 +22,7 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
 {
     private static readonly TimeSpan LongestCalendar = TimeSpan.FromDays(366);
     private static readonly TimeSpan ProgressLimit = TimeSpan.FromSeconds(2);
-    private readonly JobRegistry _jobs = new(local.Registry);
+    private readonly JobRegistry _jobs = new(local.RetryingRegistry);
 
     /// <summary>Every job.</summary>
     public IReadOnlyList<JobInfo> List()

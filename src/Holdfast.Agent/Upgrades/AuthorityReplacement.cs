@@ -125,13 +125,13 @@ internal sealed class AuthorityReplacement(LocalNode local, LocalMember etcdMemb
 
     private async Task<bool> TryCommitAsync(StoreCondition[] judged, StoreWrite[] writes, CancellationToken cancellationToken)
     {
-        var outcome = await local.Registry.Store.CommitAsync(new([.. judged], [.. writes]), cancellationToken);
+        var outcome = await local.RetryingRegistry.Store.CommitAsync(new([.. judged], [.. writes]), cancellationToken);
         if (outcome is CommitOutcome.Unknown unknown) throw new StoreUnavailableException($"The change may or may not have been saved: {unknown.Reason}");
         await local.Feed.RefreshAsync(cancellationToken);
         return outcome is CommitOutcome.Committed;
     }
 
-    private async Task<Versioned<SealedSecret>> FindKeyAsync(string key, CancellationToken cancellationToken) => await local.Registry.FindAsync(key, RegistryJson.Default.SealedSecret, cancellationToken)
+    private async Task<Versioned<SealedSecret>> FindKeyAsync(string key, CancellationToken cancellationToken) => await local.RetryingRegistry.FindAsync(key, RegistryJson.Default.SealedSecret, cancellationToken)
         ?? throw new HoldfastException(ErrorKind.Unavailable, "trust.no-authority", "The certificate authority's key is missing from the cluster store.", "Restore the store from a backup.");
 
     /// <summary>Restarts a member of etcd, unless somebody else begins with another one at the same moment.</summary>

@@ -21,7 +21,7 @@ internal sealed class VaultFeature(
 ) : IAgentFeature
 {
     public VaultLogins Logins { get; } =
-        new(node.Registry, stop =>
+        new(node.Local.RetryingRegistry, stop =>
             node.Local.Keys is null
                 ? Task.FromResult((node.Local.SealingKey, 0L))
                 : membership.ClusterKeys.CurrentAsync(stop)
