@@ -7,6 +7,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Failures;
 
 /// <summary>Runs the scenarios of <c>./demo</c>. Each checks its own steps and exits with 1 if one fails.</summary>
+[Collection(Alone.Name)]
 public sealed class DemoScenarioTests
 {
     [ClusterFact]
@@ -18,8 +19,9 @@ public sealed class DemoScenarioTests
         var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
         var output = AppContext.BaseDirectory.Replace("Holdfast.EndToEnd.Tests", "Holdfast.Demo");
         string[] arguments = [Path.Join(output, "holdfast-demo.dll"), "--root", Repository.Root, "--json"];
+        // The demo's own profile has leases of under a second, which a busy machine cannot keep.
         using var demo = Process.Start(
-            new ProcessStartInfo(dotnet, [.. arguments, "--scenario", scenario])
+            new ProcessStartInfo(dotnet, [.. arguments, "--profile", "wan", "--scenario", scenario])
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,

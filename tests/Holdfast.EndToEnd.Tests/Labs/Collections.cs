@@ -1,8 +1,8 @@
 using Xunit;
 using Xunit.Abstractions;
 
-// Most of a test's time is waiting for leases: clusters with leases of seconds run beside each other and disturb nobody.
-[assembly: CollectionBehavior(MaxParallelThreads = 3)]
+// One cluster for each of two cores. A third one saves little time, and starves etcd on a machine that is shared.
+[assembly: CollectionBehavior(MaxParallelThreads = 2)]
 [assembly: TestCollectionOrderer("Holdfast.EndToEnd.Tests.Labs.LongestFirst", "Holdfast.EndToEnd.Tests")]
 
 namespace Holdfast.EndToEnd.Tests.Labs;
