@@ -1,7 +1,7 @@
 using System.Data;
 using System.Data.Common;
 using Dapper;
-using Holdfast.Store.Embedded;
+using Holdfast.Linux.Native;
 using Microsoft.Data.Sqlite;
 
 namespace Holdfast.Management.Repository;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster;
+using Holdfast.Linux.Native;
 using Holdfast.Store.State;
 using Microsoft.Data.Sqlite;
 

@@ -20,6 +20,7 @@ using Holdfast.Cli.Policies;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Resources;
 using Holdfast.Cli.Roles;
+using Holdfast.Cli.Syncs;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cli.VirtualMachines;
 using Holdfast.Cli.Volumes;
@@ -81,6 +82,7 @@ internal static class HoldfastCommandLine
             IscsiCommands.Create(),
             VmCommands.Create(),
             RecoveryCommands.Create(),
+            SyncCommands.Create(),
             HelpCommand.Create(),
         };
         // The library's --version prints a number only; ours also says what this machine lacks.

@@ -18,6 +18,7 @@ internal static class RootHelp
         ("Back up and restore", ["backup", "restore", "database", "vault", "vault-server", "volumes"]),
         ("Browse snapshots", ["snapshots", "ls", "find", "dump", "stats", "tag"]),
         ("Use a snapshot without restoring it", ["mount", "export", "iscsi", "vm", "recovery"]),
+        ("Synchronize directories", ["sync"]),
         ("Schedule backups and jobs", ["policy", "job", "calendar", "scheduler"]),
         ("Monitor and troubleshoot", ["events", "doctor", "what-if", "can-i-reboot", "rehearse"]),
         ("Manage access and settings", ["console", "access", "approval", "audit", "settings"]),

@@ -1,4 +1,5 @@
 using Holdfast.Cluster;
+using Holdfast.Linux.Native;
 using Holdfast.Store.Embedded;
 using Holdfast.Store.State;
 using Holdfast.Store.Tests.Contract;

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
-using Holdfast.Cluster;
 
-namespace Holdfast.Store.Embedded;
+namespace Holdfast.Linux.Native;
 
 /// <summary>Binds the SQLite provider to the library that the distribution keeps up to date, rather than to a copy of our own.</summary>
 public static class SqliteLibrary
@@ -27,6 +26,6 @@ public static class SqliteLibrary
     }
 
     /// <summary>The answer when the library is not there.</summary>
-    internal static HoldfastException Missing(string sharedObject) => new(
+    public static HoldfastException Missing(string sharedObject) => new(
         ErrorKind.Unavailable, "store.sqlite-missing", $"The SQLite library {sharedObject} cannot be loaded.", "Install the package libsqlite3-0.");
 }
