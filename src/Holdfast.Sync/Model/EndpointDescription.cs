@@ -1,0 +1,40 @@
+namespace Holdfast.Sync.Model;
+
+/// <summary>An endpoint's identity and permissions: the answer to Test Connection.</summary>
+public sealed record EndpointDescription
+{
+    public required string HostName { get; init; }
+
+    /// <summary>Gets an ID of the machine that survives reboots, such as a digest of /etc/machine-id.</summary>
+    public required string MachineId { get; init; }
+
+    /// <summary>Gets the root's absolute path with symlinks resolved, as printable text.</summary>
+    public required string Root { get; init; }
+
+    /// <summary>Gets the mount point of the file system that holds the root, or would hold it.</summary>
+    public required string MountPoint { get; init; }
+
+    /// <summary>
+    /// Gets the identities (boot ID, device and inode) of the root, if it exists, and of its existing ancestors, nearest
+    /// first. Overlapping roots are recognized by them.
+    /// </summary>
+    public required IReadOnlyList<string> Lineage { get; init; }
+
+    /// <summary>Gets the name of the account that accesses the files.</summary>
+    public required string Account { get; init; }
+
+    public required bool Exists { get; init; }
+
+    public required bool CanRead { get; init; }
+
+    /// <summary>Gets whether the account can write in the root, or create it if it is missing.</summary>
+    public required bool CanWrite { get; init; }
+
+    /// <summary>Gets whether the account can give files to other owners.</summary>
+    public bool CanSetOwner { get; init; }
+
+    /// <summary>Gets the file system's type, such as <c>ext4</c> or <c>cifs</c>.</summary>
+    public string FileSystem { get; init; } = "";
+
+    public long FreeBytes { get; init; }
+}

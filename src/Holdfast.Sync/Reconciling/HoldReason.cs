@@ -1,0 +1,15 @@
+namespace Holdfast.Sync.Reconciling;
+
+/// <summary>Why the brake holds a plan.</summary>
+public enum HoldReason
+{
+    MassDeletion,
+
+    MassOverwrite,
+
+    /// <summary>The endpoint that the deletions come from has no files left.</summary>
+    EmptySource,
+
+    /// <summary>An endpoint is not the tree that was synced before. Its disk may be unmounted.</summary>
+    ReplacedRoot,
+}

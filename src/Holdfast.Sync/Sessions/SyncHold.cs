@@ -1,0 +1,52 @@
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Reconciling;
+
+namespace Holdfast.Sync.Sessions;
+
+/// <summary>A plan that the brake holds until an operator confirms or rejects it.</summary>
+public sealed record SyncHold
+{
+    /// <summary>Gets a digest of the held changes. Another session that finds the same changes gives the same ID.</summary>
+    public required string Id { get; init; }
+
+    public required HoldReason Reason { get; init; }
+
+    /// <summary>Gets the endpoint that the changes come from, or the one that was replaced.</summary>
+    public required string Source { get; init; }
+
+    /// <summary>Gets the other endpoint. The same changes are held for any further ones, under the same ID.</summary>
+    public required string Destination { get; init; }
+
+    /// <summary>Gets how many files would be deleted or emptied.</summary>
+    public required long Deletions { get; init; }
+
+    public required long Overwrites { get; init; }
+
+    /// <summary>Gets how many files the destination has.</summary>
+    public required long Files { get; init; }
+
+    /// <summary>Gets up to 20 of the affected paths.</summary>
+    public required IReadOnlyList<SyncPath> Examples { get; init; }
+
+    public required DateTimeOffset Since { get; init; }
+
+    /// <summary>Gets the object and the cause. The caller adds how to confirm.</summary>
+    public string Message =>
+        Reason switch
+        {
+            HoldReason.EmptySource =>
+                $"{Source} is empty, so the sync would delete {Deletions} of {Files} files in {Destination}.",
+            HoldReason.ReplacedRoot =>
+                $"{Source} is not the folder that was last synced with {Destination}; its disk may be unmounted or replaced."
+                    + (Deletions > 0 ? $" The sync would delete {Deletions} of {Files} files in {Destination}." : ""),
+            _ when Overwrites == 0 => $"The sync would delete or empty {Deletions} of {Files} files in {Destination}.",
+            _ => $"The sync would overwrite {Overwrites} and delete {Deletions} of {Files} files in {Destination}.",
+        };
+}
+
+/// <summary>The brake stopped a one-off run. The command adds the flag that confirms the plan.</summary>
+public sealed class SyncHeldException(SyncHold hold)
+    : HoldfastException(ErrorKind.Conflict, "sync.mass-change", hold.Message, "Check both folders before you confirm.")
+{
+    public SyncHold Hold { get; } = hold;
+}

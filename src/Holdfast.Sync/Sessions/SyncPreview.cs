@@ -1,0 +1,13 @@
+namespace Holdfast.Sync.Sessions;
+
+/// <summary>What a run would do.</summary>
+/// <param name="Actions">The first actions, up to the requested limit.</param>
+/// <param name="Totals">The totals of all actions.</param>
+/// <param name="Hold">Why the brake would hold the plan, if it would.</param>
+/// <param name="Failures">Paths that are already known to fail or to be skipped.</param>
+public sealed record SyncPreview(
+    IReadOnlyList<SyncAction> Actions,
+    SyncTotals Totals,
+    SyncHold? Hold,
+    IReadOnlyList<SyncFailure> Failures
+);
