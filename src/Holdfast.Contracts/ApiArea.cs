@@ -25,7 +25,7 @@ public static class ApiArea
     public static ImmutableArray<(string Name, string Meaning)> All { get; } =
     [
         (Cluster, "Status and management of nodes, machines and roles."),
-        (Jobs, "Jobs, schedulers and calendars."),
+        (Jobs, "Jobs, syncs, schedulers and calendars."),
         (Policies, "Backup policies and protected items."),
         (Vaults, "Vaults, snapshots and restores."),
         (History, "Job runs, events, role ownership, audit log and charts."),

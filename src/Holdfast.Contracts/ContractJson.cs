@@ -5,6 +5,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Contracts.Settings;
+using Holdfast.Contracts.Syncs;
 
 namespace Holdfast.Contracts;
 
@@ -23,6 +24,7 @@ public static class ContractJson
             yield return AlertApiJson.Default;
             yield return SettingsJson.Default;
             yield return RecoveryJson.Default;
+            yield return SyncJson.Default;
         }
     }
 

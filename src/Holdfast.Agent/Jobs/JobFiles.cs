@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Holdfast.Cluster.Naming;
 using Holdfast.Linux.Accounts;
 
@@ -8,6 +10,9 @@ namespace Holdfast.Agent.Jobs;
 /// <param name="RunDirectory">Of this boot: the pipes.</param>
 internal sealed record JobFiles(string StateDirectory, string RunDirectory)
 {
+    /// <summary>The environment variable that tells a sync worker its <see cref="SyncSocket"/>.</summary>
+    public const string SyncSocketVariable = "HOLDFAST_SYNC_SOCKET";
+
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private const string States = "/var/lib/";
 
@@ -19,6 +24,9 @@ internal sealed record JobFiles(string StateDirectory, string RunDirectory)
 
     /// <summary>The pipe that an attempt reads from. Its folder can be passed through but not listed.</summary>
     public string Input(RoleName job, string nonce) => Path.Combine(Pipes, $"{job}.{nonce}.in");
+
+    /// <summary>The socket on which the agent serves one sync worker. The name is a hash, because socket paths are short.</summary>
+    public string SyncSocket(string worker) => Path.Combine(Pipes, $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(worker)), 0, 10)}.sock");
 
     /// <summary>The folder that an account's workers keep copies of vaults' indexes in, made when there is none: nobody else may read what lies there, and the node's state is closed to them. Null where it cannot be.</summary>
     public string? Cache(Account account)
@@ -41,6 +49,12 @@ internal sealed record JobFiles(string StateDirectory, string RunDirectory)
     public void Prepare(RoleName job)
     {
         Directory.CreateDirectory(Folder(job), Owner);
+        PreparePipes();
+    }
+
+    /// <summary>Makes the folder of the pipes and sockets.</summary>
+    public void PreparePipes()
+    {
         var pipes = Directory.CreateDirectory(Pipes).FullName;
         File.SetUnixFileMode(pipes, Owner | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
     }

@@ -111,6 +111,10 @@ public sealed record RoleSpec
     /// <summary>Gets whether a lost owner is switched off instead of waiting for that word: true when one of those disks says so.</summary>
     public bool FencedByPower { get; init; }
 
+    /// <summary>Gets the sync whose session this role's job is; null for any other role.</summary>
+    [Upgrades.SinceFormat(2)]
+    public Syncs.SyncSpec? Sync { get; init; }
+
 #if HOLDFAST_NEXT_FORMAT // A key that only the next build of the tests has.
     /// <summary>Gets what it is for, in the words of who declared it; null when they said nothing.</summary>
     [Upgrades.SinceFormat(3)]
@@ -129,7 +133,7 @@ public sealed record RoleSpec
 #if HOLDFAST_NEXT_FORMAT
         && Purpose == other.Purpose
 #endif
-        && NeedsConfirmedEnd == other.NeedsConfirmedEnd && FencedByPower == other.FencedByPower && Resources.SequenceEqual(other.Resources);
+        && NeedsConfirmedEnd == other.NeedsConfirmedEnd && FencedByPower == other.FencedByPower && Sync == other.Sync && Resources.SequenceEqual(other.Resources);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Name, Resources.Length, Desired, Deleting);

@@ -57,6 +57,21 @@ public static class DestructiveActs
         Removes = true,
     };
 
+    /// <summary>Deletes a sync.</summary>
+    public static readonly DestructiveAct SyncDelete = new("sync.delete", "Delete a sync") { Removes = true };
+
+    /// <summary>Releases the brake of a sync.</summary>
+    public static readonly DestructiveAct SyncConfirm = new("sync.confirm", "Confirm a mass deletion in a sync");
+
+    /// <summary>Restores kept versions.</summary>
+    public static readonly DestructiveAct SyncUndo = new(
+        "sync.undo",
+        "Restore earlier versions of synced files, which replaces the current ones"
+    )
+    {
+        Repeatable = false,
+    };
+
     /// <summary>Forgets a snapshot.</summary>
     public static readonly DestructiveAct SnapshotForget = new("snapshot.forget", "Forget a snapshot")
     {

@@ -22,6 +22,7 @@ public static class JobKinds
         CopyJob.Kind,
         RepairJob.Kind,
         ExportJob.Kind,
+        SyncJob.Kind,
     ];
 
     public static JobKind? Find(string? name) => All.FirstOrDefault(kind => kind.Name == name);

@@ -70,6 +70,9 @@ public sealed record ClusterStatus
     /// <summary>Gets whether <c>cluster stop</c> keeps the roles offline.</summary>
     public bool Stopped { get; init; }
 
+    /// <summary>Gets the names of the syncs. Their jobs are not among <see cref="Roles"/>.</summary>
+    public IReadOnlyList<string> Syncs { get; init => field = value ?? []; } = [];
+
     /// <summary>Gets the maintenance that the whole cluster is in; null when in none.</summary>
     public Maintenance? Maintenance { get; init; }
 
@@ -149,7 +152,8 @@ public sealed record CalendarChange(string Calendar, string Action);
 /// <param name="Action">create, update, delete or unchanged.</param>
 /// <param name="Restarts">The resources that must restart for it.</param>
 /// <param name="IsJob">Whether it is a job and nothing else, which whoever declared it knows as that.</param>
-public sealed record RoleChange(string Role, string Action, IReadOnlyList<FieldChange> Fields, IReadOnlyList<string> Restarts, bool IsJob = false);
+/// <param name="IsSync">Whether it is a sync.</param>
+public sealed record RoleChange(string Role, string Action, IReadOnlyList<FieldChange> Fields, IReadOnlyList<string> Restarts, bool IsJob = false, bool IsSync = false);
 
 /// <summary>One changed field; null means absent.</summary>
 public sealed record FieldChange(string Path, string? Before, string? After);

@@ -1,0 +1,135 @@
+using System.Net.Sockets;
+using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Http;
+using Holdfast.Store;
+
+namespace Holdfast.Agent.Syncs.Protocol;
+
+/// <summary>A sync worker's connection to its agent. It reconnects when the agent restarts.</summary>
+public sealed class SyncAgentLink(string socketPath, TimeProvider time)
+{
+    /// <summary>The environment variable with the path of the worker's socket.</summary>
+    public const string SocketVariable = Jobs.JobFiles.SyncSocketVariable;
+
+    /// <summary>The argument of <c>holdfast worker</c> for an endpoint. It gets no assignment.</summary>
+    public const string EndpointWorker = "sync-endpoint";
+
+    /// <summary>The same for the session of a test or preview, which only answers requests.</summary>
+    public const string TrialWorker = "sync-trial";
+
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(100);
+
+    private readonly Lock _gate = new();
+    private SyncChannel? _channel;
+    private byte[]? _report;
+
+    /// <summary>Sends the worker's state, unless it is unchanged. A new agent gets the latest one again.</summary>
+    public void Report(SessionReport report) => Report(new SyncMessage { SessionReport = report });
+
+    /// <inheritdoc cref="Report(SessionReport)"/>
+    public void Report(EndpointReport report) => Report(new SyncMessage { EndpointReport = report });
+
+    /// <summary>Runs until it is cancelled, and then sends what is still queued.</summary>
+    /// <param name="configure">Receives each message with a configuration, in order. It must not block.</param>
+    /// <param name="handle">Answers a request; calls overlap. An exception becomes the reply's problem.</param>
+    public async Task RunAsync(
+        Action<SyncMessage> configure,
+        Func<SyncRequest, CancellationToken, Task<SyncReply>> handle,
+        CancellationToken cancellationToken
+    )
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            using (var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified))
+            {
+                try
+                {
+                    await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), cancellationToken);
+                    using var channel = new SyncChannel(socket);
+                    await ServeAsync(channel, configure, handle, cancellationToken);
+                }
+                catch (Exception error) when (error is SocketException or OperationCanceledException)
+                {
+                    // The agent is restarting, or the worker is stopping.
+                }
+            }
+
+            await time.PauseAsync(ReconnectDelay, cancellationToken);
+        }
+    }
+
+    private async Task ServeAsync(
+        SyncChannel channel,
+        Action<SyncMessage> configure,
+        Func<SyncRequest, CancellationToken, Task<SyncReply>> handle,
+        CancellationToken cancellationToken
+    )
+    {
+        lock (_gate)
+        {
+            _channel = channel;
+            if (_report is not null)
+                channel.Send(_report);
+        }
+
+        try
+        {
+            while (await channel.ReceiveAsync(cancellationToken) is { } message)
+            {
+                if (message.Request is { } request)
+                    _ = Task.Run(() => AnswerAsync(channel, request, handle, cancellationToken), cancellationToken);
+                else if (message.SessionConfig is not null || message.EndpointConfig is not null)
+                    configure(message);
+            }
+        }
+        finally
+        {
+            lock (_gate)
+                _channel = null;
+            await Task.WhenAny(channel.DrainAsync(), time.PauseAsync(ReconnectDelay * 5, CancellationToken.None));
+        }
+    }
+
+    private static async Task AnswerAsync(
+        SyncChannel channel,
+        SyncRequest request,
+        Func<SyncRequest, CancellationToken, Task<SyncReply>> handle,
+        CancellationToken cancellationToken
+    )
+    {
+        byte[] frame;
+        try
+        {
+            frame = SyncChannel.Encode(
+                new() { Reply = await handle(request, cancellationToken) with { Id = request.Id } }
+            );
+            if (frame.Length > SyncChannel.MaxMessageBytes)
+                throw new IOException("The result is too large. Use a lower limit.");
+        }
+        catch (Exception error)
+        {
+            var problem =
+                error as HoldfastException ?? new(ErrorKind.Unavailable, "sync.request-failed", error.Message);
+            frame = SyncChannel.Encode(
+                new()
+                {
+                    Reply = new() { Id = request.Id, Problem = ApiProblems.From(problem) },
+                }
+            );
+        }
+
+        channel.Send(frame);
+    }
+
+    private void Report(SyncMessage message)
+    {
+        var frame = SyncChannel.Encode(message);
+        lock (_gate)
+        {
+            if (frame.AsSpan().SequenceEqual(_report))
+                return;
+            _report = frame;
+            _channel?.Send(frame);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using System.Collections.Immutable;
+using Holdfast.Cluster.Naming;
+
+namespace Holdfast.Cluster.Syncs;
+
+/// <summary>The value of a sync's <c>rule</c>.</summary>
+public enum SyncMode
+{
+    Copy,
+    Mirror,
+    NewerOnly,
+    MultiWay,
+}
+
+/// <summary>What a sync does. Its name, schedule and placement are those of the job that carries it (ADR 72).</summary>
+public sealed record SyncSpec
+{
+    /// <summary>The job kind of a session.</summary>
+    public const string JobKind = "sync";
+
+    public const int MaxEndpoints = 16;
+
+    /// <summary>The limit for a cluster. One node may run all sessions, and each takes one port.</summary>
+    public const int MaxSyncs = 64;
+
+    /// <summary>A session listens on the first free TCP port from this one to <see cref="LastPort"/>.</summary>
+    public const int FirstPort = 7500;
+
+    public const int LastPort = 7599;
+
+    public required SyncMode Mode { get; init; }
+
+    /// <summary>Gets the endpoints. Under a one-way rule, the first is the source.</summary>
+    public required ImmutableArray<SyncEndpointSpec> Endpoints { get; init; }
+
+    /// <summary>Gets whether it syncs continuously instead of on its job's schedule.</summary>
+    public bool IsMonitor { get; init; }
+
+    /// <summary>Gets the patterns of the paths to exclude.</summary>
+    public ImmutableArray<string> Exclude { get; init; } = [];
+
+    /// <summary>Gets the account of the endpoints that name none; null for the default of jobs.</summary>
+    public string? User { get; init; }
+
+    /// <summary>Gets how long overwritten and deleted files are kept.</summary>
+    public TimeSpan KeepVersions { get; init; } = TimeSpan.FromDays(30);
+
+    public SyncBrakeSpec Brake { get; init; } = new();
+
+    public bool Locking { get; init; }
+
+    public bool Equals(SyncSpec? other) =>
+        other is not null
+        && (Mode, IsMonitor, User, KeepVersions, Brake, Locking)
+            == (other.Mode, other.IsMonitor, other.User, other.KeepVersions, other.Brake, other.Locking)
+        && Endpoints.SequenceEqual(other.Endpoints)
+        && Exclude.SequenceEqual(other.Exclude);
+
+    public override int GetHashCode() => HashCode.Combine(Mode, Endpoints.Length, IsMonitor);
+}
+
+/// <summary>A directory on either a machine or the current owner of a role.</summary>
+public sealed record SyncEndpointSpec(
+    string Name,
+    string Path,
+    NodeName? Node = null,
+    RoleName? Role = null,
+    string? User = null
+);
+
+/// <summary>The limits above which a sync holds its changes for confirmation.</summary>
+public sealed record SyncBrakeSpec(bool Enabled = true, int MaxDeletions = 1000, int MaxPercent = 50);

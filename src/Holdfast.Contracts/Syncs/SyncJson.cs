@@ -1,0 +1,17 @@
+using System.Text.Json.Serialization;
+
+namespace Holdfast.Contracts.Syncs;
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true)]
+[JsonSerializable(typeof(SyncList))]
+[JsonSerializable(typeof(SyncDetail))]
+[JsonSerializable(typeof(SyncDecisionRequest))]
+[JsonSerializable(typeof(SyncUnlockRequest))]
+[JsonSerializable(typeof(SyncUndoRequest))]
+[JsonSerializable(typeof(SyncTestResult))]
+[JsonSerializable(typeof(SyncPreview))]
+[JsonSerializable(typeof(SyncConflictList))]
+[JsonSerializable(typeof(SyncLockList))]
+[JsonSerializable(typeof(SyncVersionList))]
+[JsonSerializable(typeof(SyncUndoResult))]
+public sealed partial class SyncJson : JsonSerializerContext;
