@@ -13,13 +13,19 @@ public static partial class DeclarationWriter
     /// <summary>Writes one role.</summary>
     public static string Write(RoleSpec role) => Write([role]);
 
-    /// <summary>Writes several roles as one document.</summary>
+    /// <summary>Writes several roles as one document, followed by a document for each sync.</summary>
     public static string Write(IEnumerable<RoleSpec> roles)
     {
         var all = new YamlMappingNode();
-        foreach (var role in roles) all.Add(Scalar(role.Name.Value), RoleNode(role));
+        List<string> documents = [];
+        foreach (var role in roles)
+        {
+            if (role.Sync is null) all.Add(Scalar(role.Name.Value), RoleNode(role));
+            else documents.Add(Text(SyncWriter.Document(role)));
+        }
 
-        return Text(new YamlMappingNode { { "roles", all } });
+        if (all.Children.Count > 0 || documents.Count == 0) documents.Insert(0, Text(new YamlMappingNode { { "roles", all } }));
+        return string.Join("---\n", documents);
     }
 
     /// <summary>Writes one document as every declaration is written.</summary>
@@ -67,12 +73,7 @@ public static partial class DeclarationWriter
         if (!resource.DependsOn.IsEmpty) node.Add("depends-on", List(resource.DependsOn));
         foreach (var (name, value) in resource.Properties)
         {
-            node.Add(Scalar(name == "type" ? ResourceProperties.OwnType : name), value switch
-            {
-                { Text: { } text } => Scalar(text),
-                { Items: { } items } => List(items),
-                _ => new YamlMappingNode(value.Entries!.Select(entry => KeyValuePair.Create<YamlNode, YamlNode>(Scalar(entry.Key), Scalar(entry.Value)))),
-            });
+            node.Add(Scalar(name == "type" ? ResourceProperties.OwnType : name), Property(value));
         }
 
         var usual = new ResourceSpec { Name = resource.Name, Type = resource.Type };
@@ -84,6 +85,13 @@ public static partial class DeclarationWriter
         if (!resource.Probes.IsEmpty) node.Add("probes", new YamlSequenceNode(resource.Probes.Select(ProbeNode)));
         return node;
     }
+
+    internal static YamlNode Property(PropertyValue value) => value switch
+    {
+        { Text: { } text } => Scalar(text),
+        { Items: { } items } => List(items),
+        _ => new YamlMappingNode(value.Entries!.Select(entry => KeyValuePair.Create<YamlNode, YamlNode>(Scalar(entry.Key), Scalar(entry.Value)))),
+    };
 
     private static YamlMappingNode ProbeNode(ProbeSpec probe)
     {

@@ -48,7 +48,7 @@ public static class ResourceProperties
         resource.Text(name) is { } text && Durations.TryParse(text, out var duration) ? duration : otherwise;
 
     /// <summary>The path of a property in messages.</summary>
-    public static string PathOf(RoleSpec role, ResourceSpec resource, string property) => $"roles.{role.Name}.resources.{resource.Name}.{property}";
+    public static string PathOf(RoleSpec role, ResourceSpec resource, string property) => role.Sync is not null ? $"syncs.{role.Name}.{property}" : $"roles.{role.Name}.resources.{resource.Name}.{property}";
 
     /// <summary>Checks a duration property against its bounds.</summary>
     public static IEnumerable<SpecProblem> CheckDuration(RoleSpec role, ResourceSpec resource, string name, TimeSpan least, TimeSpan most)

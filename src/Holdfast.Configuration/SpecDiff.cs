@@ -25,6 +25,7 @@ public static class SpecDiff
     {
         var values = new OrderedDictionary<string, string>();
         if (role is null) return values;
+        if (role.Sync is not null) return new(SyncWriter.Flatten(role).Select(field => KeyValuePair.Create(field.Path, field.Value)));
 
         var root = $"roles.{role.Name}";
         void Add(string path, string value) => values[$"{root}.{path}"] = value;

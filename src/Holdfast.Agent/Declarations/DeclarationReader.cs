@@ -10,7 +10,7 @@ namespace Holdfast.Agent.Declarations;
 
 /// <summary>
 /// Reads roles from YAML: documents with <c>roles:</c> (a map by name, or a list with <c>name:</c>), or with one role and its
-/// <c>name:</c> each; or jobs (<see cref="JobDeclaration"/>), with <c>kind: Job</c>; or calendars, with <c>kind: Calendar</c>. Strict: what it does not know it refuses, and it reports all mistakes at once with their places.
+/// <c>name:</c> each; or jobs (<see cref="JobDeclaration"/>), with <c>kind: Job</c>; or syncs, with <c>kind: Sync</c>; or calendars, with <c>kind: Calendar</c>. Strict: what it does not know it refuses, and it reports all mistakes at once with their places.
 /// </summary>
 public static class DeclarationReader
 {
@@ -43,7 +43,7 @@ public static class DeclarationReader
         foreach (var twin in roles.GroupBy(role => role.Name).Where(group => group.Count() > 1))
             reading.Report($"roles.{twin.Key}", "is declared more than once.", null);
         if (roles.Count > MostEntries) reading.Report("", $"defines {roles.Count} roles and jobs; the limit is {MostEntries}. Split the file.", null);
-        if (roles.Count == 0 && calendars.Count == 0 && reading.Problems.Count == 0) reading.Report("", "defines no roles, jobs or calendars.", null);
+        if (roles.Count == 0 && calendars.Count == 0 && reading.Problems.Count == 0) reading.Report("", "defines no roles, jobs, syncs or calendars.", null);
 
         // What could not be read was reported, and is not missing or wrong a second time.
         var wrong = roles.SelectMany(role => SpecValidator.Validate(role, nodes)).Where(problem => !reading.IsReported(problem.Path)).ToArray();
@@ -63,6 +63,12 @@ public static class DeclarationReader
     private static void ReadDocument(YamlNode root, YamlReading reading, ImmutableArray<RoleSpec>.Builder roles)
     {
         if (YamlReading.IsEmpty(root)) return; // A document of comments only.
+        if (SyncDeclaration.IsSync(root))
+        {
+            if (SyncDeclaration.Read(root, reading) is { } sync) roles.Add(SpecCompiler.Complete(sync));
+            return;
+        }
+
         if (JobDeclaration.IsJob(root))
         {
             if (JobDeclaration.Read(root, reading) is { } job) roles.Add(SpecCompiler.Complete(job));

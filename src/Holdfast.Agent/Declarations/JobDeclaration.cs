@@ -25,7 +25,7 @@ internal static class JobDeclaration
         if (YamlFields.Of(root, "", reading) is not { } fields) return null;
         if (fields.TakeText("kind") is var kind && kind != "Job")
         {
-            if (kind is not null) reading.Report("kind", $"is '{kind}'; it must be Job, Calendar or Policy (policies need the management service). Define roles under 'roles'.", root);
+            if (kind is not null) reading.Report("kind", $"is '{kind}'; it must be Job, Sync, Calendar or Policy (policies need the management service). Define roles under 'roles'.", root);
             return null;
         }
 
@@ -59,7 +59,7 @@ internal static class JobDeclaration
         return role with { Resources = [resource with { Properties = properties.ToImmutable() }] };
     }
 
-    private static RoleSpec Place(YamlFields fields, RoleSpec role, YamlReading reading)
+    public static RoleSpec Place(YamlFields fields, RoleSpec role, YamlReading reading)
     {
         switch (fields.Take("placement"))
         {

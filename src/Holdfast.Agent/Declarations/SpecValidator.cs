@@ -20,15 +20,16 @@ public static class SpecValidator
     public static IReadOnlyList<SpecProblem> Validate(RoleSpec role, IReadOnlyCollection<NodeName>? nodes)
     {
         var problems = new List<SpecProblem>();
-        var root = $"roles.{role.Name}";
+        var root = $"{(role.Sync is null ? "roles" : "syncs")}.{role.Name}";
         CheckOwners(role, nodes, root, problems);
         CheckEverywhere(role, root, problems);
         CheckAffinities(role, root, problems);
         CheckPolicies(role, root, problems);
+        problems.AddRange(SyncRelations.FindOverlaps(role));
 
         foreach (var twin in role.Resources.GroupBy(resource => resource.Name).Where(group => group.Count() > 1))
             problems.Add(new($"{root}.resources.{twin.Key}", $"{twin.Count()} resources have this name; names must be unique within a role."));
-        foreach (var resource in role.Resources) CheckResource(role, resource, $"{root}.resources.{resource.Name}", problems);
+        foreach (var resource in role.Resources) CheckResource(role, resource, role.Sync is not null ? root : $"{root}.resources.{resource.Name}", problems);
 
         if (FindCycle(role) is { } cycle)
             problems.Add(new($"{root}.resources.{cycle[0]}.depends-on", $"the dependencies form a cycle: {string.Join(" → ", cycle)}; remove one of them."));

@@ -19,6 +19,7 @@ using Holdfast.Agent.Rehearsals;
 using Holdfast.Agent.Roles;
 using Holdfast.Agent.Scheduling;
 using Holdfast.Agent.Status;
+using Holdfast.Agent.Syncs;
 using Holdfast.Agent.Upgrades;
 using Holdfast.Agent.Vaults;
 using Holdfast.Leash.Protocol;
@@ -62,7 +63,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         [
             leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, fencing, status, doctor, _recovery,
             new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases), new BackupFeature(node, operations), new AccessFeature(node, operations), new ManagementFeature(node),
-            new RecoveriesFeature(node, operations, vaults, status, peers),
+            new RecoveriesFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),
         ];
         _routes = new(MapEndpoints);
     }

@@ -15,13 +15,18 @@ namespace Holdfast.Agent.Jobs;
 internal static class DisksOfJob
 {
     /// <summary>Looks: at those of the roles that the job goes with, and at any other that its paths are on and that this node may have.</summary>
-    public static async Task<ImmutableArray<NeededDisk>> FindAsync(ClusterView view, RoleSpec job, ResourceSpec resource, NodeName node, CancellationToken cancellationToken)
+    public static Task<ImmutableArray<NeededDisk>> FindAsync(ClusterView view, RoleSpec job, ResourceSpec resource, NodeName node, CancellationToken cancellationToken) =>
+        FindAsync(
+            view, JobKinds.OptionsOf(job.Name.Value, resource)?.DataPaths().ToList() ?? [],
+            role => role.Name == job.Name || job.Affinity.Any(other => other.Required && other.Role == role.Name), node, cancellationToken);
+
+    /// <summary>The same for any worker, from its paths and the roles that it is colocated with.</summary>
+    public static async Task<ImmutableArray<NeededDisk>> FindAsync(ClusterView view, List<string> read, Func<RoleSpec, bool> isColocated, NodeName node, CancellationToken cancellationToken)
     {
-        var read = JobKinds.OptionsOf(job.Name.Value, resource)?.DataPaths().ToList() ?? [];
         var found = ImmutableArray.CreateBuilder<NeededDisk>();
         foreach (var role in read.Count == 0 ? [] : view.Roles.Values.Select(role => role.Value))
         {
-            var isBeside = role.Name == job.Name || job.Affinity.Any(other => other.Required && other.Role == role.Name);
+            var isBeside = isColocated(role);
             if (!isBeside && !MayHave(view, role, node)) continue;
             foreach (var disk in role.Resources)
             {

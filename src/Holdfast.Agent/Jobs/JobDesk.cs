@@ -15,6 +15,12 @@ internal sealed class JobDesk(JobDeskContext context) : IJobDesk
     // What ended before anybody took it up here: between the agent's look at what the leash holds and the job's turn.
     private readonly ConcurrentDictionary<string, int> _ended = new(StringComparer.Ordinal);
 
+    /// <summary>Gets the disks that are being unmounted here.</summary>
+    public LeavingDisks Leaving => context.Leaving;
+
+    /// <summary>Gets or sets what stops the workers that belong to no job, before a folder is unmounted.</summary>
+    public Func<string, CancellationToken, Task> StopOtherWorkers { get; set; } = (_, _) => Task.CompletedTask;
+
     /// <inheritdoc/>
     public async Task TakeUpAsync(ResourceContext resource, HeldUnit? held, CancellationToken cancellationToken)
     {
@@ -54,7 +60,7 @@ internal sealed class JobDesk(JobDeskContext context) : IJobDesk
         var leaving = context.Leaving.Add(role, folder);
         try
         {
-            await Task.WhenAll(_loops.Values.Select(loop => loop.MakeRoomAsync(cancellationToken)));
+            await Task.WhenAll(_loops.Values.Select(loop => loop.MakeRoomAsync(cancellationToken)).Append(StopOtherWorkers(folder, cancellationToken)));
             return leaving;
         }
         catch

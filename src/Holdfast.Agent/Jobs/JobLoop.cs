@@ -195,7 +195,7 @@ internal sealed partial class JobLoop
         var nonce = Guid.NewGuid().ToString("N");
         var span = await AttemptSpan.BeginAsync(_desk.Jobs, Job, start.Run, _resource.Node, _abandoned.Token);
         Activity.Current = span; // What follows in here is below it, and so is what the worker says.
-        var outcome = await _desk.Jobs.BeginAsync(Job, _owner, start.Run, start.Due, nonce, now, start.Reason, _abandoned.Token, job.Caps, nodeJobs);
+        var outcome = await _desk.Jobs.BeginAsync(Job, _owner, start.Run, start.Due, nonce, now, start.Reason, _abandoned.Token, job.Caps, nodeJobs, takesSlot: RoleNow?.Sync is not { IsMonitor: true });
         if (outcome is not JobOutcome.Recorded { Ledger: var ledger } || ledger.Find(start.Run) is not { Attempt: { } attempt } row)
         {
             await RecordAsync(outcome);
@@ -209,6 +209,7 @@ internal sealed partial class JobLoop
         try
         {
             var runAs = RunAs.Of(resource, _resource.Node);
+            if (job.Kind == SyncJob.Kind.Name) runAs = runAs with { User = Environment.UserName }; // Every endpoint trusts it, so no lesser account may control it.
             var account = Account.Find(runAs.User) ?? throw ResourceFailure.Of("no-account", $"There is no account {runAs.User} on {_resource.Node}.");
             var assignment = await AssignmentOfAsync(resource, ledger, row, attempt, checkpoint, await LoginsOfAsync(resource)) with { Cache = ServersOf(resource).Count > 0 ? _desk.Files.Cache(account) : null };
             if (await StartUnlessLeavingAsync(worker, assignment, RequestOf(job, attempt, runAs), account) is { } leaving)

@@ -3,6 +3,7 @@ using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Jobs;
@@ -18,7 +19,7 @@ internal static class JobSurroundingsReading
         Stopped = node is not null && view.StoppedSchedulers.TryGetValue(node.Value, out var stop) ? stop.Value.Sentence : null,
         Obstacle = node is { } at ? JobCompany.Find(view, job.Name, at) : null,
         Caps = [.. job.Caps.Select(cap => new CapUse(cap.Key, cap.Value, [.. AtWork(view, job).Where(other => (cap.Key != CapUse.Node || other.Node == node) && IsOfGroup(view, other.Job, cap.Key)).Select(other => other.Job)]))],
-        Node = node is { } here && view.SettingsOf(here).Jobs is { } most ? new CapUse(CapUse.Node, most, [.. AtWork(view, job).Where(other => other.Node == here).Select(other => other.Job)], here) : null,
+        Node = node is { } here && !view.IsMonitor(job.Name) && view.SettingsOf(here).Jobs is { } most ? new CapUse(CapUse.Node, most, [.. AtWork(view, job).Where(other => other.Node == here).Select(other => other.Job)], here) : null,
     };
 
     private static IEnumerable<(RoleName Job, NodeName Node)> AtWork(ClusterView view, JobSpec except) => JobsAtWork.In(view).Where(work => work.Job != except.Name);

@@ -27,6 +27,9 @@ internal sealed class LeavingDisks
     public JobObstacle? Find(RoleSpec role, ResourceSpec job) =>
         !_disks.IsEmpty && _disks.Keys.FirstOrDefault(disk => MayHold(role, job, disk)) is { } disk ? new($"the disk of {disk.Role} on {disk.Folder} is being unmounted", EndsWork: true) : null;
 
+    /// <summary>Whether a path is on one of these disks, or has one below it.</summary>
+    public bool Overlap(string path) => _disks.Keys.Any(disk => RoleDisks.Overlap(path, disk.Folder));
+
     private static bool MayHold(RoleSpec role, ResourceSpec job, Disk disk) =>
         role.Name == disk.Role // The job is one of the role's own resources.
         || role.Affinity.Any(other => other.Required && other.Role == disk.Role)

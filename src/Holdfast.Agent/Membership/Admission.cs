@@ -10,6 +10,7 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Etcd;
@@ -191,6 +192,7 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
             }
         }
 
+        if (operations.Situation().View.SyncsWith(endpoint => endpoint.Node == node) is { Count: > 0 } syncs) more = $" Remove its endpoints from these syncs: {string.Join(", ", syncs)}.{more}";
         return $"Node {node} is evicted; its roles fail over when its lease expires.{more}";
     }
 

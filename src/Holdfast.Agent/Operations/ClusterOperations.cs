@@ -10,6 +10,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Configuration;
 using Holdfast.Store;
@@ -75,6 +76,9 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     /// <summary>Removes a role as soon as it is offline.</summary>
     public async Task<string> DeleteRoleAsync(RoleName role, CancellationToken cancellationToken)
     {
+        if (Situation().View.IsSync(role)) throw new HoldfastException(ErrorKind.Conflict, "role.is-sync", $"{role} is a sync. Nothing was changed.", $"To delete it: holdfast sync delete {role}");
+        if (Situation().View.SyncsWith(endpoint => endpoint.Role == role) is [var sync, ..])
+            throw new HoldfastException(ErrorKind.Conflict, "role.in-use", $"Role {role} is an endpoint of sync {sync}. Nothing was changed.", $"Remove the endpoint, or delete the sync: holdfast sync delete {sync}");
         if (Situation().View.Settings?.Maintenance?.IsInEffect(time.GetUtcNow()) == true) Planner.RequireNoMaintenance(Situation().View, role, time.GetUtcNow());
         var kept = Situation().View.Roles.TryGetValue(role, out var declared) ? Resources.Recoveries.RecoveryResourceType.DescribeKeptState(declared.Value) : "";
         await UpdateRoleAsync(role, spec => spec with { Desired = DesiredState.Offline, Deleting = true, Maintenance = null }, cancellationToken); // Its own maintenance ends with it.
@@ -169,6 +173,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
             conditions.Add(new(RegistryKeys.Role(spec.Name), revision));
             writes.Add(new(RegistryKeys.Role(spec.Name), RegistryJson.Encode(spec, RegistryJson.Default.RoleSpec)));
             if (revision == 0 && view.Ledgers.ContainsKey(spec.Name)) writes.AddRange(new StoreWrite(RegistryKeys.Ledger(spec.Name), null), new StoreWrite(RegistryKeys.Checkpoint(spec.Name), null), new StoreWrite(RegistryKeys.Trace(spec.Name), null)); // Of an earlier job of this name: what it missed is nobody's.
+            if (revision == 0 && spec.Sync is not null) writes.Add(new(RegistryKeys.SyncSessions + spec.Name, null)); // A decision about an earlier sync of this name must not apply.
             if (view.Placements.ContainsKey(spec.Name)) continue; // The tombstone of an earlier role of this name: its epochs go on.
             conditions.Add(new(RegistryKeys.Placement(spec.Name), 0));
             writes.Add(new(RegistryKeys.Placement(spec.Name), RegistryJson.Encode(Placement.Unplaced(spec.Name), RegistryJson.Default.Placement)));
@@ -196,7 +201,8 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
 
         await SeeDoneAsync(outcome, cancellationToken);
         foreach (var (calendar, revision) in calendars ?? []) journal.Add(revision == 0 ? "calendar.created" : "calendar.changed", $"Calendar {calendar.Name} was {(revision == 0 ? "created" : "changed")}.");
-        foreach (var (spec, revision) in roles) journal.Add(revision == 0 ? "role.created" : "role.changed", $"Role {spec.Name} was {(revision == 0 ? "created" : "changed")}.", spec.Name.Value);
+        foreach (var (spec, revision) in roles.Where(role => role.Spec.Sync is null)) journal.Add(revision == 0 ? "role.created" : "role.changed", $"Role {spec.Name} was {(revision == 0 ? "created" : "changed")}.", spec.Name.Value);
+        foreach (var (spec, revision) in roles.Where(role => role.Spec.Sync is not null)) journal.Add(revision == 0 ? "sync.created" : "sync.changed", $"Sync {spec.Name} was {(revision == 0 ? "created" : "changed")}.", spec.Name.Value);
     }
 
     /// <summary>Changes what is wanted of a node.</summary>

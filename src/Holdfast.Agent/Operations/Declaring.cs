@@ -53,19 +53,22 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         var after = view.Roles.ToDictionary(role => role.Key, role => role.Value.Value);
         foreach (var role in roles) after[role.After.Name] = role.After;
         if (SpecRelations.Validate(changed.Select(role => role.After), after.Values) is { Count: > 0 } problems) throw DeclarationErrors.Of(problems);
+        var syncs = new SyncRelations(view, after);
+        if (changed.SelectMany(role => syncs.Validate(role.After)).ToList() is { Count: > 0 } unsyncable) throw DeclarationErrors.Of(unsyncable);
         if (ClientOwners.Validate(changed.Select(role => role.After), view).ToList() is { Count: > 0 } misplaced) throw DeclarationErrors.Of(misplaced);
         if (judge is not null && changed.SelectMany(role => JobChecks.Problems(role.After, judge)).ToList() is { Count: > 0 } unfit) throw DeclarationErrors.Of(unfit);
-        foreach (var role in changed) RecordFormat.Require(role.After, operations.Format, $"Role {role.After.Name}"); // Also when it is only asked what would change; and before nodes of an older build are asked, to whom it would be a mistake.
+        foreach (var role in changed) RecordFormat.Require(role.After, operations.Format, $"{(role.After.Sync is null ? "Role" : "Sync")} {role.After.Name}"); // Also when it is only asked what would change; and before nodes of an older build are asked, to whom it would be a mistake.
         foreach (var role in changed) ResourceTypes.RequireFormat(role.After, operations.Format);
         foreach (var role in changed) JobKinds.RequireFormat(role.After, operations.Format);
         List<(RoleSpec, long)> writes = [.. changed.Select(role => (role.After, role.Revision))];
         await operations.DeclareAsync(writes, cancellationToken, changedCalendars, dryRun: true); // Refuses what exceeds one transaction, before any node is asked.
         if (changed.Count > 0) await CheckOnNodesAsync(view, [.. changed.Select(role => role.After)], cancellationToken);
         if (!dryRun && changed.Count + changedCalendars.Count > 0) await operations.DeclareAsync(writes, cancellationToken, changedCalendars);
+        List<string> warnings = [.. declared.Warnings.Select(warning => warning.ToString()), .. declared.Roles.SelectMany(syncs.Warnings)];
         return new ApplyResponse(
             [.. roles.Select(role => Describe(role.Before, role.After))],
             calendars.Count == 0 ? null : [.. calendars.Select(calendar => new CalendarChange(calendar.After.Name, calendar.Known is null ? "create" : calendar.Known.Value.Value == calendar.After ? "unchanged" : "update"))],
-            Warnings: declared.Warnings.IsEmpty ? null : [.. declared.Warnings.Select(warning => warning.ToString())]);
+            Warnings: warnings.Count == 0 ? null : warnings);
     }
 
     private static void RequireCalendars(IEnumerable<RoleSpec> roles, IReadOnlySet<string> calendars)
@@ -83,6 +86,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
     {
         var view = operations.Situation().View;
         if (!view.Roles.TryGetValue(role, out var present)) throw new HoldfastException(ErrorKind.NotFound, "role.not-found", $"There is no role {role}.", "See 'holdfast role list', or create it with 'holdfast role create'.");
+        if (present.Value.Sync is not null) throw new HoldfastException(ErrorKind.Conflict, "role.is-sync", $"{role} is a sync, which has no resources.", "Change it with 'holdfast apply'.");
         var name = Merge(DeclarationWriter.Write(present.Value), role, yaml, out var merged);
         if (present.Value.Resources.Any(resource => resource.Name.Value == name))
             throw new HoldfastException(ErrorKind.Conflict, "resource.exists", $"Role {role} already has a resource {name}.", "Choose another name, or change it with 'holdfast apply'.");
@@ -144,7 +148,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
     private static RoleChange Describe(RoleSpec? before, RoleSpec after) => new(
         after.Name.Value, before is null ? "create" : before == after ? "unchanged" : "update",
         [.. SpecDiff.Between(before, after).Select(change => new FieldChange(change.Path, change.Before, change.After))],
-        [.. SpecEffects.Between(before, after).Restart.Select(resource => resource.Value)], after.IsJobOnly());
+        [.. SpecEffects.Between(before, after).Restart.Select(resource => resource.Value)], after.IsJobOnly() && after.Sync is null, after.Sync is not null);
 
     /// <summary>Puts the resource into the role's own declaration, so that it is read and checked like any other.</summary>
     private static string Merge(string declaration, RoleName role, string addition, out string merged)

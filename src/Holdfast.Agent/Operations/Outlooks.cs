@@ -2,6 +2,7 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Operations;
@@ -30,11 +31,12 @@ internal static class Outlooks
         if (!outlook.Quorum.Holds) reasons.Add(outlook.Quorum.ToString());
         else if (outlook.Quorum.IsBarely) reasons.Add($"While {node} is down, the cluster loses quorum if one more voter fails.");
         reasons.AddRange(outlook.Stay.Values.Select(because => because.Sentence));
+        if (view.SyncsWith(endpoint => endpoint.Node == node) is { Count: > 0 } syncs) reasons.Add($"These syncs have an endpoint on {node} and catch up when it is back: {string.Join(", ", syncs)}.");
         if (outlook.HasNone.Count > 0) reasons.Add($"These roles already have no standby: {string.Join(", ", outlook.HasNone)}.");
         return new RebootAnswer(
             node.Value, outlook.Yes, reasons,
             [
-                .. outlook.Moves.Select(move => (move, told: TakeoverForecast.OfMove(view, move.Role, move.To)))
+                .. outlook.Moves.Where(move => !view.IsSync(move.Role)).Select(move => (move, told: TakeoverForecast.OfMove(view, move.Role, move.To)))
                     .Select(m => new RoleOutlook(m.move.Role.Value, node.Value, m.move.To.Value, "moves", m.told.Expected?.TotalMilliseconds, m.told.Basis)),
                 .. outlook.Stay.Select(stay => new RoleOutlook(stay.Key.Value, node.Value, null, "waits", null, stay.Value.Sentence)),
             ],
@@ -47,8 +49,8 @@ internal static class Outlooks
     [
         .. WhatIf.Failures(view, seen, pairs && view.Nodes.Count <= FailureOutlook.MostNodesForPairs).Select(failure => new FailureOutlook(
             [.. failure.Lost.Select(node => node.Value)], StoreWord(failure.Outcome.Quorum),
-            [.. failure.Outcome.Moved.Where(role => !failure.Outcome.Waiting.ContainsKey(role)).Select(role => role.Value)],
-            [.. failure.Outcome.Waiting.Keys.Select(role => role.Value)],
+            [.. failure.Outcome.Moved.Where(role => !failure.Outcome.Waiting.ContainsKey(role) && !view.IsSync(role)).Select(role => role.Value)],
+            [.. failure.Outcome.Waiting.Keys.Where(role => !view.IsSync(role)).Select(role => role.Value)],
             [.. WhatIf.NeedWord(view, seen, failure.Lost, failure.Outcome).Select(role => role.Value)])),
     ];
 
@@ -68,7 +70,7 @@ internal static class Outlooks
             .Select(tier => tier.Max(other => view.Statuses.TryGetValue(other, out var status) && status.Value.Takeovers is [var last, ..] ? last.Start : TimeSpan.Zero))
             .Aggregate(TimeSpan.Zero, (sum, tier) => sum + tier);
 
-    private static bool IsWanted(RoleSpec role) => role is { Desired: DesiredState.Online, Deleting: false };
+    private static bool IsWanted(RoleSpec role) => role is { Desired: DesiredState.Online, Deleting: false, Sync: null };
 
     private static string StoreWord(StoreQuorum quorum) => quorum.Holds ? "ok" : "no-quorum";
 }

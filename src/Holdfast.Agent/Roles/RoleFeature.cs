@@ -81,7 +81,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     public Task AdoptAsync(LeashState held, CancellationToken cancellationToken)
     {
         _runner.Adopt(held.Units);
-        _adoptedAny = held.Units.Any(unit => unit.Role is not null);
+        _adoptedAny = held.Units.Any(unit => Cluster.Naming.RoleName.IsValid(unit.Role));
         return Task.CompletedTask;
     }
 

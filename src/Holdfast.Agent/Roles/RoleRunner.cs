@@ -38,7 +38,7 @@ internal sealed partial class RoleRunner(
     public int Count => _runs.Count;
 
     /// <summary>Hands over what the leash held when this agent started, to be adopted or ended.</summary>
-    public void Adopt(IEnumerable<HeldUnit> held) => _held = [.. held.Where(unit => unit.Role is not null)];
+    public void Adopt(IEnumerable<HeldUnit> held) => _held = [.. held.Where(unit => RoleName.IsValid(unit.Role))];
 
     /// <summary>Prepares this process for its first takeover.</summary>
     public Task WarmUpAsync() => RoleWarmUp.RunAsync(context);

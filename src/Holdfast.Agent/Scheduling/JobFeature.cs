@@ -19,12 +19,11 @@ internal sealed class JobFeature : IAgentFeature
 {
     private readonly NodeContext _node;
     private readonly ClusterOperations _operations;
-    private readonly PeerClient? _peers;
     private readonly JobSpool _spool;
 
     public JobFeature(NodeContext node, OperationsFeature operations, VaultFeature vaults, PeerFeature peers)
     {
-        (_node, _operations, _peers) = (node, operations.Cluster, peers.Client);
+        (_node, _operations) = (node, operations.Cluster);
         var ledgers = new JobRegistry(node.Registry);
         var files = new JobFiles(node.Options.StateDirectory, node.Options.RunDirectory);
         _spool = new JobSpool(files.Spool, ledgers, node.Journal, node.Time);
@@ -42,9 +41,12 @@ internal sealed class JobFeature : IAgentFeature
                 vaults.Logins.FindAsync
             )
         );
+        Operations = new JobOperations(node.Local, _operations, peers.Client, Desk, node.Journal, node.Time);
     }
 
     public JobDesk Desk { get; }
+
+    public JobOperations Operations { get; }
 
     public void AddLoops(NodeLoops loops) => loops.Add("job result delivery", _spool.RunAsync);
 
@@ -59,7 +61,7 @@ internal sealed class JobFeature : IAgentFeature
     public void MapEndpoints(NodeRoutes routes)
     {
         var (local, journal, time) = (_node.Local, _node.Journal, _node.Time);
-        var jobs = new JobOperations(local, _operations, _peers, Desk, journal, time);
+        var jobs = Operations;
         routes.Map(JobApi.List, _ => jobs.List());
         routes.Map(JobApi.Get, http => jobs.ShowAsync(Job(http), http.RequestAborted));
         routes.Map(JobApi.GetCalendar, http => jobs.Calendar(Job(http), Time(http, "from"), Time(http, "to")));

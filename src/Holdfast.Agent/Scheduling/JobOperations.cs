@@ -8,6 +8,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Nodes;
@@ -24,11 +25,19 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
     private static readonly TimeSpan ProgressLimit = TimeSpan.FromSeconds(2);
     private readonly JobRegistry _jobs = new(local.RetryingRegistry);
 
-    /// <summary>Every job.</summary>
+    /// <summary>Every job, except the sessions of syncs.</summary>
     public IReadOnlyList<JobInfo> List()
     {
         var view = operations.Situation().View;
-        return [.. view.Roles.Values.Select(role => JobReading.Find(role.Value) is var (job, resource) ? Describe(view, job, resource) : null).OfType<JobInfo>()];
+        return [.. view.Roles.Values.Where(role => role.Value.Sync is null).Select(role => JobReading.Find(role.Value) is var (job, resource) ? Describe(view, job, resource) : null).OfType<JobInfo>()];
+    }
+
+    /// <summary>One job.</summary>
+    /// <exception cref="HoldfastException">Code <c>job.not-found</c>.</exception>
+    public JobInfo Describe(ClusterView view, RoleName name)
+    {
+        var (job, resource) = Require(view, name);
+        return Describe(view, job, resource);
     }
 
     /// <summary>One job, with its runs and how the present one goes.</summary>
@@ -81,8 +90,9 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         }
 
         await local.Feed.RefreshAsync(cancellationToken);
-        journal.Add("job.asked", $"Job {name} {meaning}.", name.Value);
-        return $"Job {name} {meaning}.";
+        var message = $"{(operations.Situation().View.IsSync(name) ? "Sync" : "Job")} {name} {meaning}.";
+        journal.Add("job.asked", message, name.Value);
+        return message;
     }
 
     private async Task<WorkerMessage.Progress?> ProgressAsync(ClusterView view, RoleName name, CancellationToken cancellationToken)

@@ -11,6 +11,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 
@@ -40,6 +41,7 @@ internal sealed class StatusReport(LocalNode local, NodeCondition condition, Lea
             Nodes = nodes,
             Roles = Roles(view, seen),
             SharedVolumes = SharedVolumes.Places(view, seen.Wall),
+            Syncs = [.. view.Syncs().Select(sync => sync.Name.Value)],
             Stopped = view.Settings is { Stopped: true },
             Maintenance = view.Settings?.Maintenance is { } all && all.IsInEffect(seen.Wall) ? all : null,
             Warnings = [.. Warnings(view, seen, voters)],
@@ -49,7 +51,7 @@ internal sealed class StatusReport(LocalNode local, NodeCondition condition, Lea
     /// <summary>The nodes.</summary>
     public IReadOnlyList<NodeStatus> Nodes(ClusterView view, Observations seen, string? storeLeader)
     {
-        var owned = view.Placements.Values.Select(placement => placement.Value).Where(placement => placement is { IsFree: false, Owner: not null }).ToLookup(placement => placement.Owner!.Value, placement => placement.Role.Role.Value);
+        var owned = view.Placements.Values.Select(placement => placement.Value).Where(placement => placement is { IsFree: false, Owner: not null } && !view.IsSync(placement.Role)).ToLookup(placement => placement.Owner!.Value, placement => placement.Role.Role.Value);
         return
         [
             .. from node in view.Nodes.Values.Select(node => node.Value)
@@ -67,8 +69,8 @@ internal sealed class StatusReport(LocalNode local, NodeCondition condition, Lea
         ];
     }
 
-    /// <summary>The roles.</summary>
-    public IReadOnlyList<RoleSummary> Roles(ClusterView view, Observations seen) => [.. view.Roles.Values.Select(role => Role(view, seen, role.Value))];
+    /// <summary>The roles, except syncs.</summary>
+    public IReadOnlyList<RoleSummary> Roles(ClusterView view, Observations seen) => [.. view.Roles.Values.Where(role => role.Value.Sync is null).Select(role => Role(view, seen, role.Value))];
 
     /// <summary>One role.</summary>
     /// <exception cref="HoldfastException">Code <c>role.not-found</c>.</exception>
@@ -164,7 +166,7 @@ internal sealed class StatusReport(LocalNode local, NodeCondition condition, Lea
             yield return $"The fence device of node {node.Name} {node.PowerTrouble}. If {node.Name} fails, roles with 'fence: power' will wait for manual fencing confirmation.";
         foreach (var question in planner.Questions.Values) yield return question.Sentence;
         var failed = view.Placements.Values.Select(placement => placement.Value).Where(placement => placement.Phase == PlacementPhase.Failed && view.Roles.ContainsKey(placement.Role.Role)).ToList();
-        foreach (var (role, because) in planner.Waiting.Where(waiting => !failed.Exists(placement => placement.Role == waiting.Key))) yield return $"Role {role} is waiting: {because.Sentence}";
+        foreach (var (role, because) in planner.Waiting.Where(waiting => !view.IsSync(waiting.Key) && !failed.Exists(placement => placement.Role == waiting.Key))) yield return $"Role {role} is waiting: {because.Sentence}";
         foreach (var placement in failed)
         {
             // Most decisions that leave a role failed say themselves how it is started again.

@@ -58,6 +58,7 @@ public static class JobPlanner
         if (job.Schedule is JobSchedule.Continuous)
         {
             var next = job.NextDue(ledger.Handled, ledger.LastEnded, around.Calendars);
+            if (job.Kind == Syncs.SyncSpec.JobKind) next += Syncs.SyncRoles.RestartDelay(ledger);
             return next is null ? new JobDecision.Wait(null, JobState.Waiting, NeverComes)
                 : next <= now ? Open(JobRun.IdOf(now), now, "it runs continuously", around) : new JobDecision.Wait(next, JobState.Waiting, $"the next run begins at {Spoken(next.Value)}");
         }

@@ -7,6 +7,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Trust;
 using Holdfast.Cluster.Upgrades;
 
@@ -56,6 +57,13 @@ public sealed record ClusterView
 
     /// <summary>Gets the named calendars; the planner has no use for them.</summary>
     public ImmutableSortedDictionary<string, Versioned<NamedCalendar>> Calendars { get; init; } = ImmutableSortedDictionary.Create<string, Versioned<NamedCalendar>>(StringComparer.Ordinal);
+
+    /// <summary>Gets the latest session of each sync and trial; the planner has no use for the records of syncs.</summary>
+    public ImmutableSortedDictionary<string, Versioned<SessionRecord>> SyncSessions { get; init; } = ImmutableSortedDictionary.Create<string, Versioned<SessionRecord>>(StringComparer.Ordinal);
+
+    public ImmutableSortedDictionary<string, Versioned<EndpointRecord>> SyncEndpoints { get; init; } = ImmutableSortedDictionary.Create<string, Versioned<EndpointRecord>>(StringComparer.Ordinal);
+
+    public ImmutableSortedDictionary<string, Versioned<TrialRecord>> SyncTrials { get; init; } = ImmutableSortedDictionary.Create<string, Versioned<TrialRecord>>(StringComparer.Ordinal);
 
     /// <summary>Gets the nodes that take no schedules.</summary>
     public ImmutableSortedDictionary<NodeName, Versioned<SchedulerStop>> StoppedSchedulers { get; init; } = ImmutableSortedDictionary<NodeName, Versioned<SchedulerStop>>.Empty;

@@ -29,7 +29,7 @@ internal sealed class Contender : IComparable<Contender>
     public NodeName Node => Standing.Node;
 
     /// <summary>Gets whether the role is a job that would wait here for others to end.</summary>
-    public bool IsFull => Standing.IsFull && Role.IsJobOnly();
+    public bool IsFull => Standing.IsFull && Role.IsJobOnly() && Role.Sync is not { IsMonitor: true };
 
     public bool Eligible => WhyNot is null;
 

@@ -4,6 +4,7 @@ using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Syncs;
 
 namespace Holdfast.Cluster.Planning;
 
@@ -58,7 +59,7 @@ public static class WhatIf
         var draining = view with { Nodes = view.Nodes.SetItem(node, new(record with { Intent = NodeIntent.Draining }, view.Revision + 1)), Revision = view.Revision + 1 };
         var (drained, waiting) = AtRest(draining, heard);
         var quorum = StoreQuorum.Of(view, node);
-        var stay = waiting.Where(role => OwnerIn(drained, role.Key) == node).ToImmutableSortedDictionary();
+        var stay = waiting.Where(role => OwnerIn(drained, role.Key) == node && !view.IsSync(role.Key)).ToImmutableSortedDictionary();
         var before = Uncovered(view, heard, []);
         var after = quorum.Holds ? Uncovered(drained, heard, [node]) : [];
         return new(
@@ -102,7 +103,7 @@ public static class WhatIf
     private static ImmutableSortedSet<RoleName> Uncovered(ClusterView view, Observations heard, ImmutableArray<NodeName> away)
     {
         var uncovered = ImmutableSortedSet.CreateBuilder<RoleName>();
-        foreach (var owned in view.Placements.Values.Select(p => p.Value).Where(p => p is { IsFree: false, Owner: not null } && view.Roles.ContainsKey(p.Role)).GroupBy(p => p.Owner!.Value))
+        foreach (var owned in view.Placements.Values.Select(p => p.Value).Where(p => p is { IsFree: false, Owner: not null } && view.Roles.ContainsKey(p.Role) && !view.IsSync(p.Role)).GroupBy(p => p.Owner!.Value))
         {
             if (away.Contains(owned.Key)) continue;
             var waiting = WithoutPlace(view, heard, [.. away, owned.Key]); // An operator's word is a second place that has to be asked for, not one that is missing.

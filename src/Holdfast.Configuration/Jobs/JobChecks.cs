@@ -10,7 +10,10 @@ public static class JobChecks
     public static IEnumerable<SpecProblem> Problems(RoleSpec role, JobJudge judge) =>
         from resource in role.Resources
         where resource.Type == JobRoles.ResourceType
-        from problem in judge(resource.Text("run") ?? "", resource.Properties)
+        let properties = role.Sync is { } sync
+            ? resource.Properties.SetItem("exclude", PropertyValue.Of(sync.Exclude))
+            : resource.Properties
+        from problem in judge(resource.Text("run") ?? "", properties)
         select new SpecProblem(ResourceProperties.PathOf(role, resource, problem.Property), problem.Message);
 
     /// <summary>30 February is only a warning, because it is also a common way to disable a cron job.</summary>

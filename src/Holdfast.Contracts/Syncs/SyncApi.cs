@@ -17,7 +17,13 @@ public static class SyncApi
     public static Contract<SyncDetail> Get => new(Group, "/syncs/{sync}", "Returns a sync with its configuration.");
 
     public static Contract<Done> Delete =>
-        new(Group, "DELETE /syncs/{sync}", Admin, [SyncDelete], "Deletes a sync. Its files and versions stay.");
+        new(
+            Group,
+            "DELETE /syncs/{sync}",
+            Admin,
+            [SyncDelete, RoleDelete],
+            "Deletes a sync. Its files and versions stay."
+        );
 
     public static Contract<Done> Run =>
         new(Group, "POST /syncs/{sync}/run", Operator, [], "Runs a sync now. A monitor rescans its endpoints.");

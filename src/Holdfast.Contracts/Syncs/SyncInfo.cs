@@ -32,7 +32,7 @@ public sealed record SyncList(IReadOnlyList<SyncInfo> Syncs, int Format);
 /// <param name="Runs">Its latest runs, newest first.</param>
 public sealed record SyncDetail(SyncInfo Sync, string Declaration, IReadOnlyList<RunInfo> Runs);
 
-/// <summary>A sync. While it is busy, the figures are up to 5 seconds old.</summary>
+/// <summary>A sync. While it is busy, the figures are up to 2 seconds old.</summary>
 public sealed record SyncInfo
 {
     public required string Name { get; init; }

@@ -16,14 +16,15 @@ public sealed class JobRegistry(ClusterRegistry registry)
 
     /// <summary>Takes up a run at the owner's epoch. An owner whose role went on elsewhere is refused, and so is one whose caps, or whose node, are full.</summary>
     /// <param name="caps">The job's concurrency caps.</param>
+    /// <param name="takesSlot">False for a run that no limit applies to or counts.</param>
     /// <param name="nodeJobs">
     /// How many jobs its node is set to run at once, as whoever decided knew it; null for any number. Is it set to another number by now, nothing begins: those that began
     /// before that have no place, and only who decides again sees them.
     /// </param>
     /// <returns>On success the ledger, whose row holds the attempt with its number.</returns>
-    public Task<JobOutcome> BeginAsync(RoleName job, JobOwner owner, string run, DateTimeOffset due, string nonce, DateTimeOffset now, string reason, CancellationToken cancellationToken, IReadOnlyDictionary<string, int>? caps = null, int? nodeJobs = null) =>
+    public Task<JobOutcome> BeginAsync(RoleName job, JobOwner owner, string run, DateTimeOffset due, string nonce, DateTimeOffset now, string reason, CancellationToken cancellationToken, IReadOnlyDictionary<string, int>? caps = null, int? nodeJobs = null, bool takesSlot = true) =>
         ChangeAsync(job, owner, now, ledger => ledger.Begin(run, due, new RunAttempt(owner.Epoch, 0, owner.Node, nonce), now, reason),
-            async (conditions, writes) => await TakePlaceOnNodeAsync(new CapPlace(job, run, nonce), owner.Node, nodeJobs, conditions, writes, cancellationToken)
+            async (conditions, writes) => !takesSlot ? null : await TakePlaceOnNodeAsync(new CapPlace(job, run, nonce), owner.Node, nodeJobs, conditions, writes, cancellationToken)
                 ?? await TakePlacesAsync(new CapPlace(job, run, nonce), owner, caps ?? ImmutableDictionary<string, int>.Empty, conditions, writes, cancellationToken), cancellationToken);
 
     /// <summary>Records that a run is due and waits for its turn.</summary>

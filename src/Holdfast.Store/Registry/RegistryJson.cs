@@ -11,6 +11,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Trust;
 using Holdfast.Cluster.Upgrades;
 
@@ -46,6 +47,10 @@ namespace Holdfast.Store.Registry;
 [JsonSerializable(typeof(CapRecord))]
 [JsonSerializable(typeof(SchedulerStop))]
 [JsonSerializable(typeof(NamedCalendar))]
+[JsonSerializable(typeof(SyncSpec))]
+[JsonSerializable(typeof(SessionRecord))]
+[JsonSerializable(typeof(EndpointRecord))]
+[JsonSerializable(typeof(TrialRecord))]
 public sealed partial class RegistryJson : JsonSerializerContext
 {
     [ThreadStatic]

@@ -34,6 +34,11 @@ public static class RegistryKeys
 
     /// <summary>Which nodes take no schedules.</summary>
     public const string Schedulers = "schedulers/";
+
+    /// <summary>The state of the sessions, endpoint workers and trials of syncs.</summary>
+    public const string SyncSessions = "sync-sessions/";
+    public const string SyncEndpoints = "sync-endpoints/";
+    public const string SyncTrials = "sync-trials/";
     public const string Vaults = "vaults/";
 
     /// <summary>The documents of the management service.</summary>

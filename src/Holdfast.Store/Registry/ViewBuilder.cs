@@ -121,6 +121,9 @@ public static class ViewBuilder
             RegistryKeys.Ledgers => view with { Ledgers = Set(view.Ledgers, known.Ledgers, new RoleName(name), value, RegistryJson.Default.JobLedger, revision) },
             RegistryKeys.Calendars => view with { Calendars = Set(view.Calendars, known.Calendars, name, value, RegistryJson.Default.NamedCalendar, revision) },
             RegistryKeys.Schedulers => view with { StoppedSchedulers = Set(view.StoppedSchedulers, known.StoppedSchedulers, new NodeName(name), value, RegistryJson.Default.SchedulerStop, revision) },
+            RegistryKeys.SyncSessions => view with { SyncSessions = Set(view.SyncSessions, known.SyncSessions, name, value, RegistryJson.Default.SessionRecord, revision) },
+            RegistryKeys.SyncEndpoints => view with { SyncEndpoints = Set(view.SyncEndpoints, known.SyncEndpoints, name, value, RegistryJson.Default.EndpointRecord, revision) },
+            RegistryKeys.SyncTrials => view with { SyncTrials = Set(view.SyncTrials, known.SyncTrials, name, value, RegistryJson.Default.TrialRecord, revision) },
             _ => view, // Tokens and secrets are read when they are needed, never planned on.
         };
     }
@@ -140,6 +143,9 @@ public static class ViewBuilder
         var (prefix, name) = Split(key);
         return prefix switch
         {
+            RegistryKeys.SyncSessions => view with { SyncSessions = view.SyncSessions.Remove(name) },
+            RegistryKeys.SyncEndpoints => view with { SyncEndpoints = view.SyncEndpoints.Remove(name) },
+            RegistryKeys.SyncTrials => view with { SyncTrials = view.SyncTrials.Remove(name) },
             _ when prefix != RegistryKeys.Calendars && !RoleName.IsValid(name) => view, // No name that anything was known by.
             RegistryKeys.Nodes or RegistryKeys.Leases or RegistryKeys.Healths or RegistryKeys.Builds or RegistryKeys.Trusts or RegistryKeys.Schedulers when !EntityName.IsValid(name) => view,
             RegistryKeys.Nodes => view with { Nodes = view.Nodes.Remove(new NodeName(name)) },

@@ -149,7 +149,7 @@ public sealed class JobDeclarationTests
     }
 
     [Theory]
-    [InlineData("kind: Jib\nname: j", "it must be Job, Calendar or Policy")]
+    [InlineData("kind: Jib\nname: j", "it must be Job, Sync, Calendar or Policy")]
     [InlineData("kind: Job\nrun: command", "a job needs a name")]
     [InlineData("kind: Job\nname: No\nrun: command", "is not a valid job name")]
     public void What_is_no_job_is_refused(string yaml, string sentence) =>

@@ -15,6 +15,9 @@ internal static class RoleDisks
     /// <summary>Whether a path is a folder, or in it.</summary>
     public static bool IsWithin(string path, string folder) => path == folder || path.StartsWith(folder.TrimEnd('/') + "/", StringComparison.Ordinal);
 
+    /// <summary>Whether one of two paths is the other, or in it.</summary>
+    public static bool Overlap(string one, string other) => IsWithin(one, other.TrimEnd('/')) || IsWithin(other.TrimEnd('/'), one);
+
     /// <summary>The top of the disk that a path is on, of those that a resource depends on, also by others; null when it is on none.</summary>
     public static string? Find(RoleSpec role, ResourceSpec resource, string path) =>
         Dependencies.Of(role, resource).Select(FolderOf).OfType<string>().Where(top => IsWithin(path, top)).MaxBy(top => top.Length);

@@ -68,8 +68,7 @@ public sealed class SyncAgentLink(string socketPath, TimeProvider time)
         lock (_gate)
         {
             _channel = channel;
-            if (_report is not null)
-                channel.Send(_report);
+            channel.Send(_report ?? SyncChannel.Encode(new())); // The agent waits for a first message.
         }
 
         try

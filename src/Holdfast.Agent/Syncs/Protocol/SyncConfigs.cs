@@ -27,7 +27,7 @@ public sealed record SessionConfig(
 /// <param name="Fingerprint">
 /// The only certificate to admit as this endpoint, or null. When it changes, the old connection must be closed.
 /// </param>
-/// <param name="WaitReason">Why there is no fingerprint.</param>
+/// <param name="WaitReason">Why there is no fingerprint, or the problem that its worker reports.</param>
 public sealed record SessionPeer(string Name, string? Node, string? Fingerprint, string? WaitReason);
 
 /// <summary>The whole configuration of an endpoint's worker. Only <paramref name="Session"/> changes.</summary>

@@ -30,7 +30,7 @@ public enum SyncOperation
     /// <summary>To a trial's session: plans a dry run.</summary>
     Preview,
 
-    /// <summary>To a monitor's session: starts a full scan.</summary>
+    /// <summary>To each available endpoint of a monitor: starts a full scan.</summary>
     Rescan,
 
     /// <summary>To a session.</summary>
@@ -82,4 +82,6 @@ public sealed record SyncReply
     Converters = [typeof(NodeNameConverter), typeof(RoleNameConverter)]
 )]
 [JsonSerializable(typeof(SyncMessage))]
+[JsonSerializable(typeof(SyncRequest))]
+[JsonSerializable(typeof(SyncReply))]
 internal sealed partial class SyncProtocolJson : JsonSerializerContext;

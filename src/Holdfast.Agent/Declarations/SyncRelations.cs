@@ -1,0 +1,134 @@
+using Holdfast.Agent.Resources.Disks;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Syncs;
+using Holdfast.Configuration;
+
+namespace Holdfast.Agent.Declarations;
+
+/// <summary>Validates a sync's endpoints against each other and against the cluster's nodes and roles.</summary>
+/// <param name="roles">Every role, as it will be after the change.</param>
+internal sealed class SyncRelations(ClusterView view, IReadOnlyDictionary<RoleName, RoleSpec> roles)
+{
+    /// <summary>The overlaps that are certain without a cluster: those on the same node or role.</summary>
+    public static IEnumerable<SpecProblem> FindOverlaps(RoleSpec sync) =>
+        from pair in OverlappingPairs(sync)
+        where (pair.First.Node, pair.First.Role) == (pair.Second.Node, pair.Second.Role)
+        select Overlap(sync, pair, "");
+
+    /// <summary>Returns the mistakes of one new or changed role, which need not be a sync.</summary>
+    public IEnumerable<SpecProblem> Validate(RoleSpec role)
+    {
+        var before = view.Roles.GetValueOrDefault(role.Name).Value;
+        if (before is not null && (before.Sync is null) != (role.Sync is null))
+        {
+            var other =
+                before.Sync is not null ? "sync"
+                : before.IsJobOnly() ? "job"
+                : "role";
+            yield return new(
+                role.Sync is null ? $"roles.{role.Name}" : $"syncs.{role.Name}",
+                $"there is already a {other} with this name; choose another name, or delete the {other} first."
+            );
+        }
+
+        if (role.Sync is null)
+        {
+            if (role.Mode == RoleMode.Everywhere && view.SyncsWith(one => one.Role == role.Name) is [var sync, ..])
+                yield return new($"roles.{role.Name}.mode", $"is everywhere, but sync {sync} follows its one owner.");
+            yield break;
+        }
+
+        if (before is null && roles.Values.Count(other => other.Sync is not null) > SyncSpec.MaxSyncs)
+            yield return new($"syncs.{role.Name}", $"exceeds the limit of {SyncSpec.MaxSyncs} syncs in a cluster.");
+        foreach (var endpoint in role.Sync.Endpoints)
+        {
+            if ((endpoint.Role is { } name ? CheckRole(name) : CheckNode(endpoint)) is { } problem)
+                yield return new(PathOf(role, endpoint), problem);
+        }
+
+        foreach (var pair in OverlappingPairs(role))
+        {
+            if (NodesOf(pair.First).Intersect(NodesOf(pair.Second)).ToList() is [var node, ..])
+                yield return Overlap(role, pair, $" when both are on {node}");
+        }
+    }
+
+    /// <summary>Names the endpoints that follow a role but are not on one of its disks.</summary>
+    public IEnumerable<string> Warnings(RoleSpec sync) =>
+        from endpoint in sync.Sync?.Endpoints ?? []
+        where
+            endpoint.Role is { } name
+            && roles.TryGetValue(name, out var role)
+            && !Folders(role).Any(folder => RoleDisks.IsWithin(endpoint.Path, folder))
+        select $"{PathOf(sync, endpoint)}: {endpoint.Path} is not on a disk of role {endpoint.Role}. "
+            + "Unless all nodes mount it from shared storage, a failover switches the sync to a different directory.";
+
+    private static string PathOf(RoleSpec sync, SyncEndpointSpec endpoint) =>
+        $"syncs.{sync.Name}.endpoints.{endpoint.Name}";
+
+    private static IEnumerable<string> Folders(RoleSpec role) =>
+        role.Resources.Select(RoleDisks.FolderOf).OfType<string>();
+
+    private static IEnumerable<(SyncEndpointSpec First, SyncEndpointSpec Second)> OverlappingPairs(RoleSpec sync) =>
+        from second in (sync.Sync?.Endpoints ?? []).Index()
+        from first in sync.Sync!.Endpoints.Take(second.Index)
+        where RoleDisks.Overlap(first.Path, second.Item.Path)
+        select (first, second.Item);
+
+    private static SpecProblem Overlap(
+        RoleSpec sync,
+        (SyncEndpointSpec First, SyncEndpointSpec Second) pair,
+        string condition
+    ) =>
+        new(
+            PathOf(sync, pair.Second),
+            $"{pair.Second.Path} overlaps {pair.First.Path} of endpoint {pair.First.Name}{condition}; "
+                + "use separate directories."
+        );
+
+    private string? CheckRole(RoleName name) =>
+        roles.GetValueOrDefault(name) switch
+        {
+            null or { Deleting: true } => NearestName.Sentence(
+                "role",
+                name.Value,
+                roles.Values.Where(role => !role.IsJobOnly() && !role.Deleting).Select(role => role.Name.Value)
+            ),
+            { Mode: RoleMode.Everywhere } => $"role {name} runs everywhere; name a node instead.",
+            var role when role.IsJobOnly() => $"{name} is a job or sync; name a role or a node instead.",
+            _ => null,
+        };
+
+    private string? CheckNode(SyncEndpointSpec endpoint)
+    {
+        var node = endpoint.Node!.Value;
+        if (Nodes().FirstOrDefault(known => known.Name == node) is not { } record)
+            return NearestName.Sentence("node", node.Value, Nodes().Select(known => known.Name.Value));
+        if (record.Kind == NodeKind.Witness)
+            return $"{node} is a witness, which runs no workers; name a member or a client machine.";
+        return (
+            from role in roles.Values
+            from folder in Folders(role)
+            where RoleDisks.Overlap(endpoint.Path, folder) && OwnersOf(role).Contains(node)
+            select $"{endpoint.Path} overlaps {folder}, where role {role.Name} mounts a disk; "
+                + $"use role: {role.Name} to follow the disk, or choose another directory."
+        ).FirstOrDefault();
+    }
+
+    private IEnumerable<NodeRecord> Nodes() =>
+        view.Nodes.Values.Select(node => node.Value).Where(node => node.Intent != NodeIntent.Evicted);
+
+    private IEnumerable<NodeName> OwnersOf(RoleSpec role) =>
+        role.PossibleOwners.IsEmpty
+            ? Nodes().Where(node => node.Kind == NodeKind.Member).Select(node => node.Name)
+            : role.PossibleOwners;
+
+    private IEnumerable<NodeName> NodesOf(SyncEndpointSpec endpoint) =>
+        endpoint.Node is { } node ? [node]
+        : roles.TryGetValue(endpoint.Role!.Value, out var role) ? OwnersOf(role)
+        : [];
+}

@@ -1,0 +1,111 @@
+using System.Collections.Concurrent;
+using Holdfast.Agent.Looks;
+using Holdfast.Agent.Syncs.Protocol;
+using Holdfast.Cluster.Planning;
+using Holdfast.Leash.Protocol;
+using Holdfast.Store;
+
+namespace Holdfast.Agent.Syncs;
+
+/// <summary>Runs a host for each sync worker that belongs on this node. Without syncs, it only follows the feed.</summary>
+internal sealed class LocalWorkers(HostContext context)
+{
+    private readonly ConcurrentDictionary<string, WorkerHost> _hosts = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Task> _running = new(StringComparer.Ordinal);
+    private readonly RecurringSignal _ended = new();
+
+    /// <summary>Takes over the previous agent's workers. A host stops its worker if that is no longer wanted.</summary>
+    public void Adopt(LeashState held)
+    {
+        foreach (var unit in held.Units.Where(unit => unit.Role == WorkerUnit.Role))
+            HostOf(unit.Unit[(WorkerUnit.Role.Length + 1)..]).Unit.Adopt(unit, held.Incarnation);
+    }
+
+    public void OnExit(LeashEvent.UnitExited exited)
+    {
+        if (_hosts.Values.FirstOrDefault(host => host.Unit.Name == exited.Unit) is not { } owner)
+            return;
+        owner.Unit.OnExit(exited);
+        owner.Changed.Set();
+    }
+
+    public Task MakeRoomAsync(string folder, CancellationToken cancellationToken) =>
+        Task.WhenAll(
+            _hosts.Values.OfType<EndpointHost>().Select(host => host.MakeRoomAsync(folder, cancellationToken))
+        );
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var (state, ended) = (context.Node.Feed.Current, _ended.Next);
+            foreach (var (id, _) in _running.Where(task => task.Value.IsCompleted))
+            {
+                _running.TryRemove(id, out _);
+                if (_hosts.TryRemove(id, out var host))
+                    host.Dispose();
+            }
+
+            if (state is not null)
+            {
+                foreach (var id in Wanted(state.View).Concat(_hosts.Keys).Where(id => !_running.ContainsKey(id)))
+                    Start(HostOf(id), cancellationToken);
+            }
+
+            await context.Node.Feed.WaitForNewsAsync(state, Timeout.InfiniteTimeSpan, cancellationToken, ended);
+        }
+    }
+
+    /// <exception cref="HoldfastException">The worker's error, or that it did not answer.</exception>
+    public async Task<SyncReply> RequestAsync(string id, SyncRequest request, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(OwnCommand.Limit, context.Node.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            if (_hosts.TryGetValue(id, out var host) && await host.RequestAsync(request, either.Token) is { } reply)
+                return reply;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "sync.timeout",
+                $"The sync worker {id} on {context.Node.Name} did not answer in {Durations.Format(OwnCommand.Limit)}.",
+                "It may still be working. Check the result, and use a narrower request if it is needed again."
+            );
+        }
+
+        throw new HoldfastException(
+            ErrorKind.Unavailable,
+            "sync.not-running",
+            $"The sync worker {id} is not running on {context.Node.Name}, or exited before it answered.",
+            "See 'holdfast sync list', then try again."
+        );
+    }
+
+    private void Start(WorkerHost host, CancellationToken cancellationToken)
+    {
+        var running = _running[host.Id] = Task.Run(() => host.RunAsync(cancellationToken), CancellationToken.None);
+        running.ContinueWith(_ => _ended.Set(), TaskScheduler.Default);
+    }
+
+    private WorkerHost HostOf(string id) =>
+        _hosts.GetOrAdd(id, key =>
+            key.Contains('.', StringComparison.Ordinal) ? new EndpointHost(context, key) : new SessionHost(context, key)
+        );
+
+    private IEnumerable<string> Wanted(ClusterView view)
+    {
+        foreach (var sync in SyncInstance.Active(view))
+        {
+            if (sync.SessionNode == context.Node.Name)
+                yield return sync.Id;
+            foreach (var endpoint in sync.Spec.Endpoints)
+            {
+                if (sync.Locate(endpoint) is { MayRun: true } location && location.Node == context.Node.Name)
+                    yield return sync.IdOf(endpoint);
+            }
+        }
+    }
+}

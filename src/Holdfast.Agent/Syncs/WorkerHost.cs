@@ -1,0 +1,117 @@
+using Holdfast.Agent.Features;
+using Holdfast.Agent.Jobs;
+using Holdfast.Agent.Leases;
+using Holdfast.Agent.Syncs.Protocol;
+using Holdfast.Linux.Accounts;
+using Holdfast.Store;
+
+namespace Holdfast.Agent.Syncs;
+
+/// <summary>What the hosts of a node share.</summary>
+internal sealed record HostContext(
+    NodeContext Node,
+    Func<LeaseStanding> Standing,
+    JobFiles Files,
+    LeavingDisks Leaving
+);
+
+/// <summary>Serves one worker on this node for as long as the cluster wants it here.</summary>
+/// <param name="id">That of its sync or trial; for an endpoint, followed by a dot and its name.</param>
+internal abstract class WorkerHost(HostContext context, string id) : IDisposable
+{
+    protected static readonly TimeSpan Idle = TimeSpan.FromMinutes(1);
+    protected static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    private uint? _socketOwner;
+
+    public string Id => id;
+
+    public WorkerUnit Unit { get; } = new(context.Node, id);
+
+    public RecurringSignal Changed { get; } = new();
+
+    protected HostContext Context => context;
+
+    protected NodeContext Node => context.Node;
+
+    protected WorkerSocket? Socket { get; private set; }
+
+    protected string SocketPath => context.Files.SyncSocket(id);
+
+    protected bool IsTrial => id.StartsWith(SyncInstance.TrialPrefix, StringComparison.Ordinal);
+
+    protected string LogFile => Path.Combine(Node.LogDirectory, IsTrial ? "sync_trials.log" : $"{id}.log");
+
+    /// <summary>Runs until the worker is unwanted and gone. Cancelling leaves it running for the next agent.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        string? lastError = null;
+        while (true)
+        {
+            var (state, changed) = (Node.Feed.Current!, Changed.Next);
+            var pause = RetryDelay;
+            try
+            {
+                if (SyncInstance.FindActive(state.View, id.Split('.')[0]) is not { } sync || !IsWanted(sync))
+                {
+                    await Unit.StopAsync(cancellationToken);
+                    return;
+                }
+
+                if (context.Standing() is not { ArmedUntil: not null, Incarnation: var incarnation })
+                {
+                    await Node.Feed.WaitForChangeAsync(state, RetryDelay, cancellationToken);
+                    continue;
+                }
+
+                pause = await StepAsync(sync, incarnation, cancellationToken);
+                lastError = null;
+            }
+            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+            {
+                if (lastError != error.Message)
+                    Node.Journal.Add("sync.trouble", $"Sync worker {id}: {error.Message} Retrying.");
+                lastError = error.Message;
+                await Node.Time.PauseAsync(RetryDelay, cancellationToken);
+                continue;
+            }
+
+            await Node.Feed.WaitForNewsAsync(state, pause, cancellationToken, changed);
+        }
+    }
+
+    /// <inheritdoc cref="WorkerSocket.RequestAsync"/>
+    public virtual async Task<SyncReply?> RequestAsync(SyncRequest request, CancellationToken cancellationToken) =>
+        Socket is { } socket ? await socket.RequestAsync(request, cancellationToken) : null;
+
+    public void Dispose() => Socket?.Dispose();
+
+    protected abstract bool IsWanted(SyncInstance sync);
+
+    /// <summary>Brings the worker and its record up to date. Returns the longest time until the next step.</summary>
+    protected abstract Task<TimeSpan> StepAsync(
+        SyncInstance sync,
+        long incarnation,
+        CancellationToken cancellationToken
+    );
+
+    protected WorkerSocket Listen(Account? owner)
+    {
+        if (Socket is { IsBroken: false } socket && _socketOwner == owner?.UserId)
+            return socket;
+        Socket?.Dispose();
+        Socket = null;
+        context.Files.PreparePipes();
+        _socketOwner = owner?.UserId;
+        return Socket = new(SocketPath, owner, Changed);
+    }
+
+    /// <summary>Commits a record. After a conflict or an unknown outcome, the next step sees what is stored.</summary>
+    protected async Task<bool> CommitAsync(StoreTransaction transaction, CancellationToken cancellationToken)
+    {
+        var outcome = await Node.Registry.Store.CommitAsync(transaction, cancellationToken);
+        if (outcome is not CommitOutcome.Unknown)
+            await Node.Feed.SeeAsync(outcome, judged: null, cancellationToken);
+        return outcome is CommitOutcome.Committed;
+    }
+}
