@@ -1,0 +1,30 @@
+using System.IO.Pipes;
+using Holdfast.Linux.Native;
+using Microsoft.Win32.SafeHandles;
+
+namespace Holdfast.Sync.Remote;
+
+/// <summary>The pipes between Holdfast and ssh or sshd.</summary>
+internal static class Pipes
+{
+    private const int DuplicateCloseOnExec = 1030; // F_DUPFD_CLOEXEC
+    private const int SetPipeSize = 1031; // F_SETPIPE_SZ
+    private const int FirstFreeDescriptor = 3;
+    private const int Capacity = 1 << 20;
+
+    public static DuplexStream Join(PipeStream input, PipeStream output)
+    {
+        // The default of 64 KiB costs a context switch for every few frames. A refusal only costs speed.
+        _ = LibC.fcntl((int)input.SafePipeHandle.DangerousGetHandle(), SetPipeSize, Capacity);
+        _ = LibC.fcntl((int)output.SafePipeHandle.DangerousGetHandle(), SetPipeSize, Capacity);
+        return new(input, output);
+    }
+
+    /// <summary>Opens standard input and output for reads and writes that can be cancelled.</summary>
+    /// <exception cref="IOException">They are not pipes or sockets.</exception>
+    public static DuplexStream OpenStandard() => Join(Open(0, PipeDirection.In), Open(1, PipeDirection.Out));
+
+    // Closing the original would let the next opened file become standard output.
+    private static AnonymousPipeClientStream Open(int descriptor, PipeDirection direction) =>
+        new(direction, new SafePipeHandle(LibC.fcntl(descriptor, DuplicateCloseOnExec, FirstFreeDescriptor), true));
+}

@@ -1,0 +1,196 @@
+using Google.Protobuf;
+using Holdfast.Sync.Model;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Trees;
+using static Holdfast.Sync.Remote.WireLimits;
+
+namespace Holdfast.Sync.Remote;
+
+/// <summary>Validates a peer's messages and converts them to the model.</summary>
+/// <remarks>Invalid input throws a <see cref="HoldfastException"/>, never anything else.</remarks>
+internal static class WireDecoder
+{
+    // Linux's XATTR_NAME_MAX and XATTR_SIZE_MAX.
+    private const int MaxAttributeName = 255;
+    private const int MaxAttributeValue = 65536;
+    private const uint MaxMode = 0xFFF;
+
+    public static SyncPath[] Decode(Wire.Paths paths) => List(paths.Items, path => SyncPath.Create(path.Span));
+
+    public static SyncEntry[] Decode(Wire.Entries entries) => List(entries.Items, Decode);
+
+    public static SyncOperation[] Decode(Wire.Operations operations) => List(operations.Items, Decode);
+
+    public static OperationResult[] Decode(Wire.Results results) => List(results.Items, Decode);
+
+    public static ContentRequest[] Decode(Wire.FileRequests requests) => List(requests.Items, Decode);
+
+    public static FileQuery[] Decode(Wire.Queries queries) => List(queries.Items, Decode);
+
+    public static KeptVersion[] Decode(Wire.Versions versions) => List(versions.Items, Decode);
+
+    public static ReadOnlyMemory<byte>[] Decode(Wire.Signatures signatures) => List(signatures.Items, Signature);
+
+    public static ReadOnlyMemory<byte> Decode(Wire.Cursor cursor) =>
+        Bytes(cursor.Data, ISyncEndpoint.MaxCursorLength, "a cursor");
+
+    public static ReadOnlyMemory<byte> Decode(Wire.LockMessage message) =>
+        Bytes(message.Data, MaxLockMessageLength, "a lock message");
+
+    public static IndexState Decode(Wire.State state) => new(NotNegative(state.Sequence), NotNegative(state.Files));
+
+    public static ReplicaInfo Decode(Wire.Replica replica) => new(new(replica.Id), Name(replica.FilterId));
+
+    public static VersionQuery Decode(Wire.VersionFilter filter) =>
+        new(SyncPath.Create(filter.Path.Span), filter.HasSince ? Time(filter.Since) : null);
+
+    public static OpenRequest Decode(Wire.Opening opening) =>
+        new()
+        {
+            SyncId = Name(opening.SyncId),
+            Epoch = NotNegative(opening.Epoch),
+            Writable = opening.Writable,
+            CreateRoot = opening.CreateRoot,
+            DryRun = opening.DryRun,
+            Watch = opening.Watch,
+        };
+
+    public static EndpointDescription Decode(Wire.Description description) =>
+        new()
+        {
+            HostName = Name(description.HostName),
+            MachineId = Name(description.MachineId),
+            Root = description.Root,
+            MountPoint = description.MountPoint,
+            Lineage = List(description.Lineage, Name),
+            Account = Name(description.Account),
+            Exists = description.Exists,
+            CanRead = description.CanRead,
+            CanWrite = description.CanWrite,
+            CanSetOwner = description.CanSetOwner,
+            FileSystem = Name(description.FileSystem),
+            FreeBytes = NotNegative(description.FreeBytes),
+        };
+
+    /// <summary>Text for a system call, such as a path.</summary>
+    public static string Text(ByteString bytes, int maxLength)
+    {
+        Require(bytes.Length <= maxLength && !bytes.Span.Contains((byte)0), "a name is too long or contains NUL");
+        return ByteText.Decode(bytes.Span);
+    }
+
+    private static SyncEntry Decode(Wire.Entry entry)
+    {
+        var kind = Defined((EntryKind)entry.Kind);
+        Require(entry.Mode <= MaxMode, "a mode is invalid");
+        Require(
+            entry.LinkTarget.Length <= SyncPath.MaxLength && !entry.LinkTarget.Span.Contains((byte)0),
+            "a symlink's target is too long or contains NUL"
+        );
+        return new()
+        {
+            Path = EntryPath(entry.Path),
+            Kind = kind,
+            Version = VersionVector.FromBytes(entry.Version.Span),
+            Sequence = NotNegative(entry.Sequence),
+            Size = NotNegative(entry.Size),
+            Hash = Hash(entry.Hash),
+            Metadata = new()
+            {
+                Mode = entry.Mode,
+                Uid = entry.Uid,
+                Gid = entry.Gid,
+                ModifiedNanoseconds = entry.ModifiedNanoseconds,
+                Attributes = entry.Xattrs.Count == 0 ? [] : List(entry.Xattrs, Decode),
+            },
+            LinkTarget = entry.LinkTarget.Memory,
+            LinkGroup = entry.LinkGroup,
+            Problem = Decode(entry.Problem),
+        };
+    }
+
+    private static ExtendedAttribute Decode(Wire.Xattr attribute)
+    {
+        Require(!attribute.Name.IsEmpty, "an extended attribute has no name");
+        var value = Bytes(attribute.Value, MaxAttributeValue, "an extended attribute");
+        return new(Text(attribute.Name, MaxAttributeName), value.ToArray());
+    }
+
+    private static SyncOperation Decode(Wire.Operation operation)
+    {
+        var decoded = new SyncOperation
+        {
+            Kind = Defined((OperationKind)operation.Kind),
+            Entry = Decode(operation.Entry ?? throw SyncErrors.InvalidData("an operation has no entry")),
+            ExpectedSequence = NotNegative(operation.ExpectedSequence),
+            IsResolution = operation.IsResolution,
+            ConflictPath = operation.HasConflictPath ? EntryPath(operation.ConflictPath) : null,
+            Origin = operation.Origin is { } origin ? Decode(origin) : null,
+            OriginVersion = VersionVector.FromBytes(operation.OriginVersion.Span),
+        };
+        var kind = decoded.Entry.Kind;
+        var isComplete = decoded.Kind switch
+        {
+            OperationKind.SetMetadata => decoded.Entry.Exists || kind == EntryKind.Deleted,
+            OperationKind.CreateDirectory => kind == EntryKind.Directory,
+            OperationKind.CreateSymlink => kind == EntryKind.Symlink && !decoded.Entry.LinkTarget.IsEmpty,
+            OperationKind.Write => kind == EntryKind.File,
+            OperationKind.Delete => kind == EntryKind.Deleted,
+            _ => kind == EntryKind.File && decoded.Origin is not null,
+        };
+        Require(isComplete, "an operation does not match its entry");
+        return decoded;
+    }
+
+    private static OperationResult Decode(Wire.Result result) =>
+        new(Defined((OperationOutcome)result.Outcome), NotNegative(result.Sequence), Decode(result.Problem));
+
+    private static ContentRequest Decode(Wire.FileRequest request) =>
+        new(
+            Decode(request.File ?? throw SyncErrors.InvalidData("a request has no file")),
+            Signature(request.Signature)
+        );
+
+    private static FileQuery Decode(Wire.Query query)
+    {
+        Require(query.Limit is > 0 and <= FileQuery.MaxLimit, "a query's limit is out of range");
+        return new(NotNegative(query.Size), Hash(query.Hash), query.LinkGroup, query.Limit);
+    }
+
+    private static KeptVersion Decode(Wire.OldVersion version) =>
+        new()
+        {
+            Id = Name(version.Id),
+            Path = EntryPath(version.Path),
+            Kind = Defined((EntryKind)version.Kind),
+            Size = NotNegative(version.Size),
+            Modified = Time(version.Modified),
+            KeptAt = Time(version.KeptAt),
+            WasDeleted = version.WasDeleted,
+        };
+
+    private static EntryReference Decode(Wire.Reference reference) =>
+        new(EntryPath(reference.Path), NotNegative(reference.Sequence));
+
+    private static SyncProblem? Decode(Wire.Problem? problem) =>
+        problem is null ? null : new(Code(problem.Code), Shorten(problem.Message));
+
+    private static ReadOnlyMemory<byte> Signature(ByteString bytes) =>
+        Bytes(bytes, ContentRequest.MaxSignatureLength, "a signature");
+
+    private static SyncPath EntryPath(ByteString bytes) =>
+        bytes.IsEmpty ? throw SyncErrors.InvalidData("an entry has no path") : SyncPath.Create(bytes.Span);
+
+    private static BlobId? Hash(ByteString bytes) =>
+        bytes.Length switch
+        {
+            0 => null,
+            BlobId.Length => new BlobId(bytes.Span),
+            _ => throw SyncErrors.InvalidData("a hash has the wrong length"),
+        };
+
+    private static DateTimeOffset Time(long ticks) =>
+        ticks >= 0 && ticks <= DateTimeOffset.MaxValue.UtcTicks
+            ? new(ticks, TimeSpan.Zero)
+            : throw SyncErrors.InvalidData("a time is out of range");
+}
