@@ -52,4 +52,22 @@ public enum AlertTrigger
 
     /// <summary>A mount, instant restore, iSCSI target or virtual machine reports a problem. Needs record format 2.</summary>
     [JsonStringEnumMemberName("recovery-problem")] RecoveryProblem,
+
+    /// <summary>The brake of a sync holds changes. This and the following need record format 2.</summary>
+    [JsonStringEnumMemberName("sync-held")] SyncHeld,
+
+    /// <summary>A sync lacks an endpoint or a node to run on.</summary>
+    [JsonStringEnumMemberName("sync-waiting")] SyncWaiting,
+
+    /// <summary>An endpoint of a monitor is behind; value in seconds.</summary>
+    [JsonStringEnumMemberName("sync-lag")] SyncLag,
+
+    /// <summary>Some files cannot be synced.</summary>
+    [JsonStringEnumMemberName("sync-file-errors")] SyncFileErrors,
+
+    /// <summary>A sync had a conflict within the last day.</summary>
+    [JsonStringEnumMemberName("sync-conflict")] SyncConflict,
+
+    /// <summary>The last run of a sync failed or was missed.</summary>
+    [JsonStringEnumMemberName("sync-failed")] SyncFailed,
 }

@@ -1,8 +1,13 @@
 using System.Text.Json.Serialization;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Contracts.Syncs;
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    Converters = [typeof(CamelCaseEnum<JobState>)]
+)]
 [JsonSerializable(typeof(SyncList))]
 [JsonSerializable(typeof(SyncDetail))]
 [JsonSerializable(typeof(SyncDecisionRequest))]

@@ -10,7 +10,7 @@ internal static class AlertThreshold
     public static bool? FewerIsWorse(AlertTrigger trigger) => trigger switch
     {
         AlertTrigger.CertificateExpiring or AlertTrigger.DiskLow => true,
-        AlertTrigger.VerificationOld => false,
+        AlertTrigger.VerificationOld or AlertTrigger.SyncLag => false,
         _ => null,
     };
 

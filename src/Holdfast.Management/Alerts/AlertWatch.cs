@@ -24,8 +24,8 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
     // Roles that only one node may own: they lose nothing when nobody else could take them.
     private HashSet<string> _bound = [];
 
-    /// <summary>Whether only one node may own a role, as far as that was seen.</summary>
-    public bool IsBound(string role) => _bound.Contains(role);
+    /// <summary>Whether only one node may own a role, as far as that was seen. A sync counts as bound: it has its own alerts.</summary>
+    public bool IsBound(string role) => _bound.Contains(role) || follower.Status?.Syncs.Contains(role) == true;
 
     /// <summary>Looks until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)

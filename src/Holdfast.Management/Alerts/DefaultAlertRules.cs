@@ -33,6 +33,12 @@ public static class DefaultAlertRules
         Rule("database-down", AlertTrigger.DatabaseDown, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(1) },
         Rule("channel-failing", AlertTrigger.ChannelFailing, AlertSeverity.Warning),
         Rule("recovery-problem", AlertTrigger.RecoveryProblem, AlertSeverity.Critical),
+        Rule("sync-held", AlertTrigger.SyncHeld, AlertSeverity.Critical),
+        Rule("sync-waiting", AlertTrigger.SyncWaiting, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(5) },
+        Rule("sync-lag", AlertTrigger.SyncLag, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(5) },
+        Rule("sync-file-errors", AlertTrigger.SyncFileErrors, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(5) },
+        Rule("sync-conflict", AlertTrigger.SyncConflict, AlertSeverity.Warning),
+        Rule("sync-failed", AlertTrigger.SyncFailed, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(1) },
     ];
 
     private static AlertRule Rule(string name, AlertTrigger trigger, AlertSeverity severity) => new() { Name = name, Trigger = trigger, Severity = severity, Escalation = [new EscalationStep(TimeSpan.Zero, [Channel])] };

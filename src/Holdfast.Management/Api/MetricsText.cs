@@ -7,11 +7,12 @@ using Holdfast.Management.Collecting;
 using Holdfast.Management.Compliance;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Repository;
+using Holdfast.Management.Syncs;
 
 namespace Holdfast.Management.Api;
 
 /// <summary>What a monitoring system reads, in the text format of Prometheus (version 0.0.4).</summary>
-internal sealed class MetricsText(ClusterFollower follower, AlertService alerts, ComplianceWatch compliance, RepositoryDatabase repository, Collector collector, ManagementOptions options)
+internal sealed class MetricsText(ClusterFollower follower, AlertService alerts, ComplianceWatch compliance, RepositoryDatabase repository, Collector collector, SyncWatch syncs, ManagementOptions options)
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -29,6 +30,7 @@ internal sealed class MetricsText(ClusterFollower follower, AlertService alerts,
         Family(text, "holdfast_alerts_dropped", "Alerts and notifications discarded so far: over a limit, or undeliverable.", [("", alerts.State.Dropped)]);
         Family(text, "holdfast_thing_rpo_met", "Whether the RPO of a protected item is met; absent if unknown.", compliance.Things.Where(thing => thing.State != ComplianceState.Unknown).Select(thing => (LabelsOf(thing), thing.State == ComplianceState.Met ? 1d : 0)));
         Family(text, "holdfast_thing_age_seconds", "Age of the newest recovery point of a protected item.", compliance.Things.Where(thing => thing.AgeSeconds is not null).Select(thing => (LabelsOf(thing), thing.AgeSeconds!.Value)));
+        SyncMetrics.Write(text, syncs.Syncs);
         return text.ToString();
     }
 
@@ -41,12 +43,12 @@ internal sealed class MetricsText(ClusterFollower follower, AlertService alerts,
 
     private static string LabelsOf(ThingCompliance thing) => $"thing=\"{Label(thing.Key)}\",policy=\"{Label(thing.Policy)}\"";
 
-    private static void Family(StringBuilder text, string name, string help, IEnumerable<(string Labels, double Value)> samples)
+    internal static void Family(StringBuilder text, string name, string help, IEnumerable<(string Labels, double Value)> samples, string type = "gauge")
     {
         var written = false;
         foreach (var (labels, value) in samples)
         {
-            if (!written) text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {help}\n# TYPE {name} gauge\n");
+            if (!written) text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {help}\n# TYPE {name} {type}\n");
             written = true;
             text.Append(name);
             if (labels.Length > 0) text.Append('{').Append(labels).Append('}');
@@ -54,5 +56,5 @@ internal sealed class MetricsText(ClusterFollower follower, AlertService alerts,
         }
     }
 
-    private static string Label(string value) => value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
+    internal static string Label(string value) => value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
 }

@@ -6,6 +6,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Contracts.Settings;
+using Holdfast.Contracts.Syncs;
 using Holdfast.Contracts.Users;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Management.People;
@@ -37,6 +38,8 @@ internal sealed class ActJudge(PolicyDesk policies, PeopleDesk people, SettingsD
             return ($"Export {export.Snapshot} from {export.Vault} to {export.Target} on {export.Node}", acts);
         if (request.BodyFor(RecoveryApi.Mirror) is { } mirror)
             return ($"Mirror disk {mirror.Disk} of {request.Name("recovery")} to {mirror.Target}{(mirror.Overwrite ? ", overwriting it" : "")}", acts);
+        if (request.BodyFor(SyncApi.Undo) is { } undo)
+            return ($"Restore {undo.Path ?? "all files"} at endpoint {undo.Endpoint} of sync {request.Name("sync")}{(undo.Since is { } since ? $" as of {since:u}" : "")}", undo.DryRun ? [] : acts);
         if (request.BodyFor(VaultApi.Forget) is { } forget)
         {
             // Without a rule it is refused, which nobody has to approve.

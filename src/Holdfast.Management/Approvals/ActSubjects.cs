@@ -8,6 +8,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Contracts.Settings;
+using Holdfast.Contracts.Syncs;
 using Holdfast.Contracts.Users;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Link;
@@ -50,6 +51,9 @@ internal sealed class ActSubjects(AgentLink agent, PolicyDesk policies, VaultDes
             return Of($"{recovery.Id} {recovery.Node} {recovery.StateDirectory}");
         }
 
+        // A confirmation also names the held changes in its body, and the agent compares that.
+        if (request.Is(SyncApi.Delete, SyncApi.Confirm, SyncApi.Undo))
+            return Of((await agent.CallAsync(SyncApi.Get.At(request.Name("sync")), cancellationToken)).Declaration);
         if (request.Is(UserApi.Put, UserApi.Delete))
             return Of(people.Find(request.Name("name")) is { } person ? person.ToString() : throw new HoldfastException(ErrorKind.NotFound, "person.not-found", $"User {request.Name("name")} does not exist.", "List users with GET /api/v1/users."));
         return request.Is(SettingsApi.Put) ? settings.Numbered.Revision : null;

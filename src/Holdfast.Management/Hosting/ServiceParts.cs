@@ -14,6 +14,7 @@ using Holdfast.Management.Policies;
 using Holdfast.Management.Recoveries;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Settings;
+using Holdfast.Management.Syncs;
 using Holdfast.Management.Vaults;
 using Microsoft.Extensions.Logging;
 
@@ -73,6 +74,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var format = new FormatGuard(agent);
         var recoveries = new RecoveryService(agent, vaults, jobs, _follower, format, RecoveryDirectories.Beside(options.StateDirectory));
         var recoveryWatch = new RecoveryWatch(agent, _alerts, vaults, time, loggers.CreateLogger<RecoveryWatch>());
+        var syncWatch = new SyncWatch(agent, _follower, _alerts, time, loggers.CreateLogger<SyncWatch>());
 
         // What needs a second person is one of the operations, carried out later.
         List<Operation> operations = [];
@@ -98,11 +100,11 @@ internal sealed class ServiceParts : IAsyncDisposable
         ]);
         Operations = [.. operations.Select(gate.Guard)];
         Routes = new ApiRoutes(people, _limits, new Idempotency(_repository));
-        Metrics = new MetricsText(_follower, _alerts, compliance, _repository, _collector, options);
+        Metrics = new MetricsText(_follower, _alerts, compliance, _repository, _collector, syncWatch, options);
         _loops =
         [
             _follower.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, machines.RunAsync, sightKeeper.RunAsync, certificates.RunAsync, compliance.RunAsync, _alerts.RunAsync, alertWatch.RunAsync, keeper.RunAsync,
-            catalogue.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync,
+            catalogue.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync,
         ];
     }
 

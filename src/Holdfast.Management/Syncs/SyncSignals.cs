@@ -1,0 +1,151 @@
+using System.Collections.Immutable;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Syncs;
+using Holdfast.Management.Alerts;
+
+namespace Holdfast.Management.Syncs;
+
+/// <summary>
+/// The problems of syncs as alert signals. One cause gives one signal: the lag or the failed run that follows from a
+/// hold, a missing endpoint or failing files is not reported again. Pure.
+/// </summary>
+/// <param name="upNodes">The members and clients that are up.</param>
+/// <param name="open">The signals of this source's open alerts.</param>
+internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<AlertSignal> open, DateTimeOffset now)
+{
+    public const string Source = "syncs";
+
+    private static readonly TimeSpan DefaultLagLimit = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan ConflictAge = TimeSpan.FromDays(1);
+
+    public ImmutableArray<AlertSignal> Of(IEnumerable<SyncInfo> syncs) =>
+        [.. syncs.SelectMany(Candidates).OfType<AlertSignal>()];
+
+    private AlertSignal?[] Candidates(SyncInfo sync)
+    {
+        if (sync.IsPaused || sync.State == SyncCondition.Paused)
+            return [Held(sync), Conflict(sync)];
+
+        var (held, waiting, files) = (Held(sync), Waiting(sync), FileErrors(sync));
+        var failed = (held ?? waiting ?? files) is null ? FailedRun(sync) : null;
+        return [held, waiting, files, failed, held is null ? Lag(sync) : null, Conflict(sync)];
+    }
+
+    // A laptop that is switched off is normal. One that is up but cannot serve its directory is not.
+    private bool IsAway(SyncEndpointInfo endpoint) =>
+        endpoint is { Kind: "client", Node: { } node } && !upNodes.Contains(node);
+
+    private static AlertSignal? Held(SyncInfo sync) =>
+        sync.Held is not { } held
+            ? null
+            : Signal(
+                sync,
+                AlertTrigger.SyncHeld,
+                "is held by its brake",
+                held.Message,
+                $"Check {held.Source}, then run 'holdfast sync confirm {sync.Name}' or "
+                    + $"'holdfast sync reject {sync.Name}'."
+            );
+
+    private AlertSignal? Waiting(SyncInfo sync)
+    {
+        var hint = $"It resumes by itself. To find the cause, run 'holdfast sync test {sync.Name}'.";
+        var missing = sync.Endpoints.Where(one => (!one.Available || one.Reason is not null) && !IsAway(one)).ToList();
+        if (missing.Count > 0)
+        {
+            var headline = $"cannot reach {string.Join(", ", missing.Select(one => one.Name))}";
+            var causes = string.Join(' ', missing.Select(one => one.Reason ?? sync.Reason).Distinct());
+            return Signal(sync, AlertTrigger.SyncWaiting, headline, causes, hint) with
+            {
+                Related = [.. missing.SelectMany(Related).Distinct()],
+            };
+        }
+
+        return sync.State == SyncCondition.Waiting && (sync.Node is null || !sync.Endpoints.Any(IsAway))
+            ? Signal(sync, AlertTrigger.SyncWaiting, "is waiting", sync.Reason, hint)
+            : null;
+    }
+
+    private static AlertSignal? FileErrors(SyncInfo sync) =>
+        sync.FailedPaths == 0
+            ? null
+            : Signal(
+                sync,
+                AlertTrigger.SyncFileErrors,
+                sync.FailedPaths == 1 ? "cannot sync 1 file" : $"cannot sync {sync.FailedPaths} files",
+                sync.Failures.FirstOrDefault(one => !one.IsWarning) is { } first
+                    ? $"{first.Path} at {first.Endpoint}: {first.Message}"
+                    : sync.Reason,
+                $"Fix the causes that 'holdfast sync show {sync.Name}' lists. The files are retried."
+            );
+
+    private AlertSignal? FailedRun(SyncInfo sync)
+    {
+        var hint = $"Check 'holdfast sync show {sync.Name}', then run 'holdfast sync start {sync.Name}'.";
+        var signal = Signal(sync, AlertTrigger.SyncFailed, "failed", sync.LastRun?.Reason ?? sync.Reason, hint);
+
+        // The start of the next run does not close the alert; only its success does.
+        var isOpen = open.Any(other => (other.Trigger, other.Subject) == (signal.Trigger, signal.Subject));
+        var isRetrying = isOpen && sync.Schedule != "monitor" && sync.LastRun?.State == JobState.Failed;
+        if (sync.State == SyncCondition.Failed || isRetrying)
+            return signal;
+        return sync.LastRun is { State: JobState.Missed } && !sync.Endpoints.Any(IsAway)
+            ? signal with
+            {
+                Sentence = $"Sync {sync.Name} missed its last run.",
+            }
+            : null;
+    }
+
+    // A scheduled sync is always behind between its runs.
+    private static AlertSignal? Lag(SyncInfo sync)
+    {
+        var behind = sync.Endpoints.Where(one => one.Connected && one.Backlog > sync.FailedPaths);
+        if (sync.Schedule != "monitor" || behind.MaxBy(one => one.LagSeconds) is not { } slowest)
+            return null;
+
+        var lag = TimeSpan.FromSeconds(Math.Floor(slowest.LagSeconds));
+        return Signal(
+            sync,
+            AlertTrigger.SyncLag,
+            $"is behind at {slowest.Name}",
+            $"{slowest.Name} has been behind for {Durations.Format(lag)}. Its backlog is {slowest.Backlog}.",
+            $"Check the network and the bandwidth limit. 'holdfast sync show {sync.Name}' shows the backlog."
+        ) with
+        {
+            Related = [.. Related(slowest)],
+            Value = slowest.LagSeconds,
+            IsOverdue = lag >= DefaultLagLimit,
+        };
+    }
+
+    private AlertSignal? Conflict(SyncInfo sync) =>
+        now - sync.LastConflict < ConflictAge
+            ? Signal(
+                sync,
+                AlertTrigger.SyncConflict,
+                "has new conflicts",
+                "A file was changed at more than one endpoint. Both versions were kept.",
+                $"List them with 'holdfast sync conflicts {sync.Name}', then merge or delete each conflict copy."
+            )
+            : null;
+
+    private static IEnumerable<string> Related(SyncEndpointInfo endpoint)
+    {
+        if (endpoint.Node is { } node)
+            yield return $"node:{node}";
+        if (endpoint.Role is { } role)
+            yield return $"role:{role}";
+    }
+
+    private static AlertSignal Signal(SyncInfo sync, AlertTrigger trigger, string what, string cause, string hint) =>
+        new()
+        {
+            Trigger = trigger,
+            Subject = $"sync:{sync.Name}",
+            Sentence = $"Sync {sync.Name} {what}.",
+            Because = cause,
+            Hint = hint,
+        };
+}

@@ -1,0 +1,50 @@
+namespace Holdfast.Management.Tests.Service;
+
+/// <summary>The two directories of a sync under test, with the endpoints <c>hq</c> and <c>branch</c>.</summary>
+internal sealed class SyncFolders : IDisposable
+{
+    /// <summary>Enough files for the brake.</summary>
+    public const int Reports = 30;
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+
+    public SyncFolders()
+    {
+        Directory.CreateDirectory(Hq("reports"));
+        Directory.CreateDirectory(Branch());
+        for (var index = 0; index < Reports; index++)
+            File.WriteAllText(Hq($"reports/{index}.txt"), $"report {index}");
+        File.WriteAllText(Hq("plan.txt"), "first");
+    }
+
+    public string Root { get; } = Directory.CreateTempSubdirectory("hfm-sync").FullName;
+
+    public string Hq(string path = "") => Path.Join(Root, "hq", path);
+
+    public string Branch(string path = "") => Path.Join(Root, "branch", path);
+
+    /// <summary>Waits until a file has this content, or is gone if that is null.</summary>
+    public static async Task WaitForAsync(string file, string? content)
+    {
+        var start = TimeProvider.System.GetTimestamp();
+        while (Read(file) is var found && found != content)
+        {
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < Limit, $"{file} still has '{found}'.");
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
+        }
+    }
+
+    public void Dispose() => Directory.Delete(Root, recursive: true);
+
+    private static string? Read(string file)
+    {
+        try
+        {
+            return File.ReadAllText(file);
+        }
+        catch (IOException error) when (error is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
+}
