@@ -13,6 +13,8 @@ internal sealed record CheckResult(string File, bool Valid, IReadOnlyList<string
     /// <summary>Gets those of <see cref="Roles"/> that are jobs.</summary>
     public IReadOnlyList<string> Jobs { get; init; } = [];
 
+    public IReadOnlyList<string> Syncs { get; init; } = [];
+
     public IReadOnlyList<string> Calendars { get; init; } = [];
 
     /// <summary>Gets what is valid, but probably not meant.</summary>

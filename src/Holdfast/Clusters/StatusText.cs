@@ -22,6 +22,7 @@ internal static class StatusText
         if (shown.Count == 0) report.Line("No roles yet. Create one: holdfast role create NAME --process COMMAND");
         else RoleTable(shown).Write(report.Out, palette, report.Width);
         if (jobs.Count > 0) report.Line($"\n{Phrases.Count(jobs.Count, "job", "jobs")}: holdfast job list");
+        if (status.Syncs.Count > 0) report.Line($"\n{Phrases.Count(status.Syncs.Count, "sync", "syncs")}: holdfast sync list");
         if (status.Warnings.Count == 0) return;
 
         report.Line();

@@ -20,12 +20,12 @@ internal static class ApplyCommand
         var file = File();
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
-        return new Verb("apply", "Apply a configuration file atomically. The file can define roles, jobs, calendars and policies.", "holdfast apply -f roles.yaml", "holdfast apply -f roles.yaml --wait") { file, wait, timeout }
+        return new Verb("apply", "Apply a configuration file atomically. The file can define roles, jobs, syncs, calendars and policies.", "holdfast apply -f roles.yaml", "holdfast apply -f roles.yaml --wait") { file, wait, timeout }
             .Does(async (run, cancellationToken) =>
             {
                 var declaration = await DeclarationFile.ReadAsync(run, run.Get(file), cancellationToken);
                 var applied = await ApplyAsync(run.Agent, declaration.Text, dryRun: false, cancellationToken);
-                var roles = applied.Changes.Where(change => change.Action != "delete").Select(change => change.Role).ToArray();
+                var roles = applied.Changes.Where(change => change.Action != "delete" && !change.IsSync).Select(change => change.Role).ToArray();
                 if (run.Get(wait) && roles.Length > 0)
                 {
                     await RoleWait.UntilAsync(run, roles, "Waiting for the roles…", run.Get(timeout), role => role is not null && IsAsWanted(role), before: null, cancellationToken);

@@ -26,7 +26,7 @@ internal static class ChangesText
         if (calendars.Length + policies.Length == 0 && applied.Changes.All(change => change.Action == Unchanged)) report.Line("No changes.");
         foreach (var policy in policies) report.Line($"Policy {policy.Policy}: {Past(policy.Action)}.");
         foreach (var calendar in calendars) report.Line($"Calendar {calendar.Calendar}: {Past(calendar.Action)}.");
-        foreach (var change in applied.Changes.Where(change => change.Action != Unchanged)) report.Line($"{(change.IsJob ? "Job" : "Role")} {change.Role}: {Past(change.Action)}{Restarts(change)}.");
+        foreach (var change in applied.Changes.Where(change => change.Action != Unchanged)) report.Line($"{(change.IsSync ? "Sync" : change.IsJob ? "Job" : "Role")} {change.Role}: {Past(change.Action)}{Restarts(change)}.");
     }
 
     private static CalendarChange[] Changed(ApplyResponse response) => [.. (response.Calendars ?? []).Where(calendar => calendar.Action != Unchanged)];
@@ -35,7 +35,7 @@ internal static class ChangesText
 
     private static void Write(RoleChange change, Report report)
     {
-        var (palette, what) = (report.Palette, $"{(change.IsJob ? "job" : "role")} {change.Role}");
+        var (palette, what) = (report.Palette, $"{(change.IsSync ? "sync" : change.IsJob ? "job" : "role")} {change.Role}");
         report.Line(change.Action switch
         {
             "create" => palette.Added($"+ {what}"),

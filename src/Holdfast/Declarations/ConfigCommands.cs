@@ -19,6 +19,7 @@ internal static class ConfigCommands
         [
             Phrases.Named([.. result.Roles.Except(result.Jobs)], "role", "roles"),
             Phrases.Named(result.Jobs, "job", "jobs"),
+            Phrases.Named(result.Syncs, "sync", "syncs"),
             Phrases.Named(result.Calendars, "calendar", "calendars"),
             Phrases.Named(result.Policies, "policy", "policies"),
         ];

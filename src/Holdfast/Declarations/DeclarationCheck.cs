@@ -42,9 +42,10 @@ internal static class DeclarationCheck
     private static CheckResult Result(DeclarationFile file, DeclarationResult? others, IEnumerable<Policy> policies, IEnumerable<DeclarationProblem> mistakes)
     {
         DeclarationProblem[] problems = [.. others?.Problems ?? [], .. mistakes];
-        return new CheckResult(file.Name, problems.Length == 0, [.. others?.Roles.Select(role => role.Name.Value) ?? []], problems, [.. policies.Select(policy => policy.Name)])
+        return new CheckResult(file.Name, problems.Length == 0, [.. others?.Roles.Where(role => role.Sync is null).Select(role => role.Name.Value) ?? []], problems, [.. policies.Select(policy => policy.Name)])
         {
-            Jobs = [.. others?.Roles.Where(role => role.IsJobOnly()).Select(role => role.Name.Value) ?? []],
+            Jobs = [.. others?.Roles.Where(role => role.Sync is null && role.IsJobOnly()).Select(role => role.Name.Value) ?? []],
+            Syncs = [.. others?.Roles.Where(role => role.Sync is not null).Select(role => role.Name.Value) ?? []],
             Calendars = [.. others?.Calendars.Select(calendar => calendar.Name) ?? []],
         };
     }

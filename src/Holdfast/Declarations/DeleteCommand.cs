@@ -4,6 +4,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Syncs;
 
 namespace Holdfast.Cli.Declarations;
 
@@ -13,18 +14,18 @@ internal static class DeleteCommand
     public static Verb Create()
     {
         var role = new Argument<string?>("ROLE") { Description = "The role.", Arity = ArgumentArity.ZeroOrOne };
-        var file = new Option<string?>("--file", "-f") { Description = "Delete every role, job and policy defined in this configuration file.", HelpName = "FILE" };
+        var file = new Option<string?>("--file", "-f") { Description = "Delete every role, job, sync and policy defined in this configuration file.", HelpName = "FILE" };
         var yes = Confirmation.Option();
         return new Verb("delete", "Stop and delete roles, jobs and policies.", "holdfast delete web", "holdfast delete -f roles.yaml --yes") { role, file, yes }
             .Does(async (run, cancellationToken) =>
             {
-                var (roles, policies) = (run.Get(role), run.Get(file)) switch
+                var (roles, syncs, policies) = (run.Get(role), run.Get(file)) switch
                 {
-                    ({ } name, null) => ([name], []),
+                    ({ } name, null) => ([name], [], []),
                     (null, { } path) => NamesOf(await DeclarationFile.ReadAsync(run, path, cancellationToken)),
                     _ => throw new UsageException("role-or-file", "Specify either a role or a file.", "Try 'holdfast delete web' or 'holdfast delete -f roles.yaml'."),
                 };
-                await DeleteAsync(run, roles, policies, yes, cancellationToken);
+                await DeleteAsync(run, roles, syncs, policies, yes, cancellationToken);
             });
     }
 
@@ -33,20 +34,21 @@ internal static class DeleteCommand
         var role = Arguments.Role();
         var yes = Confirmation.Option();
         return new Verb("delete", "Stop a role and delete it.", "holdfast role delete web") { role, yes }
-            .Does((run, cancellationToken) => DeleteAsync(run, [run.Get(role)], [], yes, cancellationToken));
+            .Does((run, cancellationToken) => DeleteAsync(run, [run.Get(role)], [], [], yes, cancellationToken));
     }
 
-    private static async Task DeleteAsync(Invocation run, IReadOnlyList<string> roles, IReadOnlyList<string> policies, Option<bool> yes, CancellationToken cancellationToken)
+    private static async Task DeleteAsync(Invocation run, IReadOnlyList<string> roles, IReadOnlyList<string> syncs, IReadOnlyList<string> policies, Option<bool> yes, CancellationToken cancellationToken)
     {
-        string?[] what = [Phrases.Named(policies, "policy", "policies"), Phrases.Named(roles, "role", "roles")];
-        Confirmation.Ask(run, yes, $"{(roles.Count > 0 ? "Stop and delete" : "Delete")} {string.Join(" and ", what.OfType<string>())}?");
+        string?[] what = [Phrases.Named(policies, "policy", "policies"), Phrases.Named(syncs, "sync", "syncs"), Phrases.Named(roles, "role", "roles")];
+        Confirmation.Ask(run, yes, $"{(roles.Count + syncs.Count > 0 ? "Stop and delete" : "Delete")} {string.Join(" and ", what.OfType<string>())}?");
         foreach (var policy in policies) run.Report.Done(await run.Agent.CallAsync(PolicyApi.Delete.At(policy), cancellationToken)); // First: where the management service is away, nothing is deleted.
+        foreach (var sync in syncs) run.Report.Done(await run.Agent.CallAsync(SyncApi.Delete.At(sync), cancellationToken)); // Before the roles that their endpoints follow.
         foreach (var role in roles) run.Report.Done(await run.Agent.CallAsync(RoleApi.Delete.At(role), cancellationToken));
     }
 
-    private static (IReadOnlyList<string> Roles, IReadOnlyList<string> Policies) NamesOf(DeclarationFile file)
+    private static (IReadOnlyList<string> Roles, IReadOnlyList<string> Syncs, IReadOnlyList<string> Policies) NamesOf(DeclarationFile file)
     {
         var result = DeclarationCheck.Read(file);
-        return result.Valid ? (result.Roles, result.Policies) : throw DeclarationCheck.Refusal(result);
+        return result.Valid ? (result.Roles, result.Syncs, result.Policies) : throw DeclarationCheck.Refusal(result);
     }
 }

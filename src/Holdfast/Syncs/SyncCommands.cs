@@ -5,9 +5,11 @@ namespace Holdfast.Cli.Syncs;
 internal static class SyncCommands
 {
     public static VerbGroup Create() =>
-        new(
-            "sync",
-            "Keep directories identical, once or continuously.",
-            "holdfast sync run /srv/files backup:/srv/files"
+        ClusterSyncCommands.AddTo(
+            new(
+                "sync",
+                "Keep directories identical, once or continuously.",
+                "holdfast sync run /srv/files backup:/srv/files"
+            )
         );
 }

@@ -1,0 +1,55 @@
+using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Syncs;
+
+namespace Holdfast.Cli.Syncs;
+
+/// <summary><c>holdfast sync confirm</c> and <c>holdfast sync reject</c></summary>
+internal static class SyncBrakeCommands
+{
+    public static Verb Confirm() =>
+        Decide(
+            "confirm",
+            "Apply the mass deletion or overwrite that a cluster sync's brake holds.",
+            "Apply these changes?",
+            () => SyncApi.Confirm
+        );
+
+    public static Verb Reject() =>
+        Decide(
+            "reject",
+            "Reject the held changes. A multi-way sync restores the files; a one-way sync keeps its copies.",
+            "Reject these changes and keep the files?",
+            () => SyncApi.Reject
+        );
+
+    private static Verb Decide(
+        string word,
+        string description,
+        string question,
+        Func<Contract<SyncDecisionRequest, Done>> operation
+    )
+    {
+        var name = ClusterSyncCommands.Name();
+        var id = Arguments.Text("--id", "Refuse unless the held changes still have this ID from 'sync show'.", "ID");
+        var yes = Confirmation.Option();
+        return new Verb(word, description, $"holdfast sync {word} projects") { name, id, yes }.Does(
+            async (run, cancellationToken) =>
+            {
+                var sync = (await run.Agent.CallAsync(SyncApi.Get.At(run.Get(name)), cancellationToken)).Sync;
+
+                // The request names the changes that were shown, so the agent refuses it if they have grown since.
+                // The agent also explains a sync that holds nothing, or something else.
+                var request = new SyncDecisionRequest(run.Get(id) ?? sync.Held?.Id ?? "");
+                if (sync.Held is { } held && held.Id == request.Id)
+                {
+                    SyncTables.Write(run.Report, held);
+                    Confirmation.Ask(run, yes, question);
+                }
+
+                run.Report.Done(await run.Agent.CallAsync(operation().At(sync.Name), request, cancellationToken));
+            }
+        );
+    }
+}
