@@ -1,10 +1,7 @@
 import { Button, Group, Loader, MultiSelect, Select, Stack, Stepper, Text, TextInput } from '@mantine/core';
-import { useEffect, useState } from 'react';
-import type { ApplyResponse } from '../api/cluster';
-import { executed } from '../api/acts';
+import { useState } from 'react';
 import { path } from '../api/client';
 import { useChange, useGet } from '../api/hooks';
-import { call } from '../api/world';
 import { Diff } from '../parts/Diff';
 import { DataTable } from '../parts/DataTable';
 import { useDraft, hasDraft } from '../parts/drafts';
@@ -14,6 +11,7 @@ import { ProblemNote } from '../parts/ProblemNote';
 import { ResourceForm } from '../parts/ResourceForm';
 import { go } from '../parts/router';
 import { told } from '../parts/told';
+import { useApplyDryRun } from '../parts/useApplyDryRun';
 import { useCluster } from '../parts/useCluster';
 import { YamlEditor } from '../parts/YamlEditor';
 import { emptyRole, readRole, withKey, withName, withoutResource, withResource } from './roleDraft';
@@ -86,17 +84,8 @@ function Resources({ text, setText }: { text: string; setText: (text: string) =>
 
 /** The text as it will be applied, and what it would change: asked anew after each change of the text. */
 function Summary({ text, setText, applied }: { text: string; setText: (text: string) => void; applied: () => void }) {
-  const [preview, setPreview] = useState<{ of: string; answer?: ApplyResponse; error?: unknown } | null>(null);
+  const fresh = useApplyDryRun(text);
   const apply = useChange('POST /apply', ['/cluster', '/roles', '/jobs', '/overview']);
-  useEffect(() => {
-    const stop = new AbortController();
-    const timer = setTimeout(() => {
-      call('POST /apply', { params: { dryRun: true }, body: text, signal: stop.signal })
-        .then(answer => setPreview({ of: text, answer: executed(answer) }), (error: unknown) => { if (!stop.signal.aborted) setPreview({ of: text, error }); });
-    }, 400);
-    return () => { clearTimeout(timer); stop.abort(); };
-  }, [text]);
-  const fresh = preview?.of === text ? preview : null;
   const submit = () =>
     apply.mutateAsync({ body: text })
       .then(answer => { told(answer, 'Applied.'); applied(); }, () => undefined);

@@ -33,3 +33,4 @@ export { default as TrashIcon } from '@tabler/icons-react/dist/esm/icons/IconTra
 export { default as SearchIcon } from '@tabler/icons-react/dist/esm/icons/IconSearch.mjs';
 export { default as CrownIcon } from '@tabler/icons-react/dist/esm/icons/IconCrown.mjs';
 export { default as ThingsIcon } from '@tabler/icons-react/dist/esm/icons/IconTarget.mjs';
+export { default as SyncIcon } from '@tabler/icons-react/dist/esm/icons/IconArrowsLeftRight.mjs';

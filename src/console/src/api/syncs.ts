@@ -1,0 +1,10 @@
+export type {
+  HeldChange,
+  SyncDetail,
+  SyncEndpointInfo,
+  SyncFailureInfo,
+  SyncInfo,
+  SyncPreview,
+  SyncTestResult,
+  SyncVersionInfo,
+} from '../../generated/api';

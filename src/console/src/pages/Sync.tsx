@@ -1,0 +1,254 @@
+import { Button, Code, SimpleGrid, Tabs, Text } from '@mantine/core';
+import type { ReactNode } from 'react';
+import { path } from '../api/client';
+import { useCan } from '../api/features';
+import { useGet } from '../api/hooks';
+import type { RunInfo } from '../api/jobs';
+import type { SyncDetail, SyncEndpointInfo, SyncInfo } from '../api/syncs';
+import { call } from '../api/world';
+import { Act } from '../parts/Act';
+import { State } from '../parts/Badge';
+import { NodeLink, RoleLink } from '../parts/ConsoleLink';
+import { DataTable, type Column } from '../parts/DataTable';
+import { Facts } from '../parts/Facts';
+import { bytes, moment } from '../parts/format';
+import { PageFrame } from '../parts/PageFrame';
+import { Panel } from '../parts/Panel';
+import { ProblemNote } from '../parts/ProblemNote';
+import { go, setQuery, usePlace } from '../parts/router';
+import { FailureList, FileName } from '../parts/sync/FileList';
+import { SyncActions, touches } from '../parts/sync/SyncActions';
+import { SyncBrake } from '../parts/sync/SyncBrake';
+import { SyncConflicts, SyncLocks } from '../parts/sync/SyncFiles';
+import { backlogOf, direction, endpointState, lagOf, number, ruleName, stateTones } from '../parts/sync/syncText';
+import { SyncTrial } from '../parts/sync/SyncTrial';
+import { SyncVersions } from '../parts/sync/SyncVersions';
+import { When } from '../parts/When';
+
+const trail = [{ to: '/syncs', text: 'Sync' }];
+
+const note = (text: ReactNode) =>
+  text && (
+    <Text size="xs" c="dimmed">
+      {text}
+    </Text>
+  );
+
+const endpointColumns: Column<SyncEndpointInfo>[] = [
+  {
+    title: 'Endpoint',
+    cell: (row) => (
+      <>
+        {row.name}
+        {note(row.isSource && 'Source')}
+      </>
+    ),
+    look: 'tight',
+  },
+  {
+    title: 'State',
+    cell: (row) => (
+      <>
+        <State {...endpointState(row)} />
+        {note(row.reason)}
+      </>
+    ),
+  },
+  {
+    title: 'Machine',
+    cell: (row) => (
+      <>
+        <NodeLink name={row.node} />
+        {row.role && (
+          <div>
+            Role <RoleLink name={row.role} />
+          </div>
+        )}
+      </>
+    ),
+    look: 'tight',
+  },
+  {
+    title: 'Directory',
+    cell: (row) => (
+      <>
+        <FileName path={row.path} />
+        {note([`As ${row.user}`, row.detection].filter(Boolean).join(', '))}
+      </>
+    ),
+    look: 'wide',
+  },
+  { title: 'Files', cell: (row) => number(row.files), look: 'right' },
+  { title: 'Lag', cell: lagOf, look: 'right' },
+  { title: 'Backlog', cell: backlogOf, look: 'right' },
+];
+
+const runColumns: Column<RunInfo>[] = [
+  { title: 'Scheduled', cell: (row) => moment(row.due), look: 'tight' },
+  { title: 'State', cell: (row) => <State of={row.state} />, look: 'tight' },
+  { title: 'Node', cell: (row) => <NodeLink name={row.node} />, look: 'tight' },
+  { title: 'Result', cell: (row) => row.reason, look: 'wide' },
+];
+
+export function Sync({ sync: name }: { sync: string }) {
+  const { data, error } = useGet('/syncs/{sync}', { sync: name }, 2_000);
+  if (!data)
+    return (
+      <PageFrame title={name} trail={trail}>
+        <ProblemNote error={error} />
+      </PageFrame>
+    );
+  const { sync } = data;
+  return (
+    <PageFrame
+      title={name}
+      trail={trail}
+      badge={<State of={sync.state} tone={stateTones[sync.state]} />}
+      actions={<Actions sync={sync} />}
+    >
+      <ProblemNote error={error} />
+      {sync.held && <SyncBrake sync={sync} held={sync.held} />}
+      <Summary sync={sync} />
+      <Panel title="Endpoints" flush>
+        <DataTable label="Endpoints" columns={endpointColumns} rows={sync.endpoints} rowKey={(row) => row.name} />
+      </Panel>
+      {sync.failures.length > 0 && (
+        <Panel title="Files that are not synced" flush>
+          <FailureList failures={sync.failures} total={sync.failedPaths} />
+        </Panel>
+      )}
+      <Details detail={data} />
+    </PageFrame>
+  );
+}
+
+function Actions({ sync }: { sync: SyncInfo }) {
+  const can = useCan();
+  return (
+    <>
+      <SyncActions sync={sync} />
+      {can('POST /apply') && (
+        <Button variant="default" onClick={() => go(path`/syncs/${sync.name}/edit`)}>
+          Edit
+        </Button>
+      )}
+      <Act
+        needs="DELETE /syncs/{sync}"
+        params={{ sync: sync.name }}
+        touches={touches}
+        then={() => go('/syncs')}
+        confirm={{
+          title: `Delete ${sync.name}`,
+          verb: 'Delete',
+          typed: sync.name,
+          children: <Text size="sm">The sync stops. Its files and kept versions stay at every endpoint.</Text>,
+        }}
+      >
+        Delete…
+      </Act>
+    </>
+  );
+}
+
+function Summary({ sync }: { sync: SyncInfo }) {
+  const { totals } = sync;
+  return (
+    <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
+      <Panel title="Status">
+        <Facts
+          of={[
+            ['Details', sync.reason],
+            ['Since', <When key="since" at={sync.since} />],
+            ['Rule', `${ruleName(sync.rule)}: ${direction(sync)}`],
+            [
+              'Schedule',
+              sync.schedule === 'monitor' ? (
+                'Monitor'
+              ) : (
+                <>
+                  {sync.schedule}
+                  {sync.nextRun && (
+                    <>
+                      ; next run <When at={sync.nextRun} />
+                    </>
+                  )}
+                </>
+              ),
+            ],
+            ['Runs on', <NodeLink key="node" name={sync.node} />],
+          ]}
+        />
+      </Panel>
+      <Panel title="Totals">
+        <Facts
+          of={[
+            ['Changes', number(totals.changes)],
+            ['Transferred', bytes(totals.bytesTransferred)],
+            ['Saved', `${bytes(totals.bytesSaved)} by deltas, renames and compression`],
+            ['Conflicts', number(totals.conflicts)],
+          ]}
+        />
+      </Panel>
+    </SimpleGrid>
+  );
+}
+
+function Details({ detail: { sync, runs, declaration } }: { detail: SyncDetail }) {
+  const can = useCan();
+  const params = { sync: sync.name };
+  const tabs = [
+    { value: 'conflicts', title: 'Conflicts', content: <SyncConflicts sync={sync.name} /> },
+    { value: 'locks', title: 'Locks', hidden: !sync.locking, content: <SyncLocks sync={sync.name} /> },
+    { value: 'versions', title: 'Kept versions', content: <SyncVersions sync={sync} /> },
+    {
+      value: 'runs',
+      title: 'Runs',
+      content: (
+        <DataTable label="Runs" columns={runColumns} rows={runs} rowKey={(row) => row.id} empty="No finished runs." />
+      ),
+    },
+    {
+      value: 'test',
+      title: 'Test and preview',
+      hidden: !can('POST /syncs/{sync}/test'),
+      content: (
+        <div className="inside">
+          <SyncTrial
+            test={() => call('POST /syncs/{sync}/test', { params })}
+            preview={() => call('POST /syncs/{sync}/preview', { params })}
+          />
+        </div>
+      ),
+    },
+    {
+      value: 'configuration',
+      title: 'Configuration',
+      content: (
+        <Code block tabIndex={0} aria-label="Configuration">
+          {declaration}
+        </Code>
+      ),
+    },
+  ].filter((tab) => !tab.hidden);
+  const wanted = usePlace().query.get('tab');
+  return (
+    <Tabs
+      value={tabs.some((tab) => tab.value === wanted) ? wanted : 'conflicts'}
+      onChange={(tab) => setQuery({ tab })}
+      keepMounted={false}
+    >
+      <Tabs.List mb="sm">
+        {tabs.map(({ value, title }) => (
+          <Tabs.Tab key={value} value={value}>
+            {title}
+          </Tabs.Tab>
+        ))}
+      </Tabs.List>
+      {tabs.map(({ value, content }) => (
+        <Tabs.Panel key={value} value={value} className="panel">
+          {content}
+        </Tabs.Panel>
+      ))}
+    </Tabs>
+  );
+}
