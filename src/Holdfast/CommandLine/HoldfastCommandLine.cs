@@ -82,7 +82,7 @@ internal static class HoldfastCommandLine
             IscsiCommands.Create(),
             VmCommands.Create(),
             RecoveryCommands.Create(),
-            SyncCommands.Create(),
+            ClusterSyncCommands.AddTo(SyncCommands.Create()),
             HelpCommand.Create(),
         };
         // The library's --version prints a number only; ours also says what this machine lacks.

@@ -5,11 +5,9 @@ namespace Holdfast.Cli.Syncs;
 internal static class SyncCommands
 {
     public static VerbGroup Create() =>
-        ClusterSyncCommands.AddTo(
-            new(
-                "sync",
-                "Keep directories identical, once or continuously.",
-                "holdfast sync run /srv/files backup:/srv/files"
-            )
+        new(
+            "sync",
+            "Keep directories identical, once or continuously.",
+            "holdfast sync run /srv/files backup:/srv/files"
         );
 }
