@@ -10,7 +10,4 @@ public sealed record LockGuardOptions(string Root)
 
     /// <summary>Gets the search for writers outside this PID namespace. The default searches inside it.</summary>
     public FindWriter? FindWriter { get; init; }
-
-    /// <summary>Gets the <c>holdfast</c> program.</summary>
-    public string Program { get; init; } = Environment.ProcessPath!;
 }

@@ -47,7 +47,8 @@ public sealed class LockGuardProcess : ILockPeer, IAsyncDisposable
 
         string[] command =
         [
-            options.Program,
+            Environment.ProcessPath!,
+            .. Path.GetFileName(Environment.ProcessPath) == "dotnet" ? Environment.GetCommandLineArgs()[..1] : [],
             "sync",
             "lock-guard",
             "--",
