@@ -12,7 +12,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Syncs;
 
 /// <summary>Keeps an endpoint's worker running, tells it where its session is, and publishes its fingerprint.</summary>
-internal sealed class EndpointHost(HostContext context, string id) : WorkerHost(context, id)
+internal sealed class EndpointHost(SyncContext node, string id) : WorkerHost(node, id)
 {
     private const int MaxFingerprintLength = 128;
 
@@ -156,7 +156,7 @@ internal sealed class EndpointHost(HostContext context, string id) : WorkerHost(
         Listen(account);
         lock (_gate)
         {
-            if (Context.Leaving.Overlap(_path!))
+            if (Node.Leaving.Overlap(_path!))
                 return $"its disk on {Node.Name} is being unmounted";
             const string Kind = SyncAgentLink.EndpointWorker;
             _starting = Unit.StartAsync(Kind, account.Name, SocketPath, LogFile, tag, incarnation, cancellationToken);

@@ -8,23 +8,27 @@ using Holdfast.Store;
 namespace Holdfast.Agent.Syncs;
 
 /// <summary>Runs a host for each sync worker that belongs on this node. Without syncs, it only follows the feed.</summary>
-internal sealed class LocalWorkers(HostContext context)
+internal sealed class LocalWorkers(SyncContext node)
 {
     private readonly ConcurrentDictionary<string, WorkerHost> _hosts = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Task> _running = new(StringComparer.Ordinal);
     private readonly RecurringSignal _ended = new();
 
     /// <summary>Takes over the previous agent's workers. A host stops its worker if that is no longer wanted.</summary>
-    public void Adopt(LeashState held)
+    public void Adopt(IEnumerable<HeldUnit> held, long incarnation)
     {
-        foreach (var unit in held.Units.Where(unit => unit.Role == WorkerUnit.Role))
-            HostOf(unit.Unit[(WorkerUnit.Role.Length + 1)..]).Unit.Adopt(unit, held.Incarnation);
+        foreach (var unit in held)
+        {
+            if (WorkerUnit.IdOf(unit.Unit) is { } id)
+                HostOf(id).Unit.Adopt(unit, incarnation);
+        }
     }
 
     public void OnExit(LeashEvent.UnitExited exited)
     {
-        if (_hosts.Values.FirstOrDefault(host => host.Unit.Name == exited.Unit) is not { } owner)
+        if (WorkerUnit.IdOf(exited.Unit) is not { } id)
             return;
+        var owner = HostOf(id); // It may not have been adopted yet.
         owner.Unit.OnExit(exited);
         owner.Changed.Set();
     }
@@ -34,32 +38,33 @@ internal sealed class LocalWorkers(HostContext context)
             _hosts.Values.OfType<EndpointHost>().Select(host => host.MakeRoomAsync(folder, cancellationToken))
         );
 
+    /// <summary>Runs until the agent ends. The workers keep running, and connect to the next one.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        try
         {
-            var (state, ended) = (context.Node.Feed.Current, _ended.Next);
-            foreach (var (id, _) in _running.Where(task => task.Value.IsCompleted))
+            while (true)
             {
-                _running.TryRemove(id, out _);
-                if (_hosts.TryRemove(id, out var host))
-                    host.Dispose();
-            }
-
-            if (state is not null)
-            {
-                foreach (var id in Wanted(state.View).Concat(_hosts.Keys).Where(id => !_running.ContainsKey(id)))
+                var (state, ended) = (node.Feed.Current, _ended.Next);
+                RemoveEnded();
+                var wanted = state is null ? [] : Wanted(state.View).Concat(_hosts.Keys);
+                foreach (var id in wanted.Where(id => !_running.ContainsKey(id)))
                     Start(HostOf(id), cancellationToken);
+                await node.Feed.WaitForNewsAsync(state, WorkerHost.Idle, cancellationToken, ended);
             }
-
-            await context.Node.Feed.WaitForNewsAsync(state, Timeout.InfiniteTimeSpan, cancellationToken, ended);
+        }
+        catch (OperationCanceledException)
+        {
+            await Task.WhenAny(Task.WhenAll(_running.Values));
+            RemoveEnded();
+            throw;
         }
     }
 
     /// <exception cref="HoldfastException">The worker's error, or that it did not answer.</exception>
     public async Task<SyncReply> RequestAsync(string id, SyncRequest request, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(OwnCommand.Limit, context.Node.Time);
+        using var timeout = new CancellationTokenSource(OwnCommand.Limit, node.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
@@ -71,7 +76,7 @@ internal sealed class LocalWorkers(HostContext context)
             throw new HoldfastException(
                 ErrorKind.Unavailable,
                 "sync.timeout",
-                $"The sync worker {id} on {context.Node.Name} did not answer in {Durations.Format(OwnCommand.Limit)}.",
+                $"The sync worker {id} on {node.Name} did not answer in {Durations.Format(OwnCommand.Limit)}.",
                 "It may still be working. Check the result, and use a narrower request if it is needed again."
             );
         }
@@ -79,9 +84,19 @@ internal sealed class LocalWorkers(HostContext context)
         throw new HoldfastException(
             ErrorKind.Unavailable,
             "sync.not-running",
-            $"The sync worker {id} is not running on {context.Node.Name}, or exited before it answered.",
+            $"The sync worker {id} is not running on {node.Name}, or exited before it answered.",
             "See 'holdfast sync list', then try again."
         );
+    }
+
+    private void RemoveEnded()
+    {
+        foreach (var (id, _) in _running.Where(task => task.Value.IsCompleted))
+        {
+            _running.TryRemove(id, out _);
+            if (_hosts.TryRemove(id, out var host))
+                host.Dispose();
+        }
     }
 
     private void Start(WorkerHost host, CancellationToken cancellationToken)
@@ -92,18 +107,18 @@ internal sealed class LocalWorkers(HostContext context)
 
     private WorkerHost HostOf(string id) =>
         _hosts.GetOrAdd(id, key =>
-            key.Contains('.', StringComparison.Ordinal) ? new EndpointHost(context, key) : new SessionHost(context, key)
+            key.Contains('.', StringComparison.Ordinal) ? new EndpointHost(node, key) : new SessionHost(node, key)
         );
 
     private IEnumerable<string> Wanted(ClusterView view)
     {
         foreach (var sync in SyncInstance.Active(view))
         {
-            if (sync.SessionNode == context.Node.Name)
+            if (sync.SessionNode == node.Name)
                 yield return sync.Id;
             foreach (var endpoint in sync.Spec.Endpoints)
             {
-                if (sync.Locate(endpoint) is { MayRun: true } location && location.Node == context.Node.Name)
+                if (sync.Locate(endpoint) is { MayRun: true } location && location.Node == node.Name)
                     yield return sync.IdOf(endpoint);
             }
         }

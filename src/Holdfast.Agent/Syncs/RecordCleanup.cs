@@ -1,4 +1,3 @@
-using Holdfast.Agent.Features;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Syncs;
@@ -12,7 +11,7 @@ internal static class RecordCleanup
 {
     private const int MaxAtOnce = 100;
 
-    public static async Task RunAsync(NodeContext node, SyncTrials trials, CancellationToken cancellationToken)
+    public static async Task RunAsync(SyncContext node, SyncTrials trials, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -24,7 +23,7 @@ internal static class RecordCleanup
                 await node.Registry.Store.CommitAsync(new([.. obsolete], [.. deletions]), cancellationToken);
             }
 
-            var pause = obsolete.Count > 0 ? TimeSpan.FromSeconds(1) : Timeout.InfiniteTimeSpan;
+            var pause = obsolete.Count > 0 ? TimeSpan.FromSeconds(1) : WorkerHost.Idle;
             await node.Feed.WaitForNewsAsync(state, pause, cancellationToken, ended);
         }
     }

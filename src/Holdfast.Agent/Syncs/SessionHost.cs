@@ -11,7 +11,7 @@ namespace Holdfast.Agent.Syncs;
 /// Tells a session's worker about its endpoints and stores its reports. The job's loop starts and stops that worker;
 /// only a trial's is started here.
 /// </summary>
-internal sealed class SessionHost(HostContext context, string id) : WorkerHost(context, id)
+internal sealed class SessionHost(SyncContext node, string id) : WorkerHost(node, id)
 {
     private static readonly TimeSpan PublishInterval = TimeSpan.FromSeconds(2);
 

@@ -22,7 +22,7 @@ internal sealed class SyncFeature : IAgentFeature
     private const int UsualLimit = 100;
     private const int MaxLimit = 1000;
 
-    private readonly NodeContext _node;
+    private readonly SyncContext _node;
     private readonly ClusterOperations _cluster;
     private readonly LocalWorkers _local;
     private readonly WorkerClient _workers;
@@ -37,18 +37,29 @@ internal sealed class SyncFeature : IAgentFeature
         PeerFeature peers
     )
     {
-        (_node, _cluster) = (node, operations.Cluster);
-        var files = new Jobs.JobFiles(node.Options.StateDirectory, node.Options.RunDirectory);
-        _local = new(new(node, () => leases.Keeper.Standing, files, jobs.Desk.Leaving));
-        _workers = new(_local, node.Feed, _cluster, peers);
-        _trials = new(node, _cluster, _workers);
-        _syncs = new(node, _cluster, jobs.Operations, _workers);
+        _cluster = operations.Cluster;
+        _node = new(
+            node.Name,
+            node.Registry,
+            node.Feed,
+            node.Leash,
+            () => leases.Keeper.Standing,
+            new(node.Options.StateDirectory, node.Options.RunDirectory),
+            jobs.Desk.Leaving,
+            node.LogDirectory,
+            node.Journal,
+            node.Time
+        );
+        _local = new(_node);
+        _workers = new(_local, node.Feed, _cluster, peers.ClientFor);
+        _trials = new(_node, _cluster, _workers);
+        _syncs = new(_node, _cluster, jobs.Operations, _workers);
         jobs.Desk.StopOtherWorkers = _local.MakeRoomAsync;
     }
 
     public Task AdoptAsync(LeashState held, CancellationToken cancellationToken)
     {
-        _local.Adopt(held);
+        _local.Adopt(held.Units, held.Incarnation);
         return Task.CompletedTask;
     }
 

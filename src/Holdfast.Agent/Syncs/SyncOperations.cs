@@ -1,4 +1,3 @@
-using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Scheduling;
 using Holdfast.Agent.Syncs.Protocol;
@@ -15,7 +14,7 @@ namespace Holdfast.Agent.Syncs;
 
 /// <summary>The operations on a saved sync. Any node carries them out.</summary>
 internal sealed class SyncOperations(
-    NodeContext node,
+    SyncContext node,
     ClusterOperations cluster,
     JobOperations jobs,
     WorkerClient workers

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Naming;
@@ -13,7 +12,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Syncs;
 
 /// <summary>Runs tests and previews. Each has temporary workers, which connect like those of a real sync.</summary>
-internal sealed class SyncTrials(NodeContext node, ClusterOperations cluster, WorkerClient workers)
+internal sealed class SyncTrials(SyncContext node, ClusterOperations cluster, WorkerClient workers)
 {
     private const int MaxTrials = 8;
 

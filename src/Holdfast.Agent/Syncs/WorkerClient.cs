@@ -4,13 +4,19 @@ using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Http;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Syncs;
 
 /// <summary>Sends a request to a sync worker on any node, through that node's agent.</summary>
-internal sealed class WorkerClient(LocalWorkers local, ClusterFeed feed, ClusterOperations cluster, PeerFeature peers)
+internal sealed class WorkerClient(
+    LocalWorkers local,
+    ClusterFeed feed,
+    ClusterOperations cluster,
+    Func<NodeRecord, PeerClient?> clientFor
+)
 {
     private const string Root = "v1/peer/sync-workers";
 
@@ -34,7 +40,7 @@ internal sealed class WorkerClient(LocalWorkers local, ClusterFeed feed, Cluster
     )
     {
         var record = cluster.FindNode(node).Value;
-        if (peers.ClientFor(record) is not { } peer)
+        if (clientFor(record) is not { } peer)
             return await local.RequestAsync(worker, request, cancellationToken);
         var json = SyncProtocolJson.Default;
         var reply = await peer.PostForBytesAsync(

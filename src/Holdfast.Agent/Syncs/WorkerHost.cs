@@ -1,42 +1,31 @@
-using Holdfast.Agent.Features;
-using Holdfast.Agent.Jobs;
-using Holdfast.Agent.Leases;
 using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Linux.Accounts;
 using Holdfast.Store;
 
 namespace Holdfast.Agent.Syncs;
 
-/// <summary>What the hosts of a node share.</summary>
-internal sealed record HostContext(
-    NodeContext Node,
-    Func<LeaseStanding> Standing,
-    JobFiles Files,
-    LeavingDisks Leaving
-);
-
 /// <summary>Serves one worker on this node for as long as the cluster wants it here.</summary>
 /// <param name="id">That of its sync or trial; for an endpoint, followed by a dot and its name.</param>
-internal abstract class WorkerHost(HostContext context, string id) : IDisposable
+internal abstract class WorkerHost(SyncContext node, string id) : IDisposable
 {
-    protected static readonly TimeSpan Idle = TimeSpan.FromMinutes(1);
+    /// <summary>A wait for which there is no deadline: news or a signal ends it.</summary>
+    public static readonly TimeSpan Idle = TimeSpan.FromDays(1);
+
     protected static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private uint? _socketOwner;
 
     public string Id => id;
 
-    public WorkerUnit Unit { get; } = new(context.Node, id);
+    public WorkerUnit Unit { get; } = new(node, id);
 
     public RecurringSignal Changed { get; } = new();
 
-    protected HostContext Context => context;
-
-    protected NodeContext Node => context.Node;
+    protected SyncContext Node => node;
 
     protected WorkerSocket? Socket { get; private set; }
 
-    protected string SocketPath => context.Files.SyncSocket(id);
+    protected string SocketPath => node.Files.SyncSocket(id);
 
     protected bool IsTrial => id.StartsWith(SyncInstance.TrialPrefix, StringComparison.Ordinal);
 
@@ -58,7 +47,7 @@ internal abstract class WorkerHost(HostContext context, string id) : IDisposable
                     return;
                 }
 
-                if (context.Standing() is not { ArmedUntil: not null, Incarnation: var incarnation })
+                if (node.Standing() is not { ArmedUntil: not null, Incarnation: var incarnation })
                 {
                     await Node.Feed.WaitForChangeAsync(state, RetryDelay, cancellationToken);
                     continue;
@@ -101,7 +90,7 @@ internal abstract class WorkerHost(HostContext context, string id) : IDisposable
             return socket;
         Socket?.Dispose();
         Socket = null;
-        context.Files.PreparePipes();
+        node.Files.PreparePipes();
         _socketOwner = owner?.UserId;
         return Socket = new(SocketPath, owner, Changed);
     }

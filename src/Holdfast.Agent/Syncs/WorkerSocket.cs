@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Contracts.Http;
 using Holdfast.Linux.Accounts;
+using Holdfast.Linux.Notify;
 using Holdfast.Store;
 
 namespace Holdfast.Agent.Syncs;
@@ -13,6 +14,7 @@ internal sealed class WorkerSocket : IDisposable
     private readonly Lock _gate = new();
     private readonly Dictionary<long, TaskCompletionSource<SyncReply?>> _pending = [];
     private readonly RecurringSignal _changed;
+    private readonly bool _isRoot;
     private SyncChannel? _channel;
     private SyncMessage? _report;
     private SyncMessage? _previousReport;
@@ -24,7 +26,7 @@ internal sealed class WorkerSocket : IDisposable
     /// <param name="changed">Set when the worker connects, reports or disconnects.</param>
     public WorkerSocket(string path, Account? owner, RecurringSignal changed)
     {
-        _changed = changed;
+        (_changed, _isRoot) = (changed, owner is { IsRoot: true });
         try
         {
             File.Delete(path);
@@ -123,7 +125,13 @@ internal sealed class WorkerSocket : IDisposable
             {
                 using var channel = new SyncChannel(await _listener.AcceptAsync());
                 while (await channel.ReceiveAsync(CancellationToken.None) is { } message && Take(channel, message))
-                    _changed.Set();
+                {
+                    if (message.WriterQuery is { } query)
+                        await AnswerAsync(channel, query);
+                    else
+                        _changed.Set();
+                }
+
                 Disconnect();
             }
         }
@@ -132,6 +140,13 @@ internal sealed class WorkerSocket : IDisposable
             IsBroken = true;
             _changed.Set();
         }
+    }
+
+    // Another account must not learn what other processes have open.
+    private async Task AnswerAsync(SyncChannel channel, WriterQuery query)
+    {
+        var writer = _isRoot ? await Task.Run(() => FileWriter.Find(query.Device, query.Inode)) : null;
+        channel.Send(SyncChannel.Encode(new() { WriterQuery = query with { Writer = writer } }));
     }
 
     private bool Take(SyncChannel channel, SyncMessage message)

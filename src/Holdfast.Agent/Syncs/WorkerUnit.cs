@@ -1,4 +1,3 @@
-using Holdfast.Agent.Features;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Leash.Protocol;
@@ -6,10 +5,10 @@ using Holdfast.Leash.Protocol;
 namespace Holdfast.Agent.Syncs;
 
 /// <summary>A sync worker under the leash that belongs to no role. It still ends with the node's lease.</summary>
-internal sealed class WorkerUnit(NodeContext node, string id)
+internal sealed class WorkerUnit(SyncContext node, string id)
 {
     /// <summary>The role in the warrants of all of them. No real role has such a name.</summary>
-    public const string Role = "@sync";
+    private const string Role = "@sync";
 
     // An endpoint is crash-safe, and a role's unmount may be waiting for it.
     private static readonly TimeSpan StopGrace = TimeSpan.FromMilliseconds(500);
@@ -17,10 +16,13 @@ internal sealed class WorkerUnit(NodeContext node, string id)
     private volatile LeashEvent.UnitExited? _exited;
     private volatile Started? _started;
 
-    public string Name { get; } = $"{Role}/{id}";
+    private string Name { get; } = $"{Role}/{id}";
 
     /// <summary>Gets the exit code of a worker that has exited by itself.</summary>
     public int? ExitCode => _exited is { } exited && exited.ProcessId == _started?.ProcessId ? exited.ExitCode : null;
+
+    /// <summary>The ID of the worker in a unit of the leash; null for any other unit.</summary>
+    public static string? IdOf(string unit) => unit.Split('/') is [Role, var worker] ? worker : null;
 
     /// <summary>Whether it was started with this tag in this incarnation, and not stopped. It may have exited.</summary>
     public bool WasStarted(string tag, long incarnation) =>

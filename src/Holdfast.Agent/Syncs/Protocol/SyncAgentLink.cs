@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Http;
+using Holdfast.Linux.Notify;
 using Holdfast.Store;
 
 namespace Holdfast.Agent.Syncs.Protocol;
@@ -20,6 +21,7 @@ public sealed class SyncAgentLink(string socketPath, TimeProvider time)
     private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
+    private readonly Dictionary<WriterQuery, TaskCompletionSource<FileWriter?>> _queries = [];
     private SyncChannel? _channel;
     private byte[]? _report;
 
@@ -28,6 +30,27 @@ public sealed class SyncAgentLink(string socketPath, TimeProvider time)
 
     /// <inheritdoc cref="Report(SessionReport)"/>
     public void Report(EndpointReport report) => Report(new SyncMessage { EndpointReport = report });
+
+    /// <summary>
+    /// Has the agent find a file's writer, which the worker's PID namespace hides. Returns null if there is none, the
+    /// agent is restarting or the worker is not root.
+    /// </summary>
+    public Task<FileWriter?> FindWriterAsync(ulong device, ulong inode, CancellationToken cancellationToken)
+    {
+        var query = new WriterQuery(device, inode);
+        lock (_gate)
+        {
+            if (_channel is null)
+                return Task.FromResult<FileWriter?>(null);
+            if (!_queries.TryGetValue(query, out var answer))
+            {
+                _queries[query] = answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                _channel.Send(SyncChannel.Encode(new() { WriterQuery = query }));
+            }
+
+            return answer.Task.WaitAsync(cancellationToken);
+        }
+    }
 
     /// <summary>Runs until it is cancelled, and then sends what is still queued.</summary>
     /// <param name="configure">Receives each message with a configuration, in order. It must not block.</param>
@@ -79,12 +102,18 @@ public sealed class SyncAgentLink(string socketPath, TimeProvider time)
                     _ = Task.Run(() => AnswerAsync(channel, request, handle, cancellationToken), cancellationToken);
                 else if (message.SessionConfig is not null || message.EndpointConfig is not null)
                     configure(message);
+                else if (message.WriterQuery is { } answered)
+                    Complete(answered);
             }
         }
         finally
         {
             lock (_gate)
+            {
                 _channel = null;
+                _queries.Keys.ToList().ForEach(Complete);
+            }
+
             await Task.WhenAny(channel.DrainAsync(), time.PauseAsync(ReconnectDelay * 5, CancellationToken.None));
         }
     }
@@ -118,6 +147,15 @@ public sealed class SyncAgentLink(string socketPath, TimeProvider time)
         }
 
         channel.Send(frame);
+    }
+
+    private void Complete(WriterQuery answered)
+    {
+        lock (_gate)
+        {
+            if (_queries.Remove(answered with { Writer = null }, out var answer))
+                answer.SetResult(answered.Writer);
+        }
     }
 
     private void Report(SyncMessage message)

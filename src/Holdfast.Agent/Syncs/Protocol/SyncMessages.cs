@@ -3,6 +3,7 @@ using Holdfast.Cluster.Json;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Syncs;
+using Holdfast.Linux.Notify;
 
 namespace Holdfast.Agent.Syncs.Protocol;
 
@@ -20,7 +21,12 @@ public sealed record SyncMessage
     public EndpointReport? EndpointReport { get; init; }
 
     public SyncReply? Reply { get; init; }
+
+    public WriterQuery? WriterQuery { get; init; }
 }
+
+/// <summary>A worker's question who writes to a file. The agent sends it back with the answer.</summary>
+public sealed record WriterQuery(ulong Device, ulong Inode, FileWriter? Writer = null);
 
 public enum SyncOperation
 {
