@@ -10,7 +10,7 @@ namespace Holdfast.Sync.Sessions;
 /// </param>
 public sealed record SessionEndpoint(string Name, Func<CancellationToken, Task<ISyncEndpoint>> ConnectAsync);
 
-/// <summary>What a session does.</summary>
+/// <summary>What a <see cref="SyncSession"/> does.</summary>
 public sealed record SyncOptions
 {
     public const int MaxEndpoints = 16;

@@ -1,0 +1,71 @@
+namespace Holdfast.Sync.Reconciling;
+
+/// <summary>What a change takes away from its target.</summary>
+internal enum Loss : byte
+{
+    None,
+
+    /// <summary>A directory is removed. It is held with the files, but not counted.</summary>
+    Directory,
+
+    Deleted,
+    Emptied,
+    Overwritten,
+}
+
+/// <summary>Numbers of files that one endpoint loses.</summary>
+internal readonly record struct Losses(long Deleted, long Emptied, long Overwritten)
+{
+    public long Total => Deleted + Emptied + Overwritten;
+
+    public Losses Add(Loss loss) =>
+        loss switch
+        {
+            Loss.Deleted => this with { Deleted = Deleted + 1 },
+            Loss.Emptied => this with { Emptied = Emptied + 1 },
+            Loss.Overwritten => this with { Overwritten = Overwritten + 1 },
+            _ => this,
+        };
+}
+
+/// <summary>Decides whether a plan needs confirmation.</summary>
+internal static class Brake
+{
+    // Below these numbers, a percentage would fire on everyday work in a small tree.
+    private const int MinDeletionsOfAll = 3;
+    private const int MinDeletions = 10;
+    private const int MinOverwrites = 100;
+
+    /// <param name="planned">What the plan takes from the target.</param>
+    /// <param name="recent">What the target has lost within the window.</param>
+    /// <param name="targetFiles">The target's files now.</param>
+    /// <param name="sourceFiles">The other side's files now.</param>
+    public static HoldReason? Check(
+        BrakeOptions options,
+        Losses planned,
+        Losses recent,
+        long targetFiles,
+        long sourceFiles
+    )
+    {
+        if (planned.Deleted > 0 && sourceFiles == 0)
+            return HoldReason.EmptySource;
+
+        var files = targetFiles + recent.Deleted;
+        var deleted = planned.Deleted + recent.Deleted;
+        var gone = deleted + planned.Emptied + recent.Emptied;
+        var isAll = deleted >= Math.Max(files, MinDeletionsOfAll);
+        if (
+            planned.Deleted + planned.Emptied > 0
+            && (isAll || gone > options.MaxDeletions || Exceeds(gone, MinDeletions))
+        )
+            return HoldReason.MassDeletion;
+
+        return planned.Total > 0 && Exceeds(planned.Total + recent.Total, MinOverwrites)
+            ? HoldReason.MassOverwrite
+            : null;
+
+        bool Exceeds(long count, int minimum) =>
+            count >= minimum && Math.Min(count, files) * 100 > files * options.MaxPercent;
+    }
+}

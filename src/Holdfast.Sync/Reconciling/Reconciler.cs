@@ -1,0 +1,154 @@
+using Holdfast.Sync.Model;
+
+namespace Holdfast.Sync.Reconciling;
+
+/// <summary>
+/// Decides what happens to one path, from its entries at two endpoints. Their version vectors carry the last common
+/// state. A decision changes one side; if the other has to follow, the next decision says so.
+/// </summary>
+internal static class Reconciler
+{
+    /// <summary>Files of this size and more are transferred in the background and can be resumed.</summary>
+    public const long LargeFileSize = 8 << 20;
+
+    public static Decision Decide(SyncRule rule, Pair<SyncEntry> entries, Veto veto = Veto.None)
+    {
+        var (left, right) = entries;
+        if (left.Kind == EntryKind.Excluded || right.Kind == EntryKind.Excluded)
+            return new(Verdict.None);
+        if (left.Kind == EntryKind.Unknown)
+            return new(Verdict.Unknown, Side.Left);
+        if (!left.Exists && rule is SyncRule.Copy or SyncRule.NewerOnly)
+            return new(Verdict.None);
+        if (right.Kind == EntryKind.Unknown)
+            return new(Verdict.Unknown, Side.Right);
+        if (left.Version == right.Version && HaveSameContent(left, right) != false)
+            return new(Verdict.None);
+
+        return rule == SyncRule.MultiWay ? Exchange(entries, veto) : Push(rule, left, right, veto);
+    }
+
+    /// <summary>Compares kind and content. Null means that it depends on a missing hash.</summary>
+    public static bool? HaveSameContent(SyncEntry a, SyncEntry b) =>
+        a.Kind switch
+        {
+            _ when a.Kind != b.Kind || a.Size != b.Size => false,
+            EntryKind.Symlink => a.LinkTarget.Span.SequenceEqual(b.LinkTarget.Span),
+            EntryKind.File when a.Size > 0 => a.Hash is null || b.Hash is null ? null : a.Hash == b.Hash,
+            _ => true,
+        };
+
+    // The source wins whatever the history, so an edit at the destination is repaired.
+    private static Decision Push(SyncRule rule, SyncEntry source, SyncEntry destination, Veto veto)
+    {
+        if (!source.Exists && !destination.Exists)
+            return new(Verdict.None);
+        if (veto.HasFlag(Veto.Rejected))
+            return new(Verdict.Skip);
+        if (rule != SyncRule.Mirror && destination.Kind == EntryKind.Directory && source.Kind != EntryKind.Directory)
+            return new(Verdict.Clash);
+
+        var isOlder = source.Metadata.ModifiedNanoseconds < destination.Metadata.ModifiedNanoseconds;
+        return rule == SyncRule.NewerOnly && isOlder && destination.Kind is EntryKind.File or EntryKind.Symlink
+            ? new(Verdict.Skip)
+            : Propagate(source, destination, Side.Right);
+    }
+
+    private static Decision Exchange(Pair<SyncEntry> entries, Veto veto)
+    {
+        var order = entries.Left.Version.Compare(entries.Right.Version);
+        if (order is VersionOrder.Concurrent or VersionOrder.Equal)
+            return Resolve(entries);
+
+        var older = order == VersionOrder.Newer ? Side.Right : Side.Left;
+        var (incoming, current) = (entries[older.Other()], entries[older]);
+        var hasSurvivors = veto.HasFlag(older == Side.Left ? Veto.LeftContents : Veto.RightContents);
+        if (hasSurvivors && current.Kind == EntryKind.Directory && incoming.Kind != EntryKind.Directory)
+            return Resolve(entries);
+        if (!veto.HasFlag(Veto.Rejected))
+            return Propagate(incoming, current, older);
+
+        // The old entry is restored. A directory is never displaced, because its contents would go with it.
+        return incoming.Kind == EntryKind.Directory
+            ? Resolve(entries)
+            : new(Verdict.Put, older.Other(), incoming.Version, IsResolution: true);
+    }
+
+    private static Decision Propagate(SyncEntry incoming, SyncEntry current, Side target)
+    {
+        var verdict = HaveSameContent(incoming, current) switch
+        {
+            false => incoming.Exists ? Verdict.Put : Verdict.Delete,
+            null => WasProbablyRewritten(incoming, current) ? Verdict.Put : Verdict.NeedsHashes,
+            _ when (incoming.LinkGroup == 0) != (current.LinkGroup == 0) => Verdict.Put,
+            _ => HaveSameMetadata(incoming, current) ? Verdict.Record : Verdict.Metadata,
+        };
+        return new(verdict, target, incoming.Version);
+    }
+
+    // Choosing between two states is a new event, so the target advances the merged version. Otherwise two pairs of
+    // endpoints could give one version to different contents.
+    private static Decision Resolve(Pair<SyncEntry> entries)
+    {
+        var (left, right) = entries;
+        var merged = left.Version.Merge(right.Version);
+        var same = HaveSameContent(left, right);
+        if (same == true)
+        {
+            return HaveSameMetadata(left, right)
+                ? new(Verdict.Record, Side.Right, merged)
+                : new(Verdict.Metadata, Loser(CompareMetadata(left, right)), merged, IsResolution: true);
+        }
+
+        // The hash ranks two files, and names the conflict copy.
+        var keepsBoth = left.Exists && right.Exists;
+        return keepsBoth && (LacksHash(left) || LacksHash(right))
+            ? new(Verdict.NeedsHashes)
+            : new(Verdict.Put, Loser(CompareContent(left, right)), merged, IsResolution: true, keepsBoth);
+
+        static Side Loser(int order) => order > 0 ? Side.Right : Side.Left;
+    }
+
+    // A total order that every endpoint computes alike, without a clock.
+    private static int CompareContent(SyncEntry a, SyncEntry b)
+    {
+        return a.Kind != b.Kind ? Rank(a).CompareTo(Rank(b))
+            : a.Kind == EntryKind.Symlink ? a.LinkTarget.Span.SequenceCompareTo(b.LinkTarget.Span)
+            : (a.Size > 0, a.Hash!.Value).CompareTo((b.Size > 0, b.Hash!.Value));
+
+        static int Rank(SyncEntry entry) =>
+            entry.Kind switch
+            {
+                EntryKind.Directory => 3,
+                EntryKind.File => 2,
+                EntryKind.Symlink => 1,
+                _ => 0,
+            };
+    }
+
+    // The content is equal, so nothing is lost either way. The lower mode wins, as it is usually the stricter one.
+    private static int CompareMetadata(SyncEntry a, SyncEntry b)
+    {
+        var order = Key(a.Metadata).CompareTo(Key(b.Metadata));
+        return order != 0 ? order : a.Version.Bytes.SequenceCompareTo(b.Version.Bytes);
+
+        static (long, int, uint, uint, long) Key(EntryMetadata m) =>
+            (-m.Mode, m.Attributes.Count, m.Uid, m.Gid, m.ModifiedNanoseconds);
+    }
+
+    private static bool HaveSameMetadata(SyncEntry a, SyncEntry b) =>
+        a.Kind switch
+        {
+            EntryKind.Deleted => true,
+            EntryKind.Directory => a.Metadata.EqualsExceptTime(b.Metadata),
+            _ => a.Metadata.Equals(b.Metadata),
+        };
+
+    // Hashing a large file would hold up the plan, and its delta is small if the guess is wrong.
+    private static bool WasProbablyRewritten(SyncEntry incoming, SyncEntry current) =>
+        incoming.Size >= LargeFileSize
+        && incoming.Metadata.ModifiedNanoseconds != current.Metadata.ModifiedNanoseconds
+        && incoming.Version.Includes(current.Version);
+
+    public static bool LacksHash(SyncEntry entry) => entry is { Kind: EntryKind.File, Hash: null };
+}

@@ -1,0 +1,131 @@
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Reconciling;
+
+namespace Holdfast.Sync.Sessions;
+
+/// <summary>How an endpoint differs from the one that its peer remembers.</summary>
+internal enum RootChange
+{
+    None,
+    OtherIndex,
+
+    /// <summary>Another index, on a file system that is mounted elsewhere.</summary>
+    OtherMount,
+}
+
+/// <summary>Loads and saves a link's <see cref="Cursor"/> at both of its endpoints.</summary>
+internal sealed class CursorStore
+{
+    // Leaves room for the fixed fields and a mount point.
+    private const int MaxPendingBytes = ISyncEndpoint.MaxCursorLength - (64 << 10);
+
+    private readonly SessionContext _context;
+    private readonly Pair<Connection> _ends;
+    private readonly Pair<Cursor?> _loaded;
+    private readonly ulong _settings;
+    private long _generation;
+    private bool _isStored;
+
+    private CursorStore(SessionContext context, Pair<Connection> ends, Pair<Cursor?> loaded)
+    {
+        (_context, _ends, _loaded) = (context, ends, loaded);
+        var rule = context.Options.Rule;
+        foreach (var side in Sides.Both)
+        {
+            var (replica, filter) = ends[side].Info;
+            _settings ^= Digest.Of($"{rule} {(rule == SyncRule.MultiWay ? null : side)} {replica} {filter}");
+            _generation = Math.Max(_generation, loaded[side]?.Generation ?? 0);
+        }
+
+        if (
+            Matching(Side.Left) is { } left
+            && left.Settings == _settings
+            && Matching(Side.Right) is not null
+            && RolledBack is null
+        )
+            (Position, Pending, _isStored) = (new(left.OwnSequence, left.PeerSequence), left.Pending, true);
+    }
+
+    /// <summary>Gets the stored sequence numbers; zero if everything has to be compared.</summary>
+    public Pair<long> Position { get; private set; }
+
+    public IReadOnlyList<SyncPath> Pending { get; private set; } = [];
+
+    public Pair<RootChange> Roots => new(ChangeOf(Side.Left), ChangeOf(Side.Right));
+
+    /// <summary>Gets the side whose index is older than its peer has seen it, as after restoring a snapshot.</summary>
+    public Side? RolledBack =>
+        WasRolledBack(Side.Left) ? Side.Left
+        : WasRolledBack(Side.Right) ? Side.Right
+        : null;
+
+    public static async Task<CursorStore> LoadAsync(
+        SessionContext context,
+        Pair<Connection> ends,
+        CancellationToken cancellationToken
+    )
+    {
+        var stored = await Task.WhenAll(
+            Sides.Both.Select(side =>
+                ends[side].Endpoint.ReadCursorAsync(KeyOf(context, ends[side.Other()]), cancellationToken)
+            )
+        );
+        return new(context, ends, new(Cursor.Decode(stored[0]), Cursor.Decode(stored[1])));
+    }
+
+    public async Task SaveAsync(
+        Pair<long> position,
+        IReadOnlyList<SyncPath> pending,
+        CancellationToken cancellationToken
+    )
+    {
+        // With too many pending paths to list, the old position stands for them.
+        if (pending.Sum(path => 2L + path.Bytes.Length) > MaxPendingBytes)
+            (position, pending) = (Position, Pending);
+        if (_isStored && position == Position && pending.ToHashSet().SetEquals(Pending))
+            return;
+
+        // Each write claims only what the other side already has, so a crash in between never looks like a rollback.
+        var generation = ++_generation;
+        await WriteAsync(Side.Left, 0);
+        await WriteAsync(Side.Right, generation);
+        await WriteAsync(Side.Left, generation);
+        (Position, Pending, _isStored) = (position, pending, true);
+
+        Task WriteAsync(Side side, long peerGeneration)
+        {
+            var (own, peer) = (_ends[side], _ends[side.Other()]);
+            var cursor = new Cursor(
+                own.Info.Replica,
+                peer.Info.Replica,
+                peer.Description.MountPoint,
+                _settings,
+                generation,
+                peerGeneration,
+                position[side],
+                position[side.Other()],
+                pending
+            );
+            return own.Endpoint.WriteCursorAsync(KeyOf(_context, peer), cursor.Encode(), cancellationToken);
+        }
+    }
+
+    // The only peer needs no name, which differs with the machine that a command is run from.
+    private static string KeyOf(SessionContext context, Connection peer) =>
+        context.Options.Endpoints.Count == 2 ? "peer" : $"peer:{peer.Name}";
+
+    private Cursor? Matching(Side side) =>
+        _loaded[side] is { } cursor
+        && (cursor.Own, cursor.Peer) == (_ends[side].Info.Replica, _ends[side.Other()].Info.Replica)
+            ? cursor
+            : null;
+
+    private bool WasRolledBack(Side side) =>
+        Matching(side.Other()) is { } witness
+        && (witness.PeerGeneration > Matching(side)?.Generation || witness.PeerSequence > _ends[side].State.Sequence);
+
+    private RootChange ChangeOf(Side side) =>
+        _loaded[side.Other()] is not { } witness || witness.Peer == _ends[side].Info.Replica ? RootChange.None
+        : witness.PeerMountPoint == _ends[side].Description.MountPoint ? RootChange.OtherIndex
+        : RootChange.OtherMount;
+}

@@ -1,0 +1,39 @@
+using Holdfast.Sync.Model;
+
+namespace Holdfast.Sync.Sessions;
+
+/// <summary>Postpones a monitor's deletions while more keep coming, so that the brake sees them together.</summary>
+internal sealed class DeletionDelay(SessionContext context)
+{
+    private const int MaxDelays = 15;
+
+    private TimeSpan _first;
+
+    public HashSet<SyncPath> Paths { get; private set; } = [];
+
+    /// <summary>Gets when the postponed deletions are applied, if there are any.</summary>
+    public TimeSpan? Due { get; private set; }
+
+    /// <summary>Removes the items that have to wait from the plan, and returns them.</summary>
+    public List<PlanItem> Postpone(List<PlanItem> plan)
+    {
+        var (now, delay) = (context.Now, context.Options.Brake.DeletionDelay);
+        var deletions = context.Mode == SessionMode.Watch ? plan.FindAll(IsDeletion) : [];
+        if (Due is null)
+            _first = now;
+        if (deletions.Exists(item => !Paths.Contains(item.Path)))
+            Due = TimeSpan.FromTicks(Math.Min((now + delay).Ticks, (_first + delay * MaxDelays).Ticks));
+
+        if (deletions.Count == 0 || now >= Due)
+        {
+            (Paths, Due) = ([], null);
+            return [];
+        }
+
+        plan.RemoveAll(IsDeletion);
+        Paths = [.. deletions.Select(item => item.Path)];
+        return deletions;
+    }
+
+    private static bool IsDeletion(PlanItem item) => item.Phase is Phase.Delete or Phase.ReplaceDirectory;
+}

@@ -1,0 +1,86 @@
+using System.Collections.Concurrent;
+using System.Runtime.ExceptionServices;
+using Holdfast.Sync.Model;
+
+namespace Holdfast.Sync.Sessions;
+
+/// <summary>An endpoint's place in a session. It outlasts connections, and makes a new one when one is lost.</summary>
+internal sealed class EndpointSlot(SessionContext context, SessionEndpoint endpoint, int index)
+{
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(50);
+
+    private readonly Signal _reconnect = new(context.Options.Time);
+    private volatile Connection? _current;
+    private volatile Exception? _failure;
+    private volatile bool _hasGivenUp;
+
+    public string Name => endpoint.Name;
+
+    public int Index => index;
+
+    public Connection? Current => _current;
+
+    public EndpointDescription? Description { get; private set; }
+
+    /// <summary>Gets why the last connection or attempt failed, until another one has been opened and scanned.</summary>
+    public string? WaitReason => _current is { IsScanned: true } ? null : _failure?.Message;
+
+    public bool HasAnswered => Description is not null || (_failure is { } failure && !SessionContext.IsFatal(failure));
+
+    /// <summary>Gets when it last stopped being usable.</summary>
+    public TimeSpan DownSince { get; private set; }
+
+    public LossWindow Losses { get; } = new(context);
+
+    /// <summary>Gets the paths that are being written, each with its link, so that only one link sends a file.</summary>
+    public ConcurrentDictionary<SyncPath, object> Claims { get; } = new();
+
+    public void Reconnect() => _reconnect.Set();
+
+    /// <param name="validate">Checks a new connection before anybody uses it.</param>
+    public async Task RunAsync(Action<Connection> validate, CancellationToken cancellationToken)
+    {
+        for (var failures = 0; ; )
+        {
+            var reconnect = _reconnect.Next;
+            Exception? failure;
+            try
+            {
+                await using var connected = await endpoint.ConnectAsync(cancellationToken);
+                var description = await connected.DescribeAsync(cancellationToken);
+                using var connection = new Connection(context, this, connected, description, cancellationToken);
+                validate(connection);
+                (_current, Description) = (connection, description);
+                context.Changed.Set();
+                failure = await connection.RunAsync();
+                if (connection.IsScanned)
+                    (failures, DownSince) = (0, context.Now);
+                (_failure, _current) = (failure, null);
+            }
+            catch (Exception exception)
+            {
+                _failure = failure = exception;
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+            if (failure is not null && SessionContext.IsFatal(failure))
+                ExceptionDispatchInfo.Throw(failure);
+            _hasGivenUp = failure is not null && !context.IsResident;
+            context.Changed.Set();
+            if (_hasGivenUp)
+                return;
+            if (failure is null)
+                continue;
+
+            var delay = SessionContext.Backoff(++failures, FirstDelay, context.Options.MaxReconnectDelay);
+            await _reconnect.WaitAsync(reconnect, delay, cancellationToken);
+        }
+    }
+
+    /// <summary>Throws the endpoint's error if a one-off run has given up on it.</summary>
+    public void ThrowIfGivenUp()
+    {
+        if (_hasGivenUp)
+            ExceptionDispatchInfo.Throw(_failure!);
+    }
+}

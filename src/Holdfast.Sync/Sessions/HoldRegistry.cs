@@ -1,0 +1,96 @@
+using System.Globalization;
+
+namespace Holdfast.Sync.Sessions;
+
+/// <summary>
+/// The held plans of all links, and the operator's decisions. A decision covers the fingerprints of the changes that
+/// were shown, each a path with both its versions, so it never extends to a later change.
+/// </summary>
+internal sealed class HoldRegistry(SessionContext context)
+{
+    private const int MaxDecisions = 16;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<Route, (SyncHold Hold, HashSet<ulong> Changes)> _holds = [];
+    private volatile (HashSet<ulong> Changes, bool IsConfirmed)[] _decisions = [];
+    private int _generation;
+
+    /// <summary>Gets a number that grows with every decision.</summary>
+    public int Generation => Volatile.Read(ref _generation);
+
+    public static string IdOf(HashSet<ulong> changes) =>
+        changes.Aggregate(0UL, (sum, change) => sum ^ change).ToString("x16", CultureInfo.InvariantCulture);
+
+    public bool IsConfirmed(ulong change) => Find(change) == true;
+
+    public bool IsRejected(ulong change) => Find(change) == false;
+
+    public SyncHold? HoldOf(Route route)
+    {
+        lock (_gate)
+            return _holds.GetValueOrDefault(route).Hold;
+    }
+
+    /// <param name="generation">The generation before the plan was made. A plan that missed a decision is not shown.</param>
+    public void Hold(Route route, SyncHold hold, HashSet<ulong> changes, int generation)
+    {
+        lock (_gate)
+        {
+            if (generation != _generation)
+                return;
+            if (_holds.TryGetValue(route, out var shown))
+            {
+                // On a busy tree, an ID that followed every change could never be confirmed.
+                var common = changes.Count(shown.Changes.Contains);
+                var different = changes.Count + shown.Changes.Count - 2 * common;
+                if (shown.Hold.Reason == hold.Reason && different * 10 <= shown.Changes.Count)
+                    return;
+                hold = hold with { Since = shown.Hold.Since };
+            }
+
+            _holds[route] = (hold, changes);
+        }
+    }
+
+    public void Release(Route route)
+    {
+        lock (_gate)
+            _holds.Remove(route);
+    }
+
+    public bool Decide(string id, bool confirm)
+    {
+        lock (_gate)
+        {
+            var matches = _holds.Where(held => held.Value.Hold.Id == id).ToList();
+            if (matches.Count == 0)
+                return false;
+            if (!confirm && matches[0].Value.Hold.Reason == Reconciling.HoldReason.ReplacedRoot)
+                return false;
+
+            _decisions = [(matches[0].Value.Changes, confirm), .. _decisions.Take(MaxDecisions - 1)];
+            foreach (var (route, _) in matches)
+            {
+                _holds.Remove(route);
+                route.Slots.Left.Losses.Clear();
+                route.Slots.Right.Losses.Clear();
+            }
+
+            _generation++;
+        }
+
+        context.Changed.Set();
+        return true;
+    }
+
+    private bool? Find(ulong change)
+    {
+        foreach (var (changes, isConfirmed) in _decisions)
+        {
+            if (changes.Contains(change))
+                return isConfirmed;
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,197 @@
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Reconciling;
+
+namespace Holdfast.Sync.Sessions;
+
+/// <summary>
+/// Syncs two connected endpoints in passes: plan the changes since the position, ask the brake, execute, advance. After
+/// an error it is discarded, and the next link starts from the stored cursor.
+/// </summary>
+internal sealed class Link : IDisposable
+{
+    // A run must end even if the trees never stop changing.
+    private const int MaxPassesPerRun = 20;
+
+    private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+
+    private readonly SessionContext _context;
+    private readonly Route _route;
+    private readonly Pair<Connection> _ends;
+    private readonly CursorStore _cursors;
+    private readonly TaskGroup _tasks;
+    private readonly PendingPaths _pending;
+    private readonly Outcomes _outcomes;
+    private readonly Executor _executor;
+    private readonly BrakeCheck _brake;
+    private readonly DeletionDelay _deletions;
+
+    private Pair<long> _position;
+    private (Pair<long> Sequences, int Generation, TimeSpan NotBefore)? _held;
+    private int _passes;
+    private int _fruitlessPasses;
+    private int _retries;
+    private TimeSpan _nextDue;
+    private TimeSpan? _retryDue = TimeSpan.Zero;
+    private TimeSpan _saveDue;
+    private bool _isUnsaved;
+    private Task _saving = Task.CompletedTask;
+
+    public Link(SessionContext context, Route route, Pair<Connection> ends, CursorStore cursors, TaskGroup tasks)
+    {
+        (_context, _route, _ends, _cursors, _tasks) = (context, route, ends, cursors, tasks);
+        _position = cursors.Position;
+        _pending = new(context, route, cursors.Pending);
+        _outcomes = new(context, route, _pending);
+        _executor = new(context, route, ends, _pending, _outcomes, tasks);
+        _brake = new(context, route, ends, cursors.Roots);
+        _deletions = new(context);
+    }
+
+    private bool IsWatching => _context.Mode == SessionMode.Watch;
+
+    private Pair<long> Sequences =>
+        _passes < MaxPassesPerRun
+            ? new(
+                Math.Max(_position.Left, _ends.Left.State.Sequence),
+                Math.Max(_position.Right, _ends.Right.State.Sequence)
+            )
+            : _position;
+
+    public async Task<List<PlanItem>> PreviewAsync()
+    {
+        var plan = await new Planner(_context, _ends, _pending).PlanAsync(
+            _position,
+            Sequences,
+            _pending.TakeNext(),
+            _tasks.Token
+        );
+        await _brake.HoldsAsync(plan, _context.Holds.Generation, _tasks.Token);
+        return plan;
+    }
+
+    /// <summary>Runs until the endpoints are in sync or, when watching, until it is cancelled.</summary>
+    /// <returns>Whether it changed anything.</returns>
+    public async Task<bool> RunAsync()
+    {
+        await PassAsync();
+        while (true)
+        {
+            _tasks.Token.ThrowIfCancellationRequested();
+            var (changed, hasTransfers) = (_context.Changed.Next, _pending.HasTransfers);
+            if (!IsWatching)
+                await Task.WhenAll(
+                    _ends.Left.UpdateStateAsync(_tasks.Token),
+                    _ends.Right.UpdateStateAsync(_tasks.Token)
+                );
+            _position = _outcomes.SkipEchoes(_position);
+
+            var due = NextPass();
+            var isDone = _held is null ? due is null : !_context.IsResident;
+            if (isDone && !hasTransfers && !IsWatching)
+                break;
+
+            SaveInBackground();
+            if (due <= _context.Now)
+            {
+                await PassAsync();
+                continue;
+            }
+
+            _route.IsIdle = !hasTransfers && !_pending.HasNext && _deletions.Due is null;
+            var wake = Earliest(due, _isUnsaved && _held is null && _saveDue > _context.Now ? _saveDue : null);
+            await _context.Changed.WaitAsync(changed, wake - _context.Now, _tasks.Token);
+        }
+
+        await _saving;
+        _tasks.Token.ThrowIfCancellationRequested();
+        if (_held is null)
+            await SaveAsync();
+        _route.IsIdle = true;
+        return _outcomes.Applied > 0;
+    }
+
+    public void Dispose() => _outcomes.Dispose();
+
+    private static TimeSpan? Earliest(TimeSpan? a, TimeSpan? b) => a is null || b < a ? b : a;
+
+    private TimeSpan? NextPass()
+    {
+        if (_held is var (sequences, generation, notBefore))
+            return generation != _context.Holds.Generation ? TimeSpan.Zero
+                : Sequences != sequences ? notBefore
+                : null;
+        if (Sequences != _position)
+            return TimeSpan.Zero;
+
+        if (IsWatching && _route.FailureCount > 0)
+            _retryDue ??= _context.Now + _context.RetryDelay(++_retries);
+        else
+            (_retries, _retryDue) = (0, null);
+        return Earliest(Earliest(_pending.HasNext ? _nextDue : null, _deletions.Due), _retryDue);
+    }
+
+    private async Task PassAsync()
+    {
+        var (start, sequences, generation, applied) = (
+            _context.Now,
+            Sequences,
+            _context.Holds.Generation,
+            _outcomes.Applied
+        );
+        var isRetry = _retryDue <= start;
+        var paths = _pending.TakeNext();
+        paths.UnionWith(_deletions.Paths);
+        if (isRetry)
+            paths.UnionWith(_route.Failures().Select(failure => failure.Path));
+
+        _route.IsIdle = false;
+        var plan = await new Planner(_context, _ends, _pending).PlanAsync(_position, sequences, paths, _tasks.Token);
+        if (await _brake.HoldsAsync(plan, generation, _tasks.Token))
+        {
+            // The position stays, so the same changes are planned again. A large plan is made less often.
+            foreach (var path in paths)
+                _pending.Defer(path);
+            _held = (sequences, generation, _context.Now + _context.Options.RetryDelay + 4 * (_context.Now - start));
+            _route.SetWaiting(plan);
+            _route.Error = null;
+            return;
+        }
+
+        var postponed = _deletions.Postpone(plan);
+        foreach (var side in Sides.Both)
+            _route.AddActive(side, Backlog.Of(plan.Where(item => item.Target == side)));
+        _route.SetWaiting(postponed);
+        if (isRetry)
+            _retryDue = null;
+        if (!IsWatching && plan.Count > 0 && sequences != _position && !_pending.HasTransfers)
+            _passes++;
+
+        await _executor.ExecuteAsync(plan);
+        (_position, _held, _isUnsaved, _route.Error) = (sequences, null, true, null);
+        _fruitlessPasses = _outcomes.Applied > applied || !_pending.HasNext ? 0 : _fruitlessPasses + 1;
+        _nextDue = _context.Now + SessionContext.Backoff(_fruitlessPasses - 1, FirstPause, LongestPause);
+    }
+
+    // A cursor that lags only costs a second look, so no change waits for it.
+    private void SaveInBackground()
+    {
+        if (!_isUnsaved || _held is not null || !_saving.IsCompleted || _context.Now < _saveDue)
+            return;
+        (_isUnsaved, _saveDue) = (false, _context.Now + SaveInterval);
+        _saving = _tasks.StartAsync(SaveAsync);
+    }
+
+    private Task SaveAsync()
+    {
+        // In this order, because a transfer that ends meanwhile moves its path to the failures.
+        List<SyncPath> paths =
+        [
+            .. _pending.Snapshot(),
+            .. _deletions.Paths,
+            .. _route.Failures().Select(failure => failure.Path),
+        ];
+        return _cursors.SaveAsync(_position, paths, _tasks.Token);
+    }
+}

@@ -1,0 +1,58 @@
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Reconciling;
+
+namespace Holdfast.Sync.Sessions;
+
+/// <summary>A path to compare, with the entries that are already known.</summary>
+internal readonly record struct Candidate(SyncPath Path, Pair<SyncEntry?> Entries = default, Veto Veto = Veto.None);
+
+/// <summary>Fetches the entries and hashes that the reconciler needs for a batch of paths.</summary>
+internal sealed class PathComparer(SyncRule rule, Pair<Connection> ends)
+{
+    public async Task<Comparison[]> CompareAsync(
+        IReadOnlyList<Candidate> candidates,
+        CancellationToken cancellationToken
+    )
+    {
+        var entries = new Pair<SyncEntry?[]>(
+            [.. candidates.Select(c => c.Entries.Left)],
+            [.. candidates.Select(c => c.Entries.Right)]
+        );
+        var all = Enumerable.Range(0, candidates.Count);
+
+        await FillAsync(
+            (side, i) => entries[side][i] is null,
+            (end, paths) => end.LookupAsync(paths, cancellationToken)
+        );
+        var comparisons = all.Select(Decide).ToArray();
+        if (!Array.Exists(comparisons, c => c.Decision.Verdict == Verdict.NeedsHashes))
+            return comparisons;
+
+        await FillAsync(
+            (side, i) =>
+                comparisons[i].Decision.Verdict == Verdict.NeedsHashes && Reconciler.LacksHash(entries[side][i]!),
+            (end, paths) => end.HashAsync(paths, cancellationToken)
+        );
+        return [.. all.Select(Decide)];
+
+        Comparison Decide(int i)
+        {
+            var pair = new Pair<SyncEntry>(entries.Left[i]!, entries.Right[i]!);
+            return new(pair, Reconciler.Decide(rule, pair, candidates[i].Veto));
+        }
+
+        Task FillAsync(
+            Func<Side, int, bool> isNeeded,
+            Func<Connection, IEnumerable<SyncPath>, Task<List<SyncEntry>>> read
+        ) =>
+            Task.WhenAll(
+                Sides.Both.Select(async side =>
+                {
+                    var needed = all.Where(i => isNeeded(side, i)).ToList();
+                    var found = await read(ends[side], needed.Select(i => candidates[i].Path));
+                    foreach (var (i, entry) in needed.Zip(found))
+                        entries[side][i] = entry;
+                })
+            );
+    }
+}

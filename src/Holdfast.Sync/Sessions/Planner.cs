@@ -1,0 +1,120 @@
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Reconciling;
+
+namespace Holdfast.Sync.Sessions;
+
+/// <summary>Makes the plan of one pass from the changed and the pending paths. It changes no file.</summary>
+internal sealed class Planner(SessionContext context, Pair<Connection> ends, PendingPaths pending)
+{
+    private const int MaxCached = 32_768;
+
+    private readonly PathComparer _comparer = new(context.Options.Rule, ends);
+    private readonly Dictionary<SyncPath, PlanItem> _items = [];
+    private readonly Dictionary<SyncPath, Veto> _parents = [];
+
+    /// <returns>The items in path order.</returns>
+    public async Task<List<PlanItem>> PlanAsync(
+        Pair<long> from,
+        Pair<long> to,
+        IEnumerable<SyncPath> retries,
+        CancellationToken cancellationToken
+    )
+    {
+        var remaining = retries.ToHashSet();
+        await foreach (var batch in JournalMerge.ReadAsync(ends, from, to, cancellationToken))
+        {
+            if (remaining.Count > 0)
+                remaining.ExceptWith(batch.Select(candidate => candidate.Path));
+            await ExamineAsync(batch, cancellationToken);
+        }
+
+        foreach (var batch in remaining.Select(path => new Candidate(path)).Chunk(ISyncEndpoint.MaxBatch))
+            await ExamineAsync(batch, cancellationToken);
+
+        // Only now is it known which directories keep some contents. This also finds a directory that an earlier pass
+        // could not create or delete.
+        var parents = _parents.Select(parent => new Candidate(parent.Key, Veto: parent.Value)).ToList();
+        foreach (var batch in parents.Chunk(ISyncEndpoint.MaxBatch))
+            await ExamineAsync(batch, cancellationToken);
+
+        var plan = _items.Values.ToList();
+        plan.Sort((a, b) => a.Path.CompareTo(b.Path));
+        foreach (var target in Sides.Both)
+            await RenameMatcher.MatchAsync(plan, target, ends, pending, cancellationToken);
+        return plan;
+    }
+
+    private async Task ExamineAsync(IReadOnlyList<Candidate> candidates, CancellationToken cancellationToken)
+    {
+        candidates = [.. candidates.Where(candidate => !pending.DeferIfTransferring(candidate.Path))];
+        var rejected = new List<Candidate>();
+        foreach (
+            var (candidate, comparison) in candidates.Zip(await _comparer.CompareAsync(candidates, cancellationToken))
+        )
+        {
+            if (
+                context.Holds.Generation > 0
+                && comparison.Loss != Loss.None
+                && !candidate.Veto.HasFlag(Veto.Rejected)
+                && context.Holds.IsRejected(comparison.Fingerprint)
+            )
+                rejected.Add(new(candidate.Path, Veto: candidate.Veto | Veto.Rejected));
+            else
+                Add(candidate, comparison);
+        }
+
+        if (rejected.Count > 0)
+            await ExamineAsync(rejected, cancellationToken);
+    }
+
+    private void Add(Candidate candidate, Comparison comparison)
+    {
+        var (path, decision) = (candidate.Path, comparison.Decision);
+        _items.Remove(path);
+        switch (decision.Verdict)
+        {
+            case Verdict.None:
+                pending.Settle(path);
+                WarnOfSpecialFiles(comparison);
+                return;
+            case Verdict.Unknown:
+                pending.Fail(path, decision.Target, comparison.Current.Problem ?? SessionProblems.Unknown);
+                return;
+            case Verdict.Clash:
+                pending.Fail(path, decision.Target, SessionProblems.Clash);
+                return;
+            case Verdict.NeedsHashes:
+                pending.Retry(path, Reconciler.LacksHash(comparison.Entries.Left) ? Side.Left : Side.Right);
+                return;
+        }
+
+        // In a mesh, other links keep changing the target, so the entries are read again in any case.
+        var isCached = _items.Count < MaxCached && !context.IsMesh;
+        _items[path] = new(comparison, candidate.Veto) { Cached = isCached ? comparison : null };
+        if (decision.Verdict == Verdict.Delete)
+            AddParents(path, Veto.None);
+        else if (decision.Verdict == Verdict.Put && !comparison.Current.Exists)
+            AddParents(path, decision.Target == Side.Right ? Veto.LeftContents : Veto.RightContents);
+    }
+
+    private void AddParents(SyncPath path, Veto veto)
+    {
+        foreach (var parent in path.Ancestors())
+        {
+            if (_parents.TryGetValue(parent, out var known) && known.HasFlag(veto))
+                return;
+            _parents[parent] = known | veto;
+        }
+    }
+
+    private void WarnOfSpecialFiles(Comparison comparison)
+    {
+        foreach (var side in Sides.Both)
+        {
+            var matters =
+                side == Side.Left || context.Options.Rule == SyncRule.MultiWay || comparison.Entries.Left.Exists;
+            if (matters && comparison.Entries[side] is { Kind: EntryKind.Excluded, Problem: { } problem } entry)
+                context.Log.Warn(ends[side].Name, entry.Path, problem);
+        }
+    }
+}
