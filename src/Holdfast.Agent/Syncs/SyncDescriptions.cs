@@ -50,9 +50,12 @@ internal static class SyncDescriptions
     }
 
     private static (SyncCondition, string, DateTimeOffset?) StateOf(HeldChange held, BrakeDecision? decision) =>
-        decision is null
-            ? (SyncCondition.Held, held.Message, held.Since)
-            : (SyncCondition.Syncing, $"the held changes were {(decision.Confirmed ? "confirmed" : "rejected")}", null);
+        decision switch
+        {
+            null => (SyncCondition.Held, held.Message, held.Since),
+            { Confirmed: true } => (SyncCondition.Waiting, "the confirmed changes have not been applied yet", null),
+            _ => (SyncCondition.Held, $"{held.Message} The rejection has not taken effect.", held.Since),
+        };
 
     private static (SyncCondition, string, DateTimeOffset?) StateOf(SessionRecord session, List<SyncEndpointInfo> all)
     {

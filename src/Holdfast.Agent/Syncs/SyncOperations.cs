@@ -101,7 +101,7 @@ internal sealed class SyncOperations(
         {
             await node.Feed.RefreshAsync(cancellationToken);
             var sync = Find(name);
-            RequireUndecided(sync, decision);
+            RequireHeld(sync, decision);
             var outcome = await node.Registry.PutAsync(
                 RegistryKeys.SyncSessions + sync.Id,
                 sync.Stored.Value with
@@ -163,14 +163,15 @@ internal sealed class SyncOperations(
         return message;
     }
 
-    private static void RequireUndecided(SyncInstance sync, BrakeDecision decision)
+    private static void RequireHeld(SyncInstance sync, BrakeDecision decision)
     {
         var problem = sync.Stored.Value switch
         {
             null or { Report.Held: null } => $"Sync {sync.Name} holds no changes.",
             { Report.Held.Id: var id } when id != decision.Id => $"Sync {sync.Name} now holds other changes ({id}).",
-            { Decision: { } earlier } when earlier != decision =>
-                $"These changes of sync {sync.Name} were already {(earlier.Confirmed ? "confirmed" : "rejected")}.",
+            // The reverse is allowed, because a session cannot reject every change, such as a replaced root.
+            { Decision.Confirmed: true } when !decision.Confirmed =>
+                $"These changes of sync {sync.Name} were already confirmed.",
             _ => null,
         };
         if (problem is not null)
