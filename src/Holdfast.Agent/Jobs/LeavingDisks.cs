@@ -25,7 +25,8 @@ internal sealed class LeavingDisks
 
     /// <summary>Returns why no worker of a job may be at work now; null when none of these disks is in its way.</summary>
     public JobObstacle? Find(RoleSpec role, ResourceSpec job) =>
-        !_disks.IsEmpty && _disks.Keys.FirstOrDefault(disk => MayHold(role, job, disk)) is { } disk ? new($"the disk of {disk.Role} on {disk.Folder} is being unmounted", EndsWork: true) : null;
+        role.Sync is null // A session opens no synced file, so an unmount never waits for it.
+        && !_disks.IsEmpty && _disks.Keys.FirstOrDefault(disk => MayHold(role, job, disk)) is { } disk ? new($"the disk of {disk.Role} on {disk.Folder} is being unmounted", EndsWork: true) : null;
 
     /// <summary>Whether a path is on one of these disks, or has one below it.</summary>
     public bool Overlap(string path) => _disks.Keys.Any(disk => RoleDisks.Overlap(path, disk.Folder));

@@ -7,7 +7,7 @@ using Holdfast.Store;
 
 namespace Holdfast.Agent.Syncs;
 
-/// <summary>Runs a host for each sync worker that belongs on this node. Without syncs, it only follows the feed.</summary>
+/// <summary>Runs a host for each sync worker that belongs on this node.</summary>
 internal sealed class LocalWorkers(SyncContext node)
 {
     private readonly ConcurrentDictionary<string, WorkerHost> _hosts = new(StringComparer.Ordinal);

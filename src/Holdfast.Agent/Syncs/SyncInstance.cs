@@ -24,7 +24,7 @@ internal sealed record SyncInstance(ClusterView View, string Id, RoleName Name, 
     /// <summary>Starts the ID of a trial. No sync's name has an underscore.</summary>
     public const string TrialPrefix = "trial_";
 
-    /// <summary>Gets a digest of the specification. A worker that was started with another one is not admitted.</summary>
+    /// <summary>Gets a digest of the specification. A worker with another one is not admitted.</summary>
     public string Digest =>
         field ??= Convert.ToHexStringLower(
             SHA256.HashData(RegistryJson.Encode(Spec, RegistryJson.Default.SyncSpec).Span),

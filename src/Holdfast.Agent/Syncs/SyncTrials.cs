@@ -67,7 +67,7 @@ internal sealed class SyncTrials(SyncContext node, ClusterOperations cluster, Wo
         }
     }
 
-    /// <summary>Prefers the node that runs or would run the real session, so that the same network paths are tested.</summary>
+    /// <summary>Prefers the real session's node, so that the same network paths are tested.</summary>
     private NodeName ChooseNode(ClusterView view, RoleSpec role)
     {
         var members = view.Nodes.Values.Select(known => known.Value).Where(known => known.Kind == NodeKind.Member);

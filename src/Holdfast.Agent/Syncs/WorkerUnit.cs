@@ -24,7 +24,7 @@ internal sealed class WorkerUnit(SyncContext node, string id)
     /// <summary>The ID of the worker in a unit of the leash; null for any other unit.</summary>
     public static string? IdOf(string unit) => unit.Split('/') is [Role, var worker] ? worker : null;
 
-    /// <summary>Whether it was started with this tag in this incarnation, and not stopped. It may have exited.</summary>
+    /// <summary>Whether it was started with this tag and incarnation, and not stopped. It may have exited.</summary>
     public bool WasStarted(string tag, long incarnation) =>
         _started is { } started && (started.Tag, started.Incarnation) == (tag, incarnation);
 

@@ -105,7 +105,7 @@ public sealed class SyncDeclarationTests
             );
             var declaring = new Declaring(node.Name, operations, leash, LonelyPeers.Instance, null);
             var files = Declared(
-                "roles: { files: { desired: offline, resources: { d: { type: disk, device: /dev/none, target: /mnt/f } } } }"
+                "name: files\ndesired: offline\nresources: { d: { type: disk, device: /dev/none, target: /mnt/f } }"
             );
             await operations.DeclareAsync([(files, 0)], default);
             const string Sync = $"{Head}desired: offline\n{WithX}";
