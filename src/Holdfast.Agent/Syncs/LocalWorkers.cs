@@ -45,6 +45,7 @@ internal sealed class LocalWorkers(SyncContext node)
         {
             while (true)
             {
+                cancellationToken.ThrowIfCancellationRequested();
                 var (state, ended) = (node.Feed.Current, _ended.Next);
                 RemoveEnded();
                 var wanted = state is null ? [] : Wanted(state.View).Concat(_hosts.Keys);

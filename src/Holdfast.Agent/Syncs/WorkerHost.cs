@@ -37,6 +37,7 @@ internal abstract class WorkerHost(SyncContext node, string id) : IDisposable
         string? lastError = null;
         while (true)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             var (state, changed) = (Node.Feed.Current!, Changed.Next);
             var pause = RetryDelay;
             try

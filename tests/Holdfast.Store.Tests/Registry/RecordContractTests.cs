@@ -127,7 +127,7 @@ public sealed class RecordContractTests
     private static object? Some(Type type) =>
         type == typeof(string) ? "some" : type == typeof(NodeName) ? new NodeName("a") : type == typeof(RoleName) ? new RoleName("r") : type == typeof(ResourceName) ? new ResourceName("p")
         : type == typeof(Epoch) ? Epoch.Parse("1.2") : Nullable.GetUnderlyingType(type) is not null ? null
-        : type.IsArray ? Shared(type)
+        : type.IsArray ? Shared(type) : type == typeof(IReadOnlyList<string>) ? Shared(typeof(string[]))
         : type.IsGenericType && type.GetField("Empty") is { } empty ? empty.GetValue(null)
         : type.IsValueType ? Activator.CreateInstance(type) : Least(type);
 
