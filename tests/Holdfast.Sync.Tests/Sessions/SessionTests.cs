@@ -1,0 +1,147 @@
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Sessions;
+using Holdfast.Sync.Tests.Simulation;
+
+namespace Holdfast.Sync.Tests.Sessions;
+
+/// <summary>Sessions between simulated trees, in virtual time.</summary>
+public sealed class SessionTests
+{
+    [Fact]
+    public void A_run_reads_entries_in_proportion_to_the_changes()
+    {
+        // More files than a plan caches, so that the first run reads its entries twice.
+        using var sync = new SimulatedSync(SyncRule.Mirror);
+        sync.Write(sync.A, "d", 0, 34_000);
+        Assert.Equal(34_001, sync.RunOnce().Totals.Created);
+        sync.Write(sync.A, "d", 500, 100);
+        sync.A.EntriesRead = sync.B.EntriesRead = 0;
+
+        var status = sync.RunOnce();
+
+        Assert.Equal(100, status.Totals.Updated);
+        Assert.InRange(sync.A.EntriesRead + sync.B.EntriesRead, 100, 500);
+        Assert.Equal(sync.A.List(), sync.B.List());
+    }
+
+    [Fact]
+    public void An_unreachable_destination_does_not_stop_the_others_and_catches_up_by_itself()
+    {
+        using var sync = new SimulatedSync(SyncRule.Mirror, endpoints: 3);
+        sync.Write(sync.A, "d", 0, 3);
+        sync.B.IsOffline = true;
+
+        Assert.Equal("sync.root-unavailable", Assert.Throws<HoldfastException>(sync.RunOnce).Code);
+        Assert.Equal(sync.A.List(), sync.C.List());
+
+        var session = sync.Watch();
+        sync.Write(sync.A, "d", 3, 1);
+        sync.Wait(1);
+        var waiting = session.Status;
+        Assert.Equal(sync.A.List(), sync.C.List());
+        Assert.Equal(
+            (SyncState.Waiting, "Waiting for b: b is unavailable: it is offline."),
+            (waiting.State, waiting.WaitReason)
+        );
+        Assert.Equal(
+            [(true, 0), (false, 6), (true, 0)],
+            waiting.Endpoints.Select(end => (end.Connected, end.Lag.Seconds))
+        );
+
+        sync.B.IsOffline = false;
+        sync.Wait(2);
+        Assert.Equal(sync.A.List(), sync.B.List());
+        Assert.Equal(SyncState.Idle, session.Status.State);
+        Assert.All(session.Status.Endpoints, end =>
+            Assert.Equal((0, 0, TimeSpan.Zero), (end.Backlog, end.BacklogBytes, end.Lag))
+        );
+    }
+
+    [Fact]
+    public void A_scheduled_run_waits_for_its_endpoint()
+    {
+        using var sync = new SimulatedSync(SyncRule.Copy);
+        sync.Write(sync.A, "d", 0, 3);
+        sync.B.IsOffline = true;
+        var run = new SyncSession(sync.Options).CatchUpAsync(CancellationToken.None);
+        sync.Wait(60);
+        Assert.False(run.IsCompleted);
+
+        sync.B.IsOffline = false;
+
+        Assert.Equal(4, sync.Scheduler.Run(run).Totals.Created);
+    }
+
+    [Fact]
+    public void A_small_file_overtakes_a_large_one_under_a_bandwidth_limit()
+    {
+        // The simulated wire carries a thousandth of each file: 100,000 bytes at 10,000 a second.
+        using var sync = new SimulatedSync(SyncRule.Copy);
+        var session = sync.Watch();
+        session.BandwidthLimit = 10_000;
+        sync.Write(sync.A, "large", 0, 1, size: 100_000_000);
+        sync.Wait(8);
+        Assert.Equal(
+            (SyncState.Syncing, 1, 0),
+            (session.Status.State, session.Status.Endpoints[1].Backlog, sync.B.State.Files)
+        );
+
+        session.BandwidthLimit = null;
+        sync.Write(sync.A, "small", 0, 1);
+        sync.Wait(0.2);
+        Assert.Equal(1, sync.B.State.Files);
+        Assert.Contains(SyncPath.Parse("small/0"), sync.B.Disk.Keys);
+
+        sync.Wait(2);
+        Assert.Equal(sync.A.List(), sync.B.List());
+    }
+
+    [Fact]
+    public void A_session_ends_when_a_later_epoch_has_taken_over()
+    {
+        using var sync = new SimulatedSync(SyncRule.Mirror);
+        var stale = new SyncSession(sync.Options with { Epoch = 1 }).WatchAsync(CancellationToken.None);
+        sync.Wait(1);
+        sync.B.Epoch = 2;
+
+        sync.Write(sync.A, "d", 0, 1);
+        sync.Wait(1);
+
+        Assert.Equal(SyncErrors.StaleEpochCode, Assert.IsType<HoldfastException>(stale.Exception?.InnerException).Code);
+        Assert.Empty(sync.B.Disk);
+    }
+
+    [Fact]
+    public void A_mirror_looks_again_before_it_deletes_what_the_source_has_not_indexed()
+    {
+        using var sync = new SimulatedSync(SyncRule.Mirror);
+        sync.Write(sync.A, "d", 0, 5);
+        var session = sync.Watch();
+        var (path, node) = (SyncPath.Parse("d/new"), sync.NewNode());
+        sync.A.Put(path, node);
+        sync.B.Put(path, node);
+
+        sync.B.Scan();
+        sync.Wait(5);
+
+        Assert.Equal(0, session.Status.Totals.Deleted);
+        Assert.Equal(sync.A.List(), sync.B.List());
+    }
+
+    [Fact]
+    public void A_damaged_cursor_is_ignored()
+    {
+        var bytes = new Cursor(new(1), new(2), "/srv", 3, 4, 4, 5, 6, [SyncPath.Parse("a/b")]).Encode();
+        Assert.Equal("a/b", Assert.Single(Cursor.Decode(bytes)!.Pending).ToText());
+
+        for (var length = 0; length < bytes.Length; length++)
+            Assert.Null(Cursor.Decode(bytes.AsMemory(0, length)));
+        var random = new Random(1);
+        for (var i = 0; i < 2000; i++)
+        {
+            var damaged = bytes.ToArray();
+            damaged[random.Next(damaged.Length)] = (byte)random.Next(256);
+            Assert.DoesNotContain(SyncPath.Root, Cursor.Decode(damaged)?.Pending ?? []);
+        }
+    }
+}
