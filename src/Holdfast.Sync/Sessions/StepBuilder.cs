@@ -47,9 +47,7 @@ internal sealed class StepBuilder(
                 step.OriginVersion = deletion.Decision.Version;
             }
 
-            if (item.KeepsBoth && !await NameConflictCopyAsync(step, cancellationToken))
-                outcomes.Fail(item, SessionProblems.NoConflictName);
-            else
+            if (!item.KeepsBoth || await PrepareConflictCopyAsync(step, cancellationToken))
                 steps.Add(step);
         }
 
@@ -102,7 +100,7 @@ internal sealed class StepBuilder(
             (now.Sequences, now.Decision.Verdict, now.Decision.Target) == (item.Sequences, item.Verdict, item.Target);
     }
 
-    private async Task<bool> NameConflictCopyAsync(Step step, CancellationToken cancellationToken)
+    private async Task<bool> PrepareConflictCopyAsync(Step step, CancellationToken cancellationToken)
     {
         for (
             var attempt = 1;
@@ -112,11 +110,33 @@ internal sealed class StepBuilder(
         {
             var occupant = (await ends[side].HashAsync([name], cancellationToken))[0];
             step.ConflictCopy = name;
-            step.ConflictCopyExists = Reconciler.HaveSameContent(occupant, step.Current) == true;
-            if (step.ConflictCopyExists || occupant.Kind is EntryKind.Deleted or EntryKind.Excluded)
+            if (occupant.Kind is EntryKind.Deleted or EntryKind.Excluded)
                 return true;
+            if (Reconciler.HaveSameContent(occupant, step.Current) != true)
+                continue;
+
+            step.ConflictCopyExists = await RenewAsync(occupant, cancellationToken);
+            if (!step.ConflictCopyExists)
+                outcomes.Retry(step.Item);
+            return step.ConflictCopyExists;
         }
 
+        outcomes.Fail(step.Item, SessionProblems.NoConflictName);
         return false;
+    }
+
+    // A user may have renamed the copy back to the original name, here or elsewhere. A new version proves that the copy
+    // is still on disk, and lets it survive a deletion that is under way.
+    private async Task<bool> RenewAsync(SyncEntry copy, CancellationToken cancellationToken)
+    {
+        var renewal = new SyncOperation
+        {
+            Kind = OperationKind.SetMetadata,
+            Entry = copy,
+            ExpectedSequence = copy.Sequence,
+            IsResolution = true,
+        };
+        return await ends[side].Endpoint.ApplyAsync([renewal], null, cancellationToken)
+            is [{ Outcome: OperationOutcome.Applied }];
     }
 }
