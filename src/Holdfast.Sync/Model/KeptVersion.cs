@@ -6,6 +6,9 @@ public sealed record KeptVersion
     /// <summary>Gets a short printable ID that is unique in the tree.</summary>
     public required string Id { get; init; }
 
+    /// <summary>Gets an ID that all versions share which one run, or one restore, kept in this tree.</summary>
+    public string Run { get; init; } = "";
+
     public required SyncPath Path { get; init; }
 
     public required EntryKind Kind { get; init; }

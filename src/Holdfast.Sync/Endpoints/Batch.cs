@@ -1,0 +1,129 @@
+using Holdfast.Protection.Scanning;
+using Holdfast.Sync.Index;
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Scanning;
+using Holdfast.Sync.Versions;
+
+namespace Holdfast.Sync.Endpoints;
+
+/// <summary>Runs a batch: stage and sync; then, under the lock, record the intents, rename, sync and commit.</summary>
+internal static class Batch
+{
+    public static List<OperationResult> Run(
+        Replica replica,
+        long epoch,
+        IReadOnlyList<SyncOperation> operations,
+        IAsyncEnumerable<ContentBlock>? content,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var operation in operations)
+            OperationValidator.Validate(operation);
+        if (content is null && operations.Any(operation => operation.Kind == OperationKind.Write))
+            throw SyncErrors.InvalidData("a write has no content");
+
+        var items = replica.Read(index => operations.Select(operation => Plan(replica, index, operation)).ToList());
+        using var stager = new Stager(replica, cancellationToken);
+        try
+        {
+            stager.Stage(items, content);
+            cancellationToken.ThrowIfCancellationRequested();
+            replica.Update(examiner => Apply(replica, examiner, stager, items), epoch);
+        }
+        finally
+        {
+            // A complete partial file that no operation has judged yet is as good as an interrupted one.
+            foreach (var item in items.Where(item => item.Result?.Outcome != OperationOutcome.Applied))
+            {
+                if (item.Staged is { } staged && (item.Result is not null || !StagingArea.IsPartial(staged.Location)))
+                    staged.Location.Discard();
+            }
+        }
+
+        replica.Refresh([], cancellationToken);
+        return items.ConvertAll(item => item.Result!.Value);
+    }
+
+    private static BatchItem Plan(Replica replica, FileIndex index, SyncOperation operation)
+    {
+        var volume = index.VolumeOf(operation.Entry.Path);
+        if (operation.Origin is not { } reference)
+            return new(operation, volume, null, crossesVolumes: false);
+
+        var origin = index.Get(reference.Path);
+        var fits =
+            origin is { Kind: EntryKind.File, Entry: var entry }
+            && (entry.Sequence, entry.Size) == (reference.Sequence, operation.Entry.Size)
+            && (entry.Hash is null || (operation.Entry.Hash ?? entry.Hash) == entry.Hash)
+            && !replica.Filter.Excludes(reference.Path);
+        return new(operation, volume, origin, index.VolumeOf(reference.Path) != volume)
+        {
+            Result = fits ? null : new(OperationOutcome.Stale),
+        };
+    }
+
+    private static void Apply(Replica replica, PathExaminer examiner, Stager stager, List<BatchItem> items)
+    {
+        var index = examiner.Index;
+        ReserveVersions(replica, index, items);
+        IntentJournal.Write(index, items.Where(item => item.Result is null));
+
+        using var applier = new OperationApplier(replica, examiner, stager);
+        foreach (var item in items)
+        {
+            item.Result ??= applier.Apply(item);
+            if (item.Result.Value.Outcome is OperationOutcome.Stale or OperationOutcome.NotEmpty)
+                Rescan(replica, examiner, item);
+        }
+
+        applier.Finish();
+        IntentJournal.Clear(index);
+    }
+
+    private static void Rescan(Replica replica, PathExaminer examiner, BatchItem item)
+    {
+        examiner.Forget(item.Path.Parent);
+        examiner.Examine(item.Path);
+        if (item.Operation.Origin is { } origin)
+            examiner.Examine(origin.Path);
+        if (item.Operation.ConflictPath is { } conflict)
+            examiner.Examine(conflict);
+        if (item.Result?.Outcome == OperationOutcome.NotEmpty)
+            replica.AddNewDirectory(item.Path);
+    }
+
+    private static void ReserveVersions(Replica replica, FileIndex index, List<BatchItem> items)
+    {
+        if (replica.Options.KeepVersionsDays == 0)
+            return;
+        var displacing = items
+            .Where(item =>
+                item
+                    is {
+                        Result: null,
+                        Operation: { ExpectedSequence: > 0, ConflictPath: null, Kind: not OperationKind.SetMetadata }
+                    }
+            )
+            .Where(item => index.Get(item.Path)?.Kind is EntryKind.File or EntryKind.Symlink)
+            .ToList();
+        try
+        {
+            var slots = replica.Keeper.Reserve(displacing.ConvertAll(Describe));
+            foreach (var (item, slot) in displacing.Zip(slots))
+                item.Slot = slot;
+        }
+        catch (LinuxError error)
+        {
+            foreach (var item in displacing)
+                item.Result = SyncProblems.ResultOf(error);
+        }
+
+        VersionRecord Describe(BatchItem item) =>
+            new(
+                item.Path,
+                item.Volume,
+                item.Operation.Kind == OperationKind.Delete,
+                index.Get(item.Path.Parent)?.Entry.Metadata ?? EntryMetadata.None
+            );
+    }
+}

@@ -1,0 +1,41 @@
+using Holdfast.Sync.Model;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Sync.Endpoints;
+
+/// <summary>Configures the endpoint of a local directory.</summary>
+public sealed record EndpointOptions
+{
+    public const int DefaultKeepVersionsDays = 30;
+    public const int MaxKeepVersionsDays = 36500;
+
+    /// <summary>Gets the directory's path, in the encoding of <see cref="ByteText"/>.</summary>
+    public required string Root { get; init; }
+
+    /// <summary>Gets whether a root is refused if any component of its path is a symlink.</summary>
+    public bool NoSymlinksInRoot { get; init; }
+
+    /// <summary>Gets exclude patterns in the syntax of backups. A leading slash stands for the root.</summary>
+    public IReadOnlyList<string> Excludes { get; init; } = [];
+
+    /// <summary>Gets how long overwritten and deleted files are kept. With 0, none is.</summary>
+    public int KeepVersionsDays
+    {
+        get;
+        init => field = value is >= 0 and <= MaxKeepVersionsDays ? value : throw EndpointErrors.InvalidRetention(value);
+    } = DefaultKeepVersionsDays;
+
+    /// <summary>Gets whether everything that would write in the tree is refused.</summary>
+    public bool DryRunOnly { get; init; }
+
+    /// <summary>Gets how often a watching endpoint scans network mounts.</summary>
+    public TimeSpan PollInterval { get; init; } = new Watching.WatcherOptions().PollInterval;
+
+    /// <summary>Gets a callback for warnings that concern no single path. Calls may overlap.</summary>
+    public Action<SyncProblem>? OnWarning { get; init; }
+
+    /// <summary>Gets where a read-only source keeps its index. The default is <c>~/.cache/holdfast/sync</c>.</summary>
+    public string? CacheDirectory { get; init; }
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+}

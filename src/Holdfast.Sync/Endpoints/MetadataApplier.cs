@@ -1,0 +1,130 @@
+using System.Runtime.InteropServices;
+using Holdfast.Linux.Native;
+using Holdfast.Protection.Scanning;
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Scanning;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Sync.Endpoints;
+
+/// <summary>Sets owner, attributes, ACLs, mode and mtime, in this order, because each can undo the next.</summary>
+/// <remarks>What the account or the file system cannot store is a warning. A full disk or an I/O error throws.</remarks>
+internal static unsafe class MetadataApplier
+{
+    public const uint OwnerAccess = 0b111_000_000;
+
+    private const uint SetUid = 0x800;
+    private const uint SetGid = 0x400;
+    private const uint Unchanged = uint.MaxValue;
+
+    /// <summary>For a file that the endpoint has just created and still has open.</summary>
+    public static SyncProblem? ApplyToNew(Descriptor file, EntryMetadata wanted)
+    {
+        SyncProblem? lost = null;
+        var mode = SetOwner(file, wanted, ref lost);
+        if (wanted.Attributes.Count > 0)
+            SetAttributes(file, wanted, EntryMetadata.None, ref lost);
+        Check(LibC.fchmod(file.Number, mode), "the mode", ref lost);
+        var times = stackalloc long[4];
+        Location.FillTimes(times, wanted.ModifiedNanoseconds);
+        Check(LibC.futimens(file.Number, times), "the modification time", ref lost);
+        return lost;
+    }
+
+    /// <summary>Changes what differs, provided that the name still belongs to the expected inode.</summary>
+    public static SyncProblem? Apply(Location location, ulong inode, EntryMetadata wanted)
+    {
+        using var file = location.Open(LibC.PathOnly);
+        var stat = DiskStat.Of(file);
+        if (stat.Identity.Inode != inode && VolumeStat.Of(file).IsNative)
+            throw new LinuxError(Errno.NoSuchFile, "open");
+
+        SyncProblem? lost = null;
+        var current = MetadataReader.Read(location, stat);
+        var ownerDiffers = (current.Uid, current.Gid) != (wanted.Uid, wanted.Gid);
+        var mode = ownerDiffers ? SetOwner(file, wanted, ref lost) : wanted.Mode;
+        if (stat.Kind != EntryKind.Symlink && !current.EqualsExceptTime(wanted))
+        {
+            // Only who may write a file may change its user attributes.
+            if (current.Attributes.Count + wanted.Attributes.Count > 0 && !Environment.IsPrivilegedProcess)
+                _ = SetMode(file, stat.Mode | 0b010_000_000);
+            SetAttributes(file, wanted, current, ref lost);
+            Check(SetMode(file, mode), "the mode", ref lost);
+        }
+
+        if (current.ModifiedNanoseconds != wanted.ModifiedNanoseconds)
+            Check(location.TrySetModified(wanted.ModifiedNanoseconds) ? 0 : -1, "the modification time", ref lost);
+        return lost;
+    }
+
+    /// <summary>Also works on an O_PATH descriptor. Returns 0 on success.</summary>
+    public static int SetMode(Descriptor file, uint mode)
+    {
+        fixed (byte* path = LinuxPath.Of(Location.ProcPath(file)).Terminated)
+            return LibC.fchmodat(LibC.AtCurrentDirectory, path, mode, 0);
+    }
+
+    // Returns the mode to set: a setuid or setgid bit must not pass to another owner.
+    private static uint SetOwner(Descriptor file, EntryMetadata wanted, ref SyncProblem? lost)
+    {
+        byte empty = 0;
+        if (!Check(LibC.fchownat(file.Number, &empty, wanted.Uid, wanted.Gid, LibC.AtEmptyPath), "the owner", ref lost))
+            _ = LibC.fchownat(file.Number, &empty, Unchanged, wanted.Gid, LibC.AtEmptyPath);
+        if ((wanted.Mode & (SetUid | SetGid)) == 0)
+            return wanted.Mode;
+        var stat = DiskStat.Of(file);
+        return wanted.Mode & ~(stat.Uid == wanted.Uid ? 0 : SetUid) & ~(stat.Gid == wanted.Gid ? 0 : SetGid);
+    }
+
+    private static void SetAttributes(
+        Descriptor file,
+        EntryMetadata wanted,
+        EntryMetadata current,
+        ref SyncProblem? lost
+    )
+    {
+        fixed (byte* path = LinuxPath.Of(Location.ProcPath(file)).Terminated)
+        {
+            foreach (var old in current.Attributes.Where(old => wanted.Attributes.All(other => other.Name != old.Name)))
+            {
+                fixed (byte* name = LinuxPath.Of(old.Name).Terminated)
+                    Check(LibC.removexattr(path, name), Describe(old), ref lost);
+            }
+
+            // An ACL can take away the write permission that the others need.
+            foreach (var attribute in wanted.Attributes.Where(MetadataReader.IsSynced).OrderBy(MetadataReader.IsAcl))
+            {
+                var what = Describe(attribute);
+                fixed (
+                    byte* name = LinuxPath.Of(attribute.Name).Terminated,
+                        value = attribute.Value
+                )
+                    Check(
+                        LibC.setxattr(path, name, value, (nuint)attribute.Value.Length, 0),
+                        what,
+                        ref lost,
+                        isAttribute: true
+                    );
+            }
+        }
+    }
+
+    private static string Describe(ExtendedAttribute attribute) =>
+        MetadataReader.IsAcl(attribute) ? "the ACL" : "an extended attribute";
+
+    private static bool Check(int result, string what, ref SyncProblem? lost, bool isAttribute = false)
+    {
+        if (result == 0)
+            return true;
+
+        // ext4 also says ENOSPC when a file's attributes exceed one block.
+        var error = Marshal.GetLastPInvokeError();
+        if (
+            error is Errno.InputOutput or Errno.QuotaExceeded or Errno.ReadOnlyFileSystem
+            || (error == Errno.NoSpace && !isAttribute)
+        )
+            throw new LinuxError(error, $"set {what}");
+        lost ??= SyncProblems.MetadataLost($"{what} ({Marshal.GetPInvokeErrorMessage(error)})");
+        return false;
+    }
+}

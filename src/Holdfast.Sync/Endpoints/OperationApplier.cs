@@ -1,0 +1,233 @@
+using Holdfast.Protection.Scanning;
+using Holdfast.Sync.Index;
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Scanning;
+
+namespace Holdfast.Sync.Endpoints;
+
+/// <summary>Applies the operations of one batch to the tree and the index, under the replica's lock.</summary>
+internal sealed class OperationApplier(Replica replica, PathExaminer examiner, Stager stager) : IDisposable
+{
+    private static readonly OperationResult Stale = new(OperationOutcome.Stale);
+
+    private readonly TouchedPaths _touched = new(replica.Root);
+    private readonly RowRecorder _recorder = new(replica, examiner.Index);
+    private readonly Dictionary<SyncPath, Descriptor> _buckets = [];
+
+    public OperationResult Apply(BatchItem item)
+    {
+        var (operation, path) = (item.Operation, item.Path);
+        if (replica.Filter.Excludes(path))
+            return SyncProblems.Failed(SyncProblems.Excluded);
+        var (parentKind, row) = (examiner.ExamineParent(path.Parent), examiner.Examine(path));
+        var kind = row?.Kind ?? EntryKind.Deleted;
+        if (
+            (row?.Entry.Sequence ?? 0) != operation.ExpectedSequence
+            || kind > EntryKind.Symlink
+            || parentKind == EntryKind.Unknown
+        )
+            return Stale;
+        if (kind == EntryKind.Deleted && item.Entry.Kind == EntryKind.Deleted)
+            return Applied(_recorder.Tombstone(path, item.Entry.Version, operation.IsResolution), null);
+        if (parentKind != EntryKind.Directory)
+            return Stale;
+
+        try
+        {
+            if (
+                operation.Kind == OperationKind.SetMetadata
+                || (kind, item.Entry.Kind) == (EntryKind.Directory, EntryKind.Directory)
+            )
+                return SetMetadata(item, row);
+            var origin = operation.Kind is OperationKind.Move or OperationKind.HardLink
+                ? examiner.Examine(item.Origin!.Path)
+                : null;
+            if (
+                operation.Kind is OperationKind.Move or OperationKind.HardLink
+                && origin?.Entry.Sequence != operation.Origin!.Value.Sequence
+            )
+                return Stale;
+            var result = Change(item, kind == EntryKind.Deleted ? null : row, origin);
+            if (operation.ConflictPath is { } conflict)
+                examiner.Examine(conflict);
+            return result;
+        }
+        catch (LinuxError error)
+        {
+            return SyncProblems.ResultOf(error);
+        }
+    }
+
+    /// <summary>Makes the changes durable, which must precede the index's commit.</summary>
+    public void Finish() => _touched.Flush();
+
+    public void Dispose()
+    {
+        foreach (var bucket in _buckets.Values)
+            bucket.Dispose();
+    }
+
+    private OperationResult Applied(IndexRow row, SyncProblem? warning) =>
+        new(OperationOutcome.Applied, row.Entry.Sequence, replica.Once(warning));
+
+    private OperationResult SetMetadata(BatchItem item, IndexRow? row)
+    {
+        var entry = item.Entry;
+        item.Staged?.Location.Discard();
+        if (
+            row?.Kind != entry.Kind
+            || row.Entry.Size != entry.Size
+            || !row.Entry.LinkTarget.Span.SequenceEqual(entry.LinkTarget.Span)
+        )
+            return Stale;
+        if (row.Entry.Hash is { } hash && (entry.Hash ?? hash) != hash)
+            return Stale;
+        if (row.Entry.Metadata == entry.Metadata)
+        {
+            var adopted = row with { Entry = row.Entry with { Version = entry.Version } };
+            return Applied(examiner.Index.Append(row, adopted, item.Operation.IsResolution), null);
+        }
+
+        using var parent = replica.Root.OpenDirectory(item.Path.Parent);
+        _touched.AddMetadata(item);
+        var (updated, warning) = _recorder.Update(new(parent, item.Path.Name), row, entry, item.Operation.IsResolution);
+        return Applied(updated, warning);
+    }
+
+    private OperationResult Change(BatchItem item, IndexRow? current, IndexRow? origin)
+    {
+        var operation = item.Operation;
+        using var parent = Open(item.Path.Parent, item.Volume);
+        var target = parent.Locate(item.Path);
+        if (operation.Kind == OperationKind.Delete)
+        {
+            return Displace(item, target, current!, null)
+                ? Applied(
+                    _recorder.Tombstone(item.Path, item.Entry.Version, operation.IsResolution),
+                    Keep(item, current)
+                )
+                : Stale;
+        }
+
+        if (operation.Kind == OperationKind.Move && item.Staged is null)
+            return Move(item, target, current, origin!);
+        if ((item.Staged ??= Link(item, origin!)) is not { } staged)
+            return Stale;
+        if (Place(item, staged.Location, target, current) is { } refusal)
+            return refusal;
+
+        var row = _recorder.Placed(target, staged.Row, operation.IsResolution);
+        if (operation.Kind == OperationKind.HardLink)
+            _recorder.RefreshLinks(staged.Row);
+        if (operation.Kind == OperationKind.Move)
+            RemoveCopiedOrigin(item, origin!);
+        return Applied(row, Keep(item, current) ?? staged.Warning);
+    }
+
+    private OperationResult Move(BatchItem item, Location target, IndexRow? current, IndexRow origin)
+    {
+        using var from = Open(origin.Path.Parent, item.Volume);
+        if (Place(item, from.Locate(origin.Path), target, current) is { } refusal)
+            return refusal;
+        _recorder.Tombstone(origin.Path, item.Operation.OriginVersion, isResolution: false);
+        if (origin.Entry.Metadata != item.Entry.Metadata)
+            _touched.AddMetadata(item);
+        var (row, warning) = _recorder.Update(target, origin, item.Entry, item.Operation.IsResolution);
+        return Applied(row, Keep(item, current) ?? warning);
+    }
+
+    // The content lives on at the new path, so no version is kept. An origin that changed meanwhile stays.
+    private void RemoveCopiedOrigin(BatchItem item, IndexRow origin)
+    {
+        var volume = examiner.Index.VolumeOf(origin.Path);
+        try
+        {
+            using var from = Open(origin.Path.Parent, volume);
+            var aside = stager.AreaOf(volume).NewTemporary();
+            using var replacer = new FileReplacer(from.Locate(origin.Path), origin.Stat, aside);
+            _touched.Flush();
+            if (!replacer.Remove())
+                return;
+            aside.Discard();
+            _touched.AddDirectory(origin.Path.Parent, volume, from.Stat);
+            _recorder.Tombstone(origin.Path, item.Operation.OriginVersion, isResolution: false);
+        }
+        catch (LinuxError)
+        {
+            // The next plan deletes it, and reports why it cannot.
+            examiner.Index.Append(origin, origin, isChange: false);
+        }
+    }
+
+    private StagedFile? Link(BatchItem item, IndexRow origin)
+    {
+        using var from = replica.Root.OpenDirectory(origin.Path.Parent);
+        var location = stager.AreaOf(item.Volume).NewTemporary();
+        if (!new Location(from, origin.Path.Name).TryLinkTo(location))
+            return stager.Copy(item, origin);
+        var entry = item.Entry with { Hash = origin.Entry.Hash, LinkGroup = origin.FileId };
+        return new(location, origin with { Entry = entry, Observed = origin.Observed ?? origin.Entry.Metadata }, null);
+    }
+
+    // Returns null on success.
+    private OperationResult? Place(BatchItem item, Location source, Location target, IndexRow? current)
+    {
+        if (current is not null)
+            return Displace(item, target, current, source) ? null : Stale;
+        if (source.TryMoveTo(target))
+        {
+            examiner.Forget(item.Path);
+            return null;
+        }
+
+        return examiner.Examine(item.Path)?.Kind is null or EntryKind.Deleted && target.TryStat() is not null
+            ? SyncProblems.Failed(SyncProblems.NameCollision)
+            : Stale;
+    }
+
+    private bool Displace(BatchItem item, Location target, IndexRow current, Location? replacement)
+    {
+        examiner.Forget(item.Path);
+        if (current.Kind == EntryKind.Directory)
+        {
+            target.RemoveDirectory();
+            return replacement?.TryMoveTo(target) ?? true;
+        }
+
+        var conflict = item.Operation.ConflictPath;
+        var aside =
+            conflict is { } name ? new Location(target.Directory, name.Name)
+            : item.Slot is { } slot ? new(BucketOf(item.Volume, slot.Bucket), slot.FileName)
+            : stager.AreaOf(item.Volume).NewTemporary();
+        using var replacer = new FileReplacer(target, current.Stat, aside) { IsConflict = conflict is not null };
+        if (
+            !(
+                replacement is { } source
+                    ? replacer.Replace(source, isPrivate: item.Staged is not null)
+                    : replacer.Remove()
+            )
+        )
+            return false;
+        if (conflict is null && item.Slot is null)
+            aside.Discard();
+        _recorder.RefreshLinks(current);
+        return true;
+    }
+
+    private SyncProblem? Keep(BatchItem item, IndexRow? displaced) =>
+        displaced is not null && _buckets.TryGetValue(item.Volume, out var bucket) && item.Slot is not null
+            ? replica.Keeper.Account(displaced.Entry, bucket)
+            : null;
+
+    private Descriptor BucketOf(SyncPath volume, string bucket) =>
+        _buckets.TryGetValue(volume, out var open)
+            ? open
+            : _buckets[volume] = replica.Keeper.OpenBucket(volume, bucket);
+
+    private WritableDirectory Open(SyncPath path, SyncPath volume)
+    {
+        var directory = new WritableDirectory(replica.Root, path);
+        _touched.AddDirectory(path, volume, directory.Stat);
+        return directory;
+    }
+}

@@ -1,0 +1,68 @@
+using Holdfast.Linux.Native;
+using Holdfast.Protection.Scanning;
+using Holdfast.Sync.Scanning;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Sync.Endpoints;
+
+/// <summary>Opens the private directories below <c>.holdfast</c>, never through a symlink.</summary>
+internal static class OwnDirectory
+{
+    public const string Top = ".holdfast";
+    public const uint DirectoryMode = 0b111_000_000;
+    public const uint FileMode = 0b110_000_000;
+
+    public static Descriptor Ensure(Descriptor parent, params ReadOnlySpan<string> names)
+    {
+        var location = new Location(parent, ByteText.Encode(names[0]));
+        var created = location.TryStat() is null && location.TryCreateDirectory(DirectoryMode);
+        var directory = location.OpenDirectory();
+        try
+        {
+            if (created)
+            {
+                RemoveInheritance(directory);
+                FileSync.Flush(parent);
+            }
+
+            return names.Length == 1 ? directory : Ensure(directory, names[1..]);
+        }
+        catch
+        {
+            directory.Dispose();
+            throw;
+        }
+        finally
+        {
+            if (names.Length > 1)
+                directory.Dispose();
+        }
+    }
+
+    /// <summary>Returns null if it is missing or a symlink.</summary>
+    public static Descriptor? TryOpen(Descriptor parent, string path, int flags = LibC.Directory)
+    {
+        try
+        {
+            return Descriptor.TryOpenBeneath(parent, LinuxPath.Of(path), flags);
+        }
+        catch (LinuxError error) when (error.Number == LinuxError.TooManyLinks)
+        {
+            return null;
+        }
+    }
+
+    public static IEnumerable<Location> List(Descriptor directory)
+    {
+        using var listing = new Location(directory, "."u8).OpenDirectory();
+        return DirectoryListing.Read(listing).Select(name => new Location(directory, ByteText.Encode(name)));
+    }
+
+    // Files are staged here, and must inherit neither a default ACL nor a setgid group.
+    private static unsafe void RemoveInheritance(Descriptor directory)
+    {
+        fixed (byte* name = "system.posix_acl_default\0"u8)
+            _ = LibC.fremovexattr(directory.Number, name);
+        _ = LibC.fchmod(directory.Number, DirectoryMode);
+    }
+}

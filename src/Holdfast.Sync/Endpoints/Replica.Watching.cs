@@ -1,0 +1,154 @@
+using System.Collections.Concurrent;
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Scanning;
+using Holdfast.Sync.Versions;
+using Holdfast.Sync.Watching;
+
+namespace Holdfast.Sync.Endpoints;
+
+internal sealed partial class Replica
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ExpiryInterval = TimeSpan.FromHours(1);
+
+    private readonly Lock _scanLock = new();
+    private readonly ConcurrentQueue<SyncPath> _racy = new();
+    private ChangeWatcher? _watcher;
+    private volatile bool _needsFullScan = true;
+
+    public WatchMethod? Detection => _watcher?.Method;
+
+    /// <summary>Records every change that was made before the call, in the given paths or in the whole tree.</summary>
+    public IndexState Refresh(IReadOnlyList<SyncPath>? paths, CancellationToken cancellationToken)
+    {
+        if (paths is null || paths.Contains(SyncPath.Root))
+            return Scan(drain: true, cancellationToken);
+
+        // The paths may be beneath a directory that was unknown, so this scan belongs to the replica, not the caller.
+        new Scanner(this, Calls.Closing).Scan(paths, []);
+        return Publish();
+    }
+
+    /// <summary>Has a watching replica examine the file again once its timestamp can be trusted.</summary>
+    public void Recheck(SyncPath path)
+    {
+        if (_watcher is not null)
+            _racy.Enqueue(path);
+    }
+
+    public void ResetIndex(long? epoch)
+    {
+        Update(
+            examiner =>
+            {
+                examiner.Index.Reset();
+                examiner.Index.Commit(durable: true);
+
+                // No connection and no scan in progress may go on with the new replica ID.
+                _failure = EndpointErrors.IndexFailed(Root.Name, "it was reset");
+            },
+            epoch
+        );
+        _ = _closed.Value;
+    }
+
+    private IndexState Scan(bool drain, CancellationToken cancellationToken)
+    {
+        lock (_scanLock)
+        {
+            var changes = drain ? _watcher?.Drain() : _watcher?.Take();
+            var isFull = _needsFullScan || changes is not { RescanReason: null };
+            var dirty = isFull ? [] : changes!.Paths;
+
+            // No event says that an unreadable or unmounted path is back.
+            List<SyncPath> unknown = drain && !isFull ? Read(index => index.UnknownPaths.ToList()) : [];
+            _needsFullScan = true;
+            Verify();
+            new Scanner(this, _watcher is null ? cancellationToken : Calls.Closing).Scan(
+                dirty.Select(change => change.Path).Concat(unknown),
+                isFull ? [SyncPath.Root] : dirty.Where(change => change.IsSubtree).Select(change => change.Path)
+            );
+            Verify();
+            _needsFullScan = false;
+            return Publish();
+        }
+    }
+
+    private void Recover()
+    {
+        Update(examiner => IntentJournal.Recover(this, examiner));
+        Publish();
+        foreach (var volume in Volumes())
+            StagingArea.Clean(this, volume, atStart: true);
+    }
+
+    private List<SyncPath> Volumes() =>
+        Read(index => index.Mounts.Except(index.UnknownPaths).Prepend(SyncPath.Root).ToList());
+
+    private void RemoveExpired()
+    {
+        foreach (var volume in State.IsInTree ? Volumes() : [])
+        {
+            StagingArea.Clean(this, volume, atStart: false);
+            VersionStore.RemoveExpired(Root, volume, Time.GetUtcNow(), Calls.Closing);
+        }
+    }
+
+    private void StartWatching()
+    {
+        var watcher = _watcher = ChangeWatcher.Start(
+            Root.Path,
+            new()
+            {
+                IsExcluded = (path, _) => Filter.Excludes(path),
+                Warn = text => Options.OnWarning?.Invoke(new("sync.watch-degraded", text)),
+                PollInterval = Options.PollInterval,
+            }
+        );
+        StartLoop(() =>
+        {
+            watcher.WaitAsync(Calls.Closing).GetAwaiter().GetResult();
+            Scan(drain: false, Calls.Closing);
+        });
+
+        // The open index keeps the file system busy, so a root that is gone must be noticed without any event.
+        long? expired = null;
+        StartLoop(() =>
+        {
+            Task.Delay(CheckInterval, TimeProvider.System, Calls.Closing).GetAwaiter().GetResult();
+            Verify();
+            List<SyncPath> racy = [];
+            while (_racy.TryDequeue(out var path))
+                racy.Add(path);
+            if (racy.Count > 0)
+                Refresh(racy, Calls.Closing);
+            if (expired is { } last && Time.GetElapsedTime(last) < ExpiryInterval)
+                return;
+            expired = Time.GetTimestamp();
+            RemoveExpired();
+        });
+    }
+
+    private void StartLoop(Action step)
+    {
+        var call = Calls.Enter();
+        _ = BlockingWork.RunAsync(() =>
+        {
+            using (call)
+            {
+                try
+                {
+                    while (true)
+                    {
+                        Calls.Closing.ThrowIfCancellationRequested();
+                        step();
+                    }
+                }
+                catch (Exception error)
+                {
+                    return error is OperationCanceledException ? error : Fail(error);
+                }
+            }
+        });
+    }
+}

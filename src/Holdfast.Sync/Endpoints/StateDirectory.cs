@@ -1,0 +1,196 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text;
+using Holdfast.Linux.Native;
+using Holdfast.Protection.Scanning;
+using Holdfast.Sync.Index;
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Scanning;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Sync.Endpoints;
+
+/// <summary>The directory with one sync's index, epoch and partial files.</summary>
+internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool isInTree) : IDisposable
+{
+    private const string LockName = "lock";
+    private const string EpochName = "epoch";
+    private const int EpochFormat = 1;
+    private const int LockExclusiveNow = 2 | 4;
+    private const int Unlock = 8;
+
+    private Descriptor? _lock;
+    private DiskStat _lockStat;
+
+    public Descriptor Directory => directory;
+
+    public bool IsInTree => isInTree;
+
+    /// <summary>Gets a number that changes when the state or the tree is copied or restored from a backup.</summary>
+    public long Home => Identify(directory) ^ (Identify(root.Directory) << 1);
+
+    public static bool ExistsIn(Descriptor tree, string syncId)
+    {
+        try
+        {
+            using var found = OwnDirectory.TryOpen(tree, PathOf(syncId), LibC.Directory | LibC.PathOnly);
+            return found is not null;
+        }
+        catch (LinuxError)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Creates and locks it. A source that cannot be written uses the cache directory.</summary>
+    public static StateDirectory Acquire(TreeRoot root, OpenRequest request, EndpointOptions options)
+    {
+        try
+        {
+            return Lock(OwnDirectory.Ensure(root.Directory, OwnDirectory.Top, "sync", request.SyncId), root, true);
+        }
+        catch (LinuxError error) when (!request.Writable && IsForbidden(error))
+        {
+            const UnixFileMode Private = (UnixFileMode)OwnDirectory.DirectoryMode;
+            var path = CachePath(root, request.SyncId, options);
+            System.IO.Directory.CreateDirectory(path, Private);
+            return Lock(Descriptor.OpenToRead(LinuxPath.Of(path), directory: true), root, false);
+        }
+    }
+
+    /// <summary>Opens it without the lock, only to read. Returns null if there is none.</summary>
+    public static StateDirectory? TryPeek(TreeRoot root, string syncId, EndpointOptions options)
+    {
+        if (
+            ExistsIn(root.Directory, syncId)
+            && OwnDirectory.TryOpen(root.Directory, PathOf(syncId), LibC.PathOnly) is { } found
+        )
+            return new(found, root, true);
+        var path = CachePath(root, syncId, options);
+        return Path.Exists(path) ? new(Descriptor.OpenToRead(LinuxPath.Of(path), directory: true), root, false) : null;
+    }
+
+    /// <summary>Throws if the tree's <c>.holdfast</c> is gone, as when someone is deleting the whole tree.</summary>
+    public void Verify(string syncId)
+    {
+        if (!isInTree)
+            return;
+        using var current = OwnDirectory.TryOpen(root.Directory, $"{PathOf(syncId)}/{LockName}", LibC.PathOnly);
+        if (current is null || !DiskStat.Of(current).IsSameFile(_lockStat))
+            throw SyncErrors.RootUnavailable(root.Name, "its .holdfast directory was removed or replaced");
+    }
+
+    public long ReadEpoch()
+    {
+        using var file = OwnDirectory.TryOpen(directory, EpochName, LibC.NonBlocking);
+        if (file is null)
+            return 0;
+        Span<byte> buffer = stackalloc byte[64];
+        var fields = Encoding.ASCII.GetString(buffer[..file.Read(buffer, 0)]).TrimEnd().Split(' ');
+        if (long.TryParse(fields[0], CultureInfo.InvariantCulture, out var format) && format > EpochFormat)
+            throw EndpointErrors.NewerFormat($"The sync epoch in {root.Name}", format, EpochFormat);
+        return
+            format == EpochFormat
+            && fields is [_, var text]
+            && long.TryParse(text, CultureInfo.InvariantCulture, out var epoch)
+            ? epoch
+            : throw EndpointErrors.IndexFailed(
+                root.Name,
+                "its file 'epoch' is damaged; stop the sync and delete the file"
+            );
+    }
+
+    public void WriteEpoch(long epoch)
+    {
+        var next = new Location(directory, EpochName + ".new");
+        using (var file = next.Open(LibC.WriteOnly | LibC.Create | LibC.Truncate, OwnDirectory.FileMode))
+        {
+            file.Write(
+                Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{EpochFormat} {epoch}\n")),
+                0
+            );
+            FileSync.Flush(file);
+        }
+
+        next.MoveToUnused(new(directory, EpochName));
+        FileSync.Flush(directory);
+    }
+
+    /// <summary>Keeps a damaged index for inspection, in place of the last one.</summary>
+    public void SetIndexAside()
+    {
+        foreach (var name in (ReadOnlySpan<string>)[FileIndex.LogName, FileIndex.FileName])
+        {
+            if (new Location(directory, name) is var file && file.TryStat() is not null)
+                file.MoveToUnused(new(directory, name + ".damaged"));
+        }
+    }
+
+    public void Dispose()
+    {
+        // A child process between fork and exec shares the lock, so closing alone may not release it.
+        if (_lock is { IsClosed: false })
+            _ = LibC.flock(_lock.Number, Unlock);
+        _lock?.Dispose();
+        directory.Dispose();
+    }
+
+    private static string PathOf(string syncId) => $"{OwnDirectory.Top}/sync/{syncId}";
+
+    private static bool IsForbidden(LinuxError error) =>
+        error.Number is Errno.ReadOnlyFileSystem or Errno.AccessDenied or Errno.NotPermitted;
+
+    private static long Identify(Descriptor directory)
+    {
+        var stat = DiskStat.Of(directory);
+        return VolumeStat.Of(directory).IsNative ? (long)(stat.Identity.Inode * 0x9E3779B97F4A7C15) ^ stat.Born : 0;
+    }
+
+    private static string CachePath(TreeRoot root, string syncId, EndpointOptions options)
+    {
+        var home = Environment.GetFolderPath(
+            Environment.SpecialFolder.UserProfile,
+            Environment.SpecialFolderOption.DoNotVerify
+        );
+        var cache = Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is ['/', ..] set
+            ? set
+            : Path.Join(home, ".cache");
+        var name = BlobId.Of(ByteText.Encode($"{syncId}/{root.Path}")).ToString()[..32];
+        return Path.Join(options.CacheDirectory ?? Path.Join(cache, "holdfast", "sync"), name);
+    }
+
+    private static StateDirectory Lock(Descriptor directory, TreeRoot root, bool isInTree)
+    {
+        var state = new StateDirectory(directory, root, isInTree);
+        try
+        {
+            state.Lock();
+            return state;
+        }
+        catch
+        {
+            state.Dispose();
+            throw;
+        }
+    }
+
+    private void Lock()
+    {
+        // Whoever can write the index decides which owners and modes this account sends to its peers.
+        if (VolumeStat.Of(directory).IsNative && DiskStat.Of(directory).Uid != LibC.geteuid())
+            throw new LinuxError(Errno.AccessDenied, "open", "its directory belongs to another account");
+        _lock = new Location(directory, LockName).Open(LibC.ReadWrite | LibC.Create, OwnDirectory.FileMode);
+        _lockStat = DiskStat.Of(_lock);
+
+        // The process of the previous connection may still be exiting.
+        for (var attempt = 0; LibC.flock(_lock.Number, LockExclusiveNow) != 0; attempt++)
+        {
+            if (Marshal.GetLastPInvokeError() != Errno.WouldBlock)
+                throw LinuxError.Last("flock");
+            if (attempt == 50)
+                throw EndpointErrors.Busy(root.Name);
+            Thread.Sleep(20);
+        }
+    }
+}

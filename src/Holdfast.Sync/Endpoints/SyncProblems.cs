@@ -1,0 +1,81 @@
+using Holdfast.Linux.Native;
+using Holdfast.Protection.Scanning;
+using Holdfast.Sync.Model;
+
+namespace Holdfast.Sync.Endpoints;
+
+/// <summary>The problems of single paths, and warnings.</summary>
+internal static class SyncProblems
+{
+    public static SyncProblem SpecialFile { get; } =
+        new("sync.special-file", "Sockets, FIFOs and devices are not synced. Exclude it to silence this warning.");
+
+    public static SyncProblem Unmounted { get; } =
+        new(
+            "sync.unmounted",
+            "The file system that was mounted here is gone. Mount it again, exclude the directory, "
+                + "or remove the directory to confirm that its files are deleted."
+        );
+
+    public static SyncProblem PathTooLong { get; } =
+        new("sync.path-too-long", "It contains a name above 255 bytes or a path above 4095 bytes. Shorten it.");
+
+    public static SyncProblem NameCollision { get; } =
+        new(
+            "sync.name-collision",
+            "This file system already has the name in another letter case or Unicode form. Rename one of them."
+        );
+
+    public static SyncProblem InUse { get; } =
+        new("sync.file-in-use", "A program has the file open for writing. It is updated once the program closes it.");
+
+    public static SyncProblem Excluded { get; } =
+        new("sync.excluded", "This endpoint excludes the path. Use the same filters at every endpoint.");
+
+    public static SyncProblem VersionNotFound { get; } =
+        new("sync.version-not-found", "The version has expired or was already restored. List the versions again.");
+
+    public static SyncProblem RestoreBlocked { get; } =
+        new("sync.restore-blocked", "A directory has this name, or a parent is not a directory. Rename it and retry.");
+
+    public static SyncProblem Unreadable(LinuxError error) => Unreadable(error.Message);
+
+    public static SyncProblem Unreadable(string cause) =>
+        new("sync.unreadable", $"It cannot be read ({cause}). Fix its permissions or exclude it.");
+
+    public static SyncProblem MetadataLost(string what) =>
+        new(
+            "sync.metadata-lost",
+            $"Cannot set {what}. This is reported once. To preserve it, sync as root to a file system that supports it."
+        );
+
+    public static SyncProblem VersionsGrow(string cause) =>
+        new(
+            "sync.versions-growing",
+            $"{cause}. Keep versions for fewer days, exclude the file, or delete directories in .holdfast/versions."
+        );
+
+    public static SyncProblem IndexRebuilt(string root, string cause) =>
+        new(
+            "sync.index-rebuilt",
+            $"The sync index of {root} {cause}. It is rebuilt, and all files are compared again."
+        );
+
+    public static OperationResult ResultOf(LinuxError error) =>
+        error.Number switch
+        {
+            Errno.NoSpace or Errno.QuotaExceeded => new(
+                OperationOutcome.NoSpace,
+                Problem: new(
+                    "sync.no-space",
+                    "The file system or the quota is full. Free some space. Kept versions are in .holdfast/versions."
+                )
+            ),
+            Errno.NoSuchFile or Errno.NotAFolder => new(OperationOutcome.Stale),
+            Errno.NotEmpty => new(OperationOutcome.NotEmpty),
+            Errno.WouldBlock => Failed(InUse),
+            _ => Failed(new("sync.write-failed", $"It cannot be written ({error.Message}). Check the destination.")),
+        };
+
+    public static OperationResult Failed(SyncProblem problem) => new(OperationOutcome.Failed, Problem: problem);
+}

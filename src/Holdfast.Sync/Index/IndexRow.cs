@@ -1,0 +1,51 @@
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Scanning;
+
+namespace Holdfast.Sync.Index;
+
+/// <summary>An entry, and what the disk looked like when it was recorded.</summary>
+/// <param name="Entry">The last known entry, also while the path is unknown.</param>
+internal sealed record IndexRow(SyncEntry Entry)
+{
+    public StatIdentity Stat { get; init; }
+
+    /// <summary>Gets a number that all names of one file share.</summary>
+    public long FileId { get; init; }
+
+    /// <summary>Gets the metadata on disk if the entry's could not be stored exactly; otherwise null.</summary>
+    public EntryMetadata? Observed { get; init; }
+
+    /// <summary>Gets why the path cannot be examined at present, or null.</summary>
+    public SyncProblem? Unknown { get; init; }
+
+    /// <summary>Gets whether the directory is the top of another file system.</summary>
+    public bool IsMount { get; init; }
+
+    /// <summary>Gets whether the content may differ from the hash although the stat identity is the same.</summary>
+    public bool IsRacy { get; init; }
+
+    public SyncPath Path => Entry.Path;
+
+    public EntryKind Kind => Unknown is null ? Entry.Kind : EntryKind.Unknown;
+
+    public static IndexRow Of(SyncEntry entry, in DiskStat stat, EntryMetadata observed, long fileId) =>
+        new(entry with { LinkGroup = stat.Kind == EntryKind.File && stat.Links > 1 ? fileId : 0 })
+        {
+            Stat = stat.Identity,
+            FileId = fileId,
+            Observed = observed == entry.Metadata ? null : observed,
+        };
+
+    /// <summary>The entry as sessions see it.</summary>
+    public SyncEntry ToEntry() => Unknown is null ? Entry : AsUnknown(Unknown);
+
+    public SyncEntry AsUnknown(SyncProblem problem) =>
+        new()
+        {
+            Path = Path,
+            Kind = EntryKind.Unknown,
+            Version = Entry.Version,
+            Sequence = Entry.Sequence,
+            Problem = problem,
+        };
+}

@@ -1,0 +1,100 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using Holdfast.Linux.Native;
+using Holdfast.Protection.Scanning;
+using Holdfast.Sync.Endpoints;
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Scanning;
+
+namespace Holdfast.Sync.Versions;
+
+/// <summary>
+/// Hands out places for displaced files. It fills buckets of its own, a new one at least every hour, so that processes
+/// that share a tree need no lock.
+/// </summary>
+internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time)
+{
+    private const int MaxRecords = 16384;
+    private const long LargeFile = 16 << 20;
+    private const int ManyVersions = 10;
+
+    private readonly Dictionary<SyncPath, int> _largeVersions = [];
+    private readonly string _run = RandomNumberGenerator.GetHexString(VersionSlot.RunLength, lowercase: true);
+    private int _buckets;
+    private string? _bucket;
+    private int _records;
+    private long _length;
+    private long _unchecked;
+
+    /// <summary>Durably records where the files come from, before any of them is moved.</summary>
+    public List<VersionSlot> Reserve(List<VersionRecord> records)
+    {
+        if (records.Count == 0)
+            return [];
+        var now = time.GetUtcNow();
+        var prefix = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{now.ToString(VersionStore.HourFormat, CultureInfo.InvariantCulture)}-{days}d-"
+        );
+        var bucket = _bucket;
+        if (bucket?.StartsWith(prefix, StringComparison.Ordinal) != true || _records >= MaxRecords || !IsIntact(bucket))
+            (bucket, _records, _length) = (
+                prefix + _run + (_buckets++).ToString("x", CultureInfo.InvariantCulture),
+                0,
+                0
+            );
+
+        // After a failed write, nothing more is appended to this manifest.
+        _bucket = null;
+        using var directory = OpenBucket(SyncPath.Root, bucket);
+        using var manifest = new Location(directory, VersionManifest.FileName).Open(
+            LibC.WriteOnly | (_length == 0 ? LibC.Create | LibC.Exclusive : 0),
+            OwnDirectory.FileMode
+        );
+        var bytes = VersionManifest.Encode(records, now, isFirst: _length == 0);
+        manifest.Write(bytes, _length);
+        FileSync.Flush(manifest);
+        if (_length == 0)
+            FileSync.Flush(directory);
+
+        List<VersionSlot> slots =
+        [
+            .. Enumerable.Range(_records, records.Count).Select(number => new VersionSlot(bucket, number)),
+        ];
+        (_bucket, _records, _length) = (bucket, _records + records.Count, _length + bytes.Length);
+        return slots;
+    }
+
+    public Descriptor OpenBucket(SyncPath volume, string bucket)
+    {
+        using var top = root.OpenDirectory(volume, toRead: true);
+        return OwnDirectory.Ensure(top, OwnDirectory.Top, VersionStore.Name, bucket);
+    }
+
+    /// <summary>Counts a file that was kept, and warns if kept versions threaten to fill the disk.</summary>
+    public SyncProblem? Account(SyncEntry kept, Descriptor bucket)
+    {
+        if (
+            kept.Size >= LargeFile
+            && (_largeVersions[kept.Path] = _largeVersions.GetValueOrDefault(kept.Path) + 1) == ManyVersions
+        )
+            return SyncProblems.VersionsGrow($"Ten versions of {kept.Path} were kept, each a full copy");
+        if ((_unchecked += kept.Size) < LargeFile)
+            return null;
+        _unchecked = 0;
+        return VolumeStat.Of(bucket) is var volume && volume.FreeBytes < volume.TotalBytes / 10
+            ? SyncProblems.VersionsGrow("The file system is more than 90% full, and replaced files are still kept")
+            : null;
+    }
+
+    // An administrator may delete buckets to free space.
+    private bool IsIntact(string bucket)
+    {
+        using var manifest = OwnDirectory.TryOpen(
+            root.Directory,
+            $"{VersionStore.PathOf(SyncPath.Root)}/{bucket}/{VersionManifest.FileName}",
+            LibC.PathOnly
+        );
+        return manifest is not null && DiskStat.Of(manifest).Identity.Size == _length;
+    }
+}
