@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using Holdfast.Linux.Notify;
@@ -6,11 +5,11 @@ using Holdfast.Linux.Processes;
 
 namespace Holdfast.Sync.Locking;
 
-/// <summary>Enforces locks in a tree through a child process that stays root when this one drops its privileges.</summary>
+/// <summary>Enforces locks in a tree through a child process, so that no open depends on this one.</summary>
 public sealed class LockGuardProcess : ILockPeer, IAsyncDisposable
 {
-    // The shell restarts a guard that was killed, which this process may no longer be privileged to do. The newline
-    // ends a line that was cut short, and fails once this process is gone.
+    // The shell restarts a guard that was killed, on the same pipes. The newline ends a line that was cut short, and
+    // fails once this process is gone.
     private const string Supervisor = "until \"$@\"; do sleep 1; echo || exit; done";
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(1);
@@ -85,15 +84,7 @@ public sealed class LockGuardProcess : ILockPeer, IAsyncDisposable
         await _stop.CancelAsync();
         _toGuard.End();
         await Task.WhenAny(_child.WaitForExitAsync(default), Task.Delay(StopTimeout, TimeProvider.System, default));
-        try
-        {
-            _child.Dispose();
-        }
-        catch (Exception error) when (error is Win32Exception or AggregateException)
-        {
-            // This process is no longer root. The guard ends by itself, at the latest by its timer.
-        }
-
+        _child.Dispose();
         _stop.Dispose();
     }
 

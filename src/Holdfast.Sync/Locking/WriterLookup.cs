@@ -54,9 +54,9 @@ internal sealed class WriterLookup(FindWriter find, Action<LockMessage> send)
         {
             return await find(held.Device, held.Inode, cancellationToken);
         }
-        catch (Exception error) when (error is HoldfastException or IOException or TimeoutException)
+        catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
-            return null;
+            return null; // The lock is listed without its writer.
         }
     }
 }

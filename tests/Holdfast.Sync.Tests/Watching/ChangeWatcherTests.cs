@@ -156,7 +156,9 @@ public sealed class ChangeWatcherTests : IDisposable
         Expect(watcher, "mount -t tmpfs none other", "");
         ExpectRescan(watcher, "mount image root/disk", "mounted");
         Expect(watcher, "touch root/disk/f", "disk/f");
-        _scratch.Run($"{Unmount}; mount image root/disk");
+
+        // The watcher opens the directory for a moment when it checks its watches.
+        _scratch.Run("for _ in {1..600}; do umount root/disk && exec mount image root/disk; sleep 0.1; done; false");
         Assert.NotNull(watcher.Drain().RescanReason);
         Expect(watcher, "touch root/disk/g", "disk/g");
 
@@ -193,7 +195,7 @@ public sealed class ChangeWatcherTests : IDisposable
     }
 
     /// <summary>Causes more events than the queue holds. They differ, so the kernel cannot merge them.</summary>
-    internal static void Overflow(string directory, WatchMethod method)
+    private static void Overflow(string directory, WatchMethod method)
     {
         var name = method == WatchMethod.Fanotify ? "fanotify" : "inotify";
         var sysctl = $"/proc/sys/fs/{name}/max_queued_events";
@@ -202,10 +204,6 @@ public sealed class ChangeWatcherTests : IDisposable
         for (var i = 0; i <= limit; i++)
             File.Move($"{directory}/moved-{i}", $"{directory}/moved-{i + 1}", overwrite: true);
     }
-
-    // A process that another test forks can hold a directory's descriptor for a moment.
-    private static string Unmount =>
-        "for _ in {1..100}; do umount root/disk && break; sleep 0.1; done; ! mountpoint root/disk || false";
 
     private static string Print(ChangeSet changes) =>
         changes.RescanReason ?? string.Join(' ', changes.Paths.Select(d => d.IsSubtree ? $"{d.Path}/**" : $"{d.Path}"));
