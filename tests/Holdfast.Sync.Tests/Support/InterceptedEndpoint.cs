@@ -1,0 +1,89 @@
+using Holdfast.Sync.Model;
+
+namespace Holdfast.Sync.Tests.Support;
+
+/// <summary>Lets a test act at an exact moment of a session.</summary>
+internal sealed class InterceptedEndpoint(ISyncEndpoint inner) : ISyncEndpoint
+{
+    /// <summary>Gets what runs after the index has been opened and before a scan of the whole tree.</summary>
+    public Action? BeforeScan { get; init; }
+
+    /// <summary>Gets what runs after the plan has been made and before a batch is applied.</summary>
+    public Action<IReadOnlyList<SyncOperation>>? BeforeApply { get; init; }
+
+    public Task<IndexState> RefreshAsync(IReadOnlyList<SyncPath>? paths, CancellationToken cancellationToken)
+    {
+        if (paths is null)
+            BeforeScan?.Invoke();
+        return inner.RefreshAsync(paths, cancellationToken);
+    }
+
+    public Task<IReadOnlyList<OperationResult>> ApplyAsync(
+        IReadOnlyList<SyncOperation> operations,
+        IAsyncEnumerable<ContentBlock>? content,
+        CancellationToken cancellationToken
+    )
+    {
+        BeforeApply?.Invoke(operations);
+        return inner.ApplyAsync(operations, content, cancellationToken);
+    }
+
+    public Task<EndpointDescription> DescribeAsync(CancellationToken cancellationToken) =>
+        inner.DescribeAsync(cancellationToken);
+
+    public Task<ReplicaInfo> OpenAsync(OpenRequest request, CancellationToken cancellationToken) =>
+        inner.OpenAsync(request, cancellationToken);
+
+    public Task<IndexState> WaitForChangesAsync(long sequence, CancellationToken cancellationToken) =>
+        inner.WaitForChangesAsync(sequence, cancellationToken);
+
+    public IAsyncEnumerable<IReadOnlyList<SyncEntry>> ReadChangesAsync(
+        long sequence,
+        CancellationToken cancellationToken
+    ) => inner.ReadChangesAsync(sequence, cancellationToken);
+
+    public Task<IReadOnlyList<SyncEntry>> LookupAsync(
+        IReadOnlyList<SyncPath> paths,
+        CancellationToken cancellationToken
+    ) => inner.LookupAsync(paths, cancellationToken);
+
+    public Task<IReadOnlyList<SyncEntry>> HashAsync(
+        IReadOnlyList<SyncPath> paths,
+        CancellationToken cancellationToken
+    ) => inner.HashAsync(paths, cancellationToken);
+
+    public Task<IReadOnlyList<IReadOnlyList<SyncEntry>>> FindAsync(
+        IReadOnlyList<FileQuery> queries,
+        CancellationToken cancellationToken
+    ) => inner.FindAsync(queries, cancellationToken);
+
+    public Task<IReadOnlyList<ReadOnlyMemory<byte>>> SignAsync(
+        IReadOnlyList<SyncEntry> incoming,
+        CancellationToken cancellationToken
+    ) => inner.SignAsync(incoming, cancellationToken);
+
+    public IAsyncEnumerable<ContentBlock> ReadContentAsync(
+        IReadOnlyList<ContentRequest> requests,
+        CancellationToken cancellationToken
+    ) => inner.ReadContentAsync(requests, cancellationToken);
+
+    public Task<ReadOnlyMemory<byte>> ReadCursorAsync(string peer, CancellationToken cancellationToken) =>
+        inner.ReadCursorAsync(peer, cancellationToken);
+
+    public Task WriteCursorAsync(string peer, ReadOnlyMemory<byte> cursor, CancellationToken cancellationToken) =>
+        inner.WriteCursorAsync(peer, cursor, cancellationToken);
+
+    public Task ResetIndexAsync(CancellationToken cancellationToken) => inner.ResetIndexAsync(cancellationToken);
+
+    public IAsyncEnumerable<IReadOnlyList<KeptVersion>> ListVersionsAsync(
+        VersionQuery query,
+        CancellationToken cancellationToken
+    ) => inner.ListVersionsAsync(query, cancellationToken);
+
+    public Task<IReadOnlyList<OperationResult>> RestoreVersionsAsync(
+        IReadOnlyList<string> ids,
+        CancellationToken cancellationToken
+    ) => inner.RestoreVersionsAsync(ids, cancellationToken);
+
+    public ValueTask DisposeAsync() => inner.DisposeAsync();
+}

@@ -1,0 +1,33 @@
+using System.Diagnostics;
+
+namespace Holdfast.Sync.Tests.Support;
+
+/// <summary>A small tmpfs that stands for a disk. Needs root.</summary>
+internal sealed class TestMount : IDisposable
+{
+    private readonly string _directory;
+    private bool _isMounted = true;
+
+    public TestMount(string directory, string size = "16m")
+    {
+        _directory = directory;
+        Run("mount", "-t", "tmpfs", "-o", $"size={size}", "holdfast-test", directory);
+    }
+
+    public static void Run(string program, params string[] arguments)
+    {
+        using var process = Process.Start(program, arguments);
+        process.WaitForExit();
+        Assert.Equal(0, process.ExitCode);
+    }
+
+    /// <summary>Detaches it, even while it is in use.</summary>
+    public void Unmount()
+    {
+        if (_isMounted)
+            Run("umount", "--lazy", _directory);
+        _isMounted = false;
+    }
+
+    public void Dispose() => Unmount();
+}
