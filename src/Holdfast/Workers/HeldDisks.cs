@@ -13,12 +13,12 @@ internal sealed class HeldDisks : IDisposable
 
     /// <summary>Takes hold of all of them.</summary>
     /// <exception cref="HoldfastException">Code <c>worker.disk-missing</c>: one is not mounted.</exception>
-    public static HeldDisks Take(WorkerAssignment assignment)
+    public static HeldDisks Take(IEnumerable<NeededDisk> disks, string node)
     {
-        var held = new HeldDisks(assignment.Node);
+        var held = new HeldDisks(node);
         try
         {
-            foreach (var disk in assignment.Disks) held._held.Add((disk, (disk.Device is { } device ? HeldMount.TryTake(disk.Folder, device) : null) ?? throw held.Missing(disk)));
+            foreach (var disk in disks) held._held.Add((disk, (disk.Device is { } device ? HeldMount.TryTake(disk.Folder, device) : null) ?? throw held.Missing(disk)));
             return held;
         }
         catch

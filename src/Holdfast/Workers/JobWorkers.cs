@@ -20,6 +20,7 @@ internal static class JobWorkers
             new CopyWorker(time),
             new RepairWorker(time),
             new ExportWorker(time),
+            new SessionWorker(time),
         ];
 
     public static IWorker? Find(string kind, TimeProvider time) =>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Jobs;
 
@@ -16,12 +17,18 @@ internal static class WorkerCommand
 
     private static async Task<int> RunAsync(string kind, WorkerTalk talk, Surroundings surroundings, CancellationToken stop)
     {
+        if (kind is SyncAgentLink.EndpointWorker or SyncAgentLink.TrialWorker)
+        {
+            await (kind == SyncAgentLink.EndpointWorker ? EndpointWorker.RunAsync(surroundings, stop) : TrialWorker.RunAsync(surroundings, stop));
+            return (int)ExitCode.Ok;
+        }
+
         var worker = JobWorkers.Find(kind, surroundings.Time)
             ?? throw new HoldfastException(ErrorKind.Invalid, "worker.kind-unknown", $"This version has no worker for '{kind}'.", "Upgrade every node with 'holdfast cluster upgrade'.");
         try
         {
             var assignment = await talk.AssignmentAsync(stop);
-            using var disks = HeldDisks.Take(assignment);
+            using var disks = HeldDisks.Take(assignment.Disks, assignment.Node);
             talk.BeforeClaim = disks.EnsureInPlace;
             var result = await worker.RunAsync(assignment, talk, stop);
             talk.Result(result);

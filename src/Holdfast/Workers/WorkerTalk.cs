@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Nodes;
@@ -25,6 +26,9 @@ internal sealed class WorkerTalk(Surroundings surroundings)
 
     /// <summary>Gets or sets what has to be so before a snapshot is claimed; it throws when it is not.</summary>
     public Action BeforeClaim { get; set; } = () => { };
+
+    /// <summary>Gets the socket on which the agent configures a sync's session; null for other kinds.</summary>
+    public string? SyncSocket => surroundings.Environment(SyncAgentLink.SocketVariable);
 
     /// <summary>Waits for the assignment.</summary>
     /// <exception cref="HoldfastException">Code <c>worker.no-assignment</c>.</exception>

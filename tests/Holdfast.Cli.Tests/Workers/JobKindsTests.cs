@@ -31,7 +31,9 @@ public sealed class JobKindsTests
         ["export"] = ($"{Vault}, snapshot: latest, target: /t", "format: vhdx"),
     };
 
-    public static TheoryData<string> Kinds => [.. JobKinds.All.Select(kind => kind.Name)];
+    // A sync's job has no keys or paths of its own: kind: Sync declares them.
+    public static TheoryData<string> Kinds =>
+        [.. JobKinds.All.Where(kind => kind != SyncJob.Kind).Select(kind => kind.Name)];
 
     [Fact]
     public void Every_kind_has_exactly_one_worker() =>

@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Cli.Output;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Protection.Patterns;
+
+namespace Holdfast.Cli.Workers;
+
+/// <summary>The job of a sync: a monitor until it is stopped, or one scheduled run.</summary>
+internal sealed class SessionWorker(TimeProvider time) : Worker<SyncJob>(SyncJob.Kind)
+{
+    protected override bool ConflictsArePermanent => true;
+
+    /// <summary>A run succeeds only if it left nothing behind.</summary>
+    internal static WorkerMessage.Result ResultOf(string sync, SessionReport report)
+    {
+        var counts = report.Counters;
+        var figures = ImmutableSortedDictionary
+            .Create<string, long>(StringComparer.Ordinal)
+            .Add("changes", counts.Changes)
+            .Add("conflicts", counts.Conflicts)
+            .Add("bytesTransferred", counts.BytesTransferred)
+            .Add("bytesSaved", counts.BytesSaved)
+            .Add("failedPaths", report.FailedPaths);
+        var applied = $"{counts.Changes} {(counts.Changes == 1 ? "change" : "changes")} applied";
+        if (report.Held is { } held)
+        {
+            var next = $"Run 'holdfast sync confirm {sync}' or 'holdfast sync reject {sync}'";
+            return new(false, $"{held.Message} {next} [sync.mass-change]", ErrorClass.Permanent, Figures: figures);
+        }
+
+        if (report.FailedPaths > 0)
+        {
+            var first = report.Failures.FirstOrDefault(failure => !failure.IsWarning);
+            var example = first is null ? "" : $". {first.Endpoint}: {first.Path}: {first.Message.TrimEnd('.')}";
+            var failed = $"{report.FailedPaths} {(report.FailedPaths == 1 ? "path" : "paths")} not synced";
+            return new(
+                false,
+                $"{applied}, {failed}{example} [sync.incomplete]",
+                ErrorClass.Transient,
+                Figures: figures
+            );
+        }
+
+        var conflicts = counts.Conflicts == 0 ? "" : $", {counts.Conflicts} with a conflict copy";
+        return new(true, applied + conflicts, Figures: figures);
+    }
+
+    protected override void Validate(SyncJob job, JobOptionsReader reader) =>
+        reader.Try("exclude", () => new PatternList(reader.List("exclude")));
+
+    protected override async Task<WorkerMessage.Result> RunAsync(
+        SyncJob job,
+        WorkerAssignment assignment,
+        WorkerTalk talk,
+        CancellationToken stop
+    )
+    {
+        var agent = new AgentConnection(talk.SyncSocket, time);
+        var runner = new SessionRunner(agent, line => talk.Log(NameText.ForPeople(line)), time);
+        await agent.RunAsync(runner.RunAsync, (request, _) => Task.FromResult(runner.Handle(request)), stop);
+        return ResultOf(assignment.Job, runner.Outcome!);
+    }
+}

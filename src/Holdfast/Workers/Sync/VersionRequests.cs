@@ -1,0 +1,71 @@
+using Holdfast.Agent.Syncs.Protocol;
+using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Syncs;
+using Holdfast.Sync.Model;
+
+namespace Holdfast.Cli.Workers;
+
+/// <summary>Lists and restores one endpoint's kept versions for the agent.</summary>
+internal sealed class VersionRequests(ISyncEndpoint tree, string endpoint, TimeProvider time)
+{
+    public async Task<SyncVersionList> ListAsync(SyncRequest request, CancellationToken cancellationToken)
+    {
+        long total = 0;
+        List<SyncVersionInfo> listed = [];
+        await foreach (var batch in tree.ListVersionsAsync(QueryOf(request), cancellationToken))
+        {
+            total += batch.Count;
+            listed.AddRange(batch.Take(request.Limit - listed.Count).Select(InfoOf));
+        }
+
+        return new(total, listed);
+    }
+
+    /// <summary>Restores each path's first version since the given time, or without one its newest version.</summary>
+    public async Task<SyncUndoResult> UndoAsync(SyncRequest request, CancellationToken cancellationToken)
+    {
+        SortedDictionary<SyncPath, KeptVersion> chosen = [];
+        await foreach (var batch in tree.ListVersionsAsync(QueryOf(request), cancellationToken))
+        {
+            foreach (var version in batch)
+            {
+                if (request.Since is not null || !chosen.ContainsKey(version.Path))
+                    chosen[version.Path] = version;
+            }
+        }
+
+        if (request.DryRun)
+            return new(chosen.Count, [.. chosen.Values.Take(request.Limit).Select(InfoOf)], [], DryRun: true);
+
+        List<KeptVersion> restored = [];
+        List<SyncFailureInfo> failures = [];
+        foreach (var batch in chosen.Values.Chunk(ISyncEndpoint.MaxBatch))
+        {
+            var results = await tree.RestoreVersionsAsync([.. batch.Select(version => version.Id)], cancellationToken);
+            foreach (var (version, result) in batch.Zip(results))
+            {
+                if (result.Outcome == OperationOutcome.Applied)
+                    restored.Add(version);
+                else if (failures.Count < request.Limit)
+                    failures.Add(FailureOf(version, result.Problem));
+            }
+        }
+
+        return new(restored.Count, [.. restored.Take(request.Limit).Select(InfoOf)], failures, DryRun: false);
+    }
+
+    private static VersionQuery QueryOf(SyncRequest request) =>
+        new(request.Path is null or "." ? SyncPath.Root : SyncPath.Parse(request.Path.TrimEnd('/')), request.Since);
+
+    private static SyncVersionInfo InfoOf(KeptVersion version) =>
+        new(version.Path.ToString(), version.KeptAt, version.Size, version.WasDeleted ? "deleted" : "overwritten");
+
+    private SyncFailureInfo FailureOf(KeptVersion version, SyncProblem? problem) =>
+        new(
+            version.Path.ToString(),
+            endpoint,
+            problem?.Code ?? "sync.undo-failed",
+            problem?.Message ?? "The path changed during the undo. Run it again.",
+            time.GetUtcNow()
+        );
+}

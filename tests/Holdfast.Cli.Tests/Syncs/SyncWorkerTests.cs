@@ -1,0 +1,161 @@
+using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Agent.Syncs.Protocol;
+using Holdfast.Cli.Workers;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Nodes;
+
+namespace Holdfast.Cli.Tests.Syncs;
+
+/// <summary>Scheduled runs of a mirror between real workers, over TLS on loopback.</summary>
+public sealed class SyncWorkerTests : IAsyncLifetime
+{
+    private readonly string _root = Directory.CreateTempSubdirectory("hf-sync-").FullName;
+    private readonly List<SyncWorkerUnderTest> _workers = [];
+    private readonly Dictionary<string, SyncWorkerUnderTest> _endpoints = [];
+    private NeededDisk[] _disksOfCopy = [];
+
+    private SyncSpec Spec =>
+        new() { Mode = SyncMode.Mirror, Endpoints = [new("source", In("source")), new("copy", In("copy"))] };
+
+    public Task InitializeAsync()
+    {
+        foreach (var endpoint in Spec.Endpoints)
+        {
+            Directory.CreateDirectory(endpoint.Path);
+            _endpoints[endpoint.Name] = Start(SyncAgentLink.EndpointWorker);
+        }
+
+        return File.WriteAllTextAsync(In("source/file"), "one");
+    }
+
+    public async Task DisposeAsync()
+    {
+        foreach (var worker in _workers)
+            await worker.DisposeAsync();
+        Directory.Delete(_root, recursive: true);
+    }
+
+    [Fact]
+    public async Task A_session_with_an_older_epoch_writes_nothing_until_its_agent_raises_it()
+    {
+        Assert.True((await RunAsync(epoch: 7)).Completed);
+        await File.WriteAllTextAsync(In("source/file"), "two");
+
+        var (stale, config) = await StartSessionAsync(epoch: 6);
+
+        await stale.SessionAsync(report =>
+            report.Reason?.Contains("[sync.stale-epoch]", StringComparison.Ordinal) == true
+        );
+        await _endpoints["copy"].EndpointAsync(report => report.Epoch == 7);
+        Assert.Equal("one", await File.ReadAllTextAsync(In("copy/file")));
+        await stale.ConfigureAsync(config with { Epoch = 8 });
+        Assert.Equal("1 change applied", (await stale.ResultAsync()).Reason);
+        Assert.Equal("two", await File.ReadAllTextAsync(In("copy/file")));
+    }
+
+    [Fact]
+    public async Task A_run_that_the_brake_holds_fails_and_only_a_confirmation_of_that_hold_releases_it()
+    {
+        await RunAsync(epoch: 1);
+        File.Delete(In("source/file"));
+
+        var (second, _) = await StartSessionAsync(epoch: 2);
+        var result = await second.ResultAsync();
+        var held = (await second.SessionAsync(report => report.Held is not null)).Held!;
+
+        Assert.Equal((false, ErrorClass.Permanent), (result.Completed, result.Error));
+        Assert.Contains("holdfast sync confirm docs", result.Reason, StringComparison.Ordinal);
+        Assert.False((await RunAsync(epoch: 3, held, new("another", Confirmed: true))).Completed);
+        Assert.True(File.Exists(In("copy/file")));
+
+        var (last, _) = await StartSessionAsync(epoch: 4, held, new(held.Id, Confirmed: true));
+        Assert.True((await last.ResultAsync()).Completed);
+        await last.SessionAsync(report => report.Released == held.Id);
+        Assert.False(File.Exists(In("copy/file")));
+    }
+
+    [Fact]
+    public async Task A_missing_directory_is_waited_for_and_never_created()
+    {
+        Directory.Delete(In("copy"));
+
+        var (session, _) = await StartSessionAsync(epoch: 1);
+
+        var waiting = await session.SessionAsync(report =>
+            report.Reason?.Contains(In("copy"), StringComparison.Ordinal) == true
+        );
+        Assert.Equal(SessionPhase.Waiting, waiting.Phase);
+        Assert.False(Directory.Exists(In("copy")));
+        Directory.CreateDirectory(In("copy"));
+        Assert.True((await session.ResultAsync()).Completed);
+        Assert.True(File.Exists(In("copy/file")));
+    }
+
+    [Fact]
+    public async Task The_mount_point_of_a_missing_disk_is_not_written_to()
+    {
+        _disksOfCopy = [new("files", In("copy"), "999:999")];
+
+        await StartSessionAsync(epoch: 1);
+
+        var report = await _endpoints["copy"].EndpointAsync(report => report.Problem is not null);
+        Assert.StartsWith("The disk of files is not mounted", report.Problem, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFileSystemEntries(In("copy")));
+    }
+
+    [Fact]
+    public void A_run_that_left_paths_behind_fails_and_names_one()
+    {
+        var report = new SessionReport
+        {
+            Fingerprint = "",
+            Port = 0,
+            FailedPaths = 2,
+            Failures = [new("a/b", "copy", "sync.unreadable", "Permission denied.", DateTimeOffset.UnixEpoch)],
+        };
+
+        var result = SessionWorker.ResultOf("docs", report);
+
+        Assert.False(result.Completed);
+        Assert.Contains("2 paths not synced. copy: a/b: Permission denied", result.Reason, StringComparison.Ordinal);
+    }
+
+    private string In(string path) => Path.Join(_root, path);
+
+    private SyncWorkerUnderTest Start(string kind)
+    {
+        _workers.Add(new(kind, _root));
+        return _workers[^1];
+    }
+
+    private async Task<WorkerMessage.Result> RunAsync(
+        long epoch,
+        HeldChange? held = null,
+        BrakeDecision? decision = null
+    ) => await (await StartSessionAsync(epoch, held, decision)).Session.ResultAsync();
+
+    /// <summary>Introduces a new session and the endpoints to each other, as their agents would.</summary>
+    private async Task<(SyncWorkerUnderTest Session, SessionConfig Config)> StartSessionAsync(
+        long epoch,
+        HeldChange? held = null,
+        BrakeDecision? decision = null
+    )
+    {
+        List<SessionPeer> peers = [];
+        foreach (var (name, endpoint) in _endpoints)
+            peers.Add(new(name, "a", (await endpoint.EndpointAsync(_ => true)).Fingerprint, null));
+        var config = new SessionConfig("docs", Spec, "127.0.0.1", epoch, peers, null, held, decision);
+        var session = Start(SyncSpec.JobKind);
+        await session.ConfigureAsync(config);
+        var report = await session.SessionAsync(_ => true);
+        var address = new SessionAddress("127.0.0.1", report.Port, report.Fingerprint);
+        foreach (var (name, endpoint) in _endpoints)
+        {
+            var disks = name == "copy" ? _disksOfCopy : [];
+            await endpoint.ConfigureAsync(new EndpointConfig("docs", name, "a", In(name), Spec, false, disks, address));
+        }
+
+        return (session, config);
+    }
+}
