@@ -18,6 +18,9 @@ public sealed record EndpointOptions
     /// <summary>Gets exclude patterns in the syntax of backups. A leading slash stands for the root.</summary>
     public IReadOnlyList<string> Excludes { get; init; } = [];
 
+    /// <summary>Gets further exclude patterns, which ignore case.</summary>
+    public IReadOnlyList<string> ExcludesIgnoringCase { get; init; } = [];
+
     /// <summary>Gets how long overwritten and deleted files are kept. With 0, none is.</summary>
     public int KeepVersionsDays
     {

@@ -25,7 +25,7 @@ internal sealed partial class Replica : IAsyncDisposable
 
     private Replica(EndpointOptions options, OpenRequest request)
     {
-        (Options, SyncId, Filter) = (options, request.SyncId, new(options.Excludes));
+        (Options, SyncId, Filter) = (options, request.SyncId, new(options.Excludes, options.ExcludesIgnoringCase));
         _storage = new(options, request);
         (_epoch, _published, _closed) = (_storage.Epoch, new(_storage.Index.State), new(() => Task.Run(CloseAsync)));
         Keeper = new(Root, options.KeepVersionsDays, Time);

@@ -212,8 +212,9 @@ internal sealed class ClientConnection : IAsyncDisposable
 
         async Task SendAsync(IClientStreamWriter<Wire.Empty> writer)
         {
+            using var timer = new PeriodicTimer(_options.HeartbeatInterval, _options.Time);
             while (await TryWriteAsync(writer, new(), flush: true))
-                await Task.Delay(_options.HeartbeatInterval, _options.Time, closed);
+                await timer.WaitForNextTickAsync(closed);
         }
 
         async Task DiscardAsync(IAsyncStreamReader<Wire.Empty> reader)

@@ -34,11 +34,9 @@ internal sealed partial class EndpointService(ConnectionOptions options) : Wire.
 
         async Task SendAsync()
         {
-            while (true)
-            {
-                await responseStream.WriteAsync(Nothing, context.CancellationToken);
-                await Task.Delay(options.HeartbeatInterval, options.Time, context.CancellationToken);
-            }
+            using var timer = new PeriodicTimer(options.HeartbeatInterval, options.Time);
+            do await responseStream.WriteAsync(Nothing, context.CancellationToken);
+            while (await timer.WaitForNextTickAsync(context.CancellationToken));
         }
 
         async Task DiscardAsync()

@@ -11,6 +11,9 @@ public static class RemoteErrors
 
     private const string Trailer = "holdfast-error-bin";
 
+    /// <summary>Whether the other machine was not reached, so that a later attempt may succeed.</summary>
+    public static bool IsTransient(HoldfastException error) => error.Code is ConnectionLostCode or "sync.ssh-failed";
+
     internal static HoldfastException ConnectionLost(string peer, string cause) =>
         new(
             ErrorKind.Unavailable,

@@ -12,6 +12,9 @@ public sealed record SshOptions
     /// <summary>Gets a callback for the lines that ssh prints while it connects, such as login instructions.</summary>
     public Action<string>? OnLoginMessage { get; init; }
 
+    /// <summary>Gets a callback for the server's warnings.</summary>
+    public Action<string>? OnWarning { get; init; }
+
     /// <summary>Gets the timeouts. By default, a login has longer than the two minutes that sshd allows.</summary>
     public ConnectionOptions Connection { get; init; } = new() { GreetingTimeout = TimeSpan.FromSeconds(150) };
 }

@@ -7,6 +7,7 @@ namespace Holdfast.Sync.Remote;
 /// <summary>The ssh process that runs <c>holdfast sync serve</c>. It prompts through the terminal by itself.</summary>
 internal sealed class SshProcess
 {
+    private const string WarningPrefix = "warning: ";
     private const int KeptLines = 4;
     private const int NotExecutable = 126;
     private const int NotFound = 127;
@@ -148,6 +149,12 @@ internal sealed class SshProcess
             {
                 if (string.IsNullOrWhiteSpace(line))
                     continue;
+                if (line.StartsWith(WarningPrefix, StringComparison.Ordinal))
+                {
+                    _options.OnWarning?.Invoke($"{_host}: {line[WarningPrefix.Length..]}");
+                    continue;
+                }
+
                 if (!_connected)
                     _options.OnLoginMessage?.Invoke(line);
                 lock (_lines)

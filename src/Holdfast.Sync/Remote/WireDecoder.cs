@@ -167,6 +167,7 @@ internal static class WireDecoder
             Modified = Time(version.Modified),
             KeptAt = Time(version.KeptAt),
             WasDeleted = version.WasDeleted,
+            Run = Name(version.Run),
         };
 
     private static EntryReference Decode(Wire.Reference reference) =>

@@ -121,6 +121,7 @@ internal static class WireEncoder
             Modified = version.Modified.UtcTicks,
             KeptAt = version.KeptAt.UtcTicks,
             WasDeleted = version.WasDeleted,
+            Run = version.Run,
         };
 
     private static Wire.Result Encode(OperationResult result) =>

@@ -5,7 +5,7 @@ namespace Holdfast.Cli.CommandLine;
 /// <summary>Recovers the bytes of file names in arguments. The runtime replaces invalid UTF-8 with U+FFFD.</summary>
 internal static class RawArguments
 {
-    private static readonly string[] FileCommands = ["backup", "restore", "ls", "find", "dump", "diff"];
+    private static readonly string[] FileCommands = ["backup", "restore", "ls", "find", "dump", "diff", "sync"];
 
     /// <summary>Returns the arguments of this process, as <see cref="ByteText"/> for commands on files.</summary>
     public static string[] Recover(string[] decoded)

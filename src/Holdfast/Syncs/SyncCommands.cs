@@ -9,5 +9,11 @@ internal static class SyncCommands
             "sync",
             "Keep directories identical, once or continuously.",
             "holdfast sync run /srv/files backup:/srv/files"
-        );
+        )
+        {
+            SyncRunCommand.Create(),
+            SyncUndoCommand.Create(),
+            SyncServeCommand.Create(),
+            LockGuardCommand.Create(),
+        };
 }

@@ -81,7 +81,7 @@ internal sealed class ConnectionOptions
     }
 
     // A bare number is KiB, as in restic.
-    private static Option<long?> Limit(string name, string help) => new(name)
+    internal static Option<long?> Limit(string name, string help) => new(name)
     {
         Description = help,
         HelpName = "KIB",

@@ -1,0 +1,211 @@
+using System.Globalization;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
+using Holdfast.Cli.Vaults;
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Remote;
+using Holdfast.Sync.Sessions;
+
+namespace Holdfast.Cli.Syncs;
+
+/// <summary>What <c>holdfast sync run</c> prints: progress, changes, problems and the summary.</summary>
+internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
+{
+    private const int ListedPerKind = 10;
+
+    private readonly RunDisplay _display = new(run);
+    private readonly long _started = run.Surroundings.Time.GetTimestamp();
+    private readonly Lock _lock = new();
+
+    // Without --verbose, the first few of the changes that a user may regret are still listed.
+    private readonly Dictionary<SyncActionKind, int> _notable = [];
+    private readonly HashSet<string> _foldersWithVersions = new(StringComparer.Ordinal);
+    private SyncStateLine? _state;
+
+    private TimeSpan Elapsed => run.Surroundings.Time.GetElapsedTime(_started);
+
+    public Task<T> WithProgressAsync<T>(SyncSession session, Func<Task<T>> work) =>
+        _display.WhileAsync(work, () => Progress(session.Status));
+
+    public void Warn(string message) => _display.Line(() => run.Report.Warn(message));
+
+    public void Action(SyncAction action)
+    {
+        var isListed = request.ListChanges;
+        if (
+            action.Kind
+            is SyncActionKind.Update
+                or SyncActionKind.Delete
+                or SyncActionKind.Conflict
+                or SyncActionKind.Skip
+        )
+        {
+            lock (_lock)
+            {
+                var count = _notable[action.Kind] = _notable.GetValueOrDefault(action.Kind) + 1;
+                isListed |= count <= ListedPerKind && !run.Json;
+                if (
+                    action is
+                    { Kind: SyncActionKind.Update or SyncActionKind.Delete, EntryKind: not EntryKind.Directory }
+                )
+                    _foldersWithVersions.Add(action.Endpoint);
+            }
+        }
+
+        if (!isListed)
+            return;
+        var line = new SyncChangeLine(
+            "change",
+            Phrases.Word(action.Kind),
+            action.Endpoint,
+            SyncPathJson.Of(action.Path),
+            Phrases.Word(action.EntryKind),
+            action.Size,
+            action.OtherPath is { } other ? SyncPathJson.Of(other) : null
+        );
+        _display.Line(() =>
+            run.Report.Result(line, SyncLines.Default.SyncChangeLine, _ => run.Report.Line(Describe(action)))
+        );
+    }
+
+    public void Failure(SyncFailure failure)
+    {
+        var type = failure.IsWarning ? "warning" : "error";
+        var line = new SyncProblemLine(
+            type,
+            failure.Endpoint,
+            SyncPathJson.Of(failure.Path),
+            failure.Code,
+            failure.Message
+        );
+        var text = $"{Join(failure.Endpoint, failure.Path)}: {failure.Message} [{failure.Code}]";
+        _display.Line(() => run.Report.Result(line, SyncLines.Default.SyncProblemLine, _ => run.Report.Warn(text)));
+    }
+
+    /// <summary>Says when a watch starts or stops waiting.</summary>
+    public void State(SyncStatus status)
+    {
+        if (status.State is not (SyncState.Idle or SyncState.Waiting or SyncState.Paused))
+            return;
+        var line = new SyncStateLine("state", Phrases.Word(status.State), status.Hold?.Message ?? status.WaitReason);
+        if (line == _state)
+            return;
+        _state = line;
+        var text = status.State switch
+        {
+            SyncState.Idle => "Watching for changes.",
+            SyncState.Paused =>
+                $"Paused: {line.Reason} If this is intended, restart with {SyncRunOptions.AllowMassChange}.",
+            _ => $"Waiting: {line.Reason}",
+        };
+        _display.Line(() => run.Report.Result(line, SyncLines.Default.SyncStateLine, _ => run.Report.Line(text)));
+    }
+
+    public void Summary(SyncStatus status, bool isFinished = true)
+    {
+        var line = new SyncSummaryLine(
+            "summary",
+            request.DryRun,
+            isFinished && status.FailedPaths == 0 && status.Hold is null,
+            status.Totals,
+            status.FailedPaths,
+            status.BytesTransferred,
+            status.BytesSaved,
+            Elapsed.TotalSeconds,
+            status.Hold?.Message
+        );
+        _display.Line(() => run.Report.Result(line, SyncLines.Default.SyncSummaryLine, WriteSummary));
+    }
+
+    private static string Join(string folder, SyncPath path) =>
+        path.IsRoot ? folder : $"{folder.TrimEnd('/')}/{NameText.ForPeople(path.ToText())}";
+
+    private static string Describe(SyncAction action)
+    {
+        var path = Join(action.Endpoint, action.Path) + (action.EntryKind == EntryKind.Directory ? "/" : "");
+        var other = NameText.ForPeople(action.OtherPath?.ToText() ?? "");
+        return action.Kind switch
+        {
+            SyncActionKind.Create => $"create     {path}",
+            SyncActionKind.Update => $"overwrite  {path}",
+            SyncActionKind.Metadata => $"metadata   {path}",
+            SyncActionKind.Rename => $"rename     {path} (was {other})",
+            SyncActionKind.Delete => $"delete     {path}",
+            SyncActionKind.Conflict => $"conflict   {path} (the other version is {other})",
+            _ => $"skip       {path} (newer there)",
+        };
+    }
+
+    private static string Quote(string word) =>
+        word.All(c => char.IsLetterOrDigit(c) || "/._-@:+".Contains(c, StringComparison.Ordinal))
+            ? word
+            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    private string Progress(SyncStatus status)
+    {
+        if (status.State != SyncState.Syncing)
+            return $"Scanning: {status.Endpoints.Sum(endpoint => endpoint.Files)} files";
+        var total = status.BytesProcessed + status.Endpoints.Sum(endpoint => endpoint.BacklogBytes);
+        var bar = total > 0 ? RunDisplay.Bar(Math.Clamp((double)status.BytesProcessed / total, 0, 1)) : "";
+        var rate = SizeText.Format((long)(status.BytesProcessed / Elapsed.TotalSeconds));
+        var left = status.Endpoints.Sum(endpoint => endpoint.Backlog);
+        return $"{bar}{SizeText.Format(status.BytesProcessed)}, {rate}/s, {left} changes left";
+    }
+
+    private void WriteSummary(SyncSummaryLine summary)
+    {
+        var (report, totals) = (run.Report, summary.Totals);
+        if (
+            !request.ListChanges && _notable.Values.Sum(count => Math.Max(0, count - ListedPerKind)) is > 0 and var more
+        )
+            report.Line($"... and {more} more. --verbose lists every change.");
+
+        (long Count, string What)[] counts =
+        [
+            (totals.Created, "created"),
+            (totals.Updated, "overwritten"),
+            (totals.Deleted, "deleted"),
+            (totals.Renamed, "renamed"),
+            (totals.MetadataChanged, "with new metadata"),
+            (totals.Conflicts, "in conflict"),
+            (totals.Skipped, "skipped"),
+            (summary.Failed, "failed"),
+        ];
+        var changes = string.Join(
+            ", ",
+            counts.Where(part => part.Count > 0).Select(part => $"{part.Count} {part.What}")
+        );
+        report.Line(changes.Length > 0 ? $"Changes: {changes}." : "No changes.");
+        if (request.DryRun)
+        {
+            report.Line("Dry run: nothing was written.");
+            return;
+        }
+
+        if (totals.FileBytes > 0)
+        {
+            var time = Elapsed.ToString(
+                Elapsed.Days > 0 ? @"d\.hh\:mm\:ss" : @"h\:mm\:ss\.f",
+                CultureInfo.InvariantCulture
+            );
+            report.Line(
+                $"Sent {SizeText.Format(summary.BytesTransferred)} for {SizeText.Format(totals.FileBytes)} of files in {time}."
+            );
+        }
+
+        foreach (var folder in (SyncLocation[])[request.Source, request.Destination])
+        {
+            if (_foldersWithVersions.Contains(SyncFolder.NameOf(folder)))
+                report.Line(UndoHint(folder));
+        }
+    }
+
+    private string UndoHint(SyncLocation folder)
+    {
+        if (request.Settings.KeepVersionsDays is not (> 0 and var days))
+            return $"The old files in {SyncFolder.NameOf(folder)} were not kept, because of --keep-days 0.";
+        string[] words = [SyncFolder.NameOf(folder), .. folder.Host is null ? [] : request.SshArguments];
+        return $"The old files are kept for {Phrases.Count(days, "day", "days")}. To restore them: "
+            + $"holdfast sync undo {string.Join(' ', words.Select(Quote))} --last";
+    }
+}

@@ -1,0 +1,148 @@
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
+using Holdfast.Sync.Locking;
+using Holdfast.Sync.Remote;
+using Holdfast.Sync.Sessions;
+
+namespace Holdfast.Cli.Syncs;
+
+/// <summary><c>holdfast sync run SOURCE DEST</c></summary>
+internal static class SyncRunCommand
+{
+    public static Verb Create()
+    {
+        var options = new SyncRunOptions();
+        var verb = new Verb(
+            "run",
+            "Make the contents of DEST match SOURCE, locally or over ssh. No cluster is needed.",
+            "holdfast sync run /srv/files /mnt/copy",
+            "holdfast sync run /srv/files backup:/srv/files --delete --exclude '*.tmp' --dry-run",
+            "holdfast sync run /srv/files admin@branch:/srv/files --two-way --watch --remote-program 'sudo holdfast'"
+        );
+        options.AddTo(verb);
+        return verb.Does((run, cancellationToken) => RunAsync(run, options, cancellationToken));
+    }
+
+    private static async Task RunAsync(Invocation run, SyncRunOptions options, CancellationToken cancellationToken)
+    {
+        var request = options.Read(run);
+        var time = run.Surroundings.Time;
+        var output = new SyncOutput(run, request);
+        await using var source = new SyncFolder(request.Source, request.Settings, request.Ssh, output.Warn);
+        await using var destination = new SyncFolder(request.Destination, request.Settings, request.Ssh, output.Warn);
+        foreach (var folder in (SyncFolder[])[source, destination])
+        {
+            try
+            {
+                await folder.PrepareAsync(mustExist: folder == source, cancellationToken);
+            }
+            catch (HoldfastException error) when (request.Watch && RemoteErrors.IsTransient(error))
+            {
+                // The session keeps trying, and says why it waits.
+            }
+        }
+
+        using var locks = request.Settings.Locking
+            ? new LockCoordinator([source.Name, destination.Name], time, output.Warn)
+            : null;
+        var session = new SyncSession(
+            new()
+            {
+                Endpoints =
+                [
+                    new(source.Name, token => source.ConnectAsync(locks, token)),
+                    new(destination.Name, token => destination.ConnectAsync(locks, token)),
+                ],
+                Rule = request.Rule,
+                BandwidthLimit = request.BandwidthLimit,
+                Brake = new() { Enabled = request.Watch || !request.AllowMassChange },
+
+                // Rapid logins fill the server's log and trip its rate limits.
+                MaxReconnectDelay = TimeSpan.FromSeconds(10),
+                OnAction = request.DryRun ? null : output.Action,
+                OnFailure = request.DryRun ? null : output.Failure,
+                Time = time,
+            }
+        );
+        await (
+            request.DryRun ? PreviewAsync(session, output, cancellationToken)
+            : request.Watch ? WatchAsync(session, output, request.AllowMassChange, time, cancellationToken)
+            : RunOnceAsync(session, output, cancellationToken)
+        );
+    }
+
+    private static async Task PreviewAsync(SyncSession session, SyncOutput output, CancellationToken cancellationToken)
+    {
+        var preview = await output.WithProgressAsync(session, () =>
+            session.PreviewAsync(int.MaxValue, cancellationToken)
+        );
+        foreach (var action in preview.Actions)
+            output.Action(action);
+        foreach (var failure in preview.Failures)
+            output.Failure(failure);
+        output.Summary(session.Status with { Totals = preview.Totals, Hold = preview.Hold });
+        if (preview.Hold is { } hold)
+            output.Warn($"{hold.Message} A real run needs {SyncRunOptions.AllowMassChange}.");
+    }
+
+    private static async Task RunOnceAsync(SyncSession session, SyncOutput output, CancellationToken cancellationToken)
+    {
+        SyncStatus status;
+        try
+        {
+            status = await output.WithProgressAsync(session, () => session.RunAsync(cancellationToken));
+        }
+        catch (Exception error) when (error is HoldfastException or OperationCanceledException)
+        {
+            if (session.Status.Totals.Changes > 0)
+                output.Summary(session.Status, isFinished: false);
+
+            // Ctrl-C also ends ssh, and its error may arrive first.
+            cancellationToken.ThrowIfCancellationRequested();
+            if (error is not SyncHeldException held)
+                throw;
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "sync.mass-change",
+                held.Message,
+                $"Review the changes with --dry-run. If they are intended, add {SyncRunOptions.AllowMassChange}."
+            );
+        }
+
+        output.Summary(status);
+        if (status.FailedPaths > 0)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "sync.incomplete",
+                $"{Phrases.Count((int)status.FailedPaths, "path", "paths")} could not be synced.",
+                "Fix the problems listed above and run the sync again. Everything else is synced."
+            );
+        }
+    }
+
+    private static async Task WatchAsync(
+        SyncSession session,
+        SyncOutput output,
+        bool confirmFirstPlan,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        var watching = Task.Run(() => session.WatchAsync(cancellationToken), CancellationToken.None);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(250), time);
+        while (await Task.WhenAny(watching, timer.WaitForNextTickAsync(CancellationToken.None).AsTask()) != watching)
+        {
+            // The flag confirms what the user could see when typing it, not what happens days later.
+            var status = session.Status;
+            confirmFirstPlan &= status.State != SyncState.Idle && status.Totals.Changes == 0;
+            if (confirmFirstPlan && status.Hold is { } hold)
+                confirmFirstPlan = !session.Confirm(hold.Id);
+            else if (!cancellationToken.IsCancellationRequested)
+                output.State(status);
+        }
+
+        output.Summary(session.Status, isFinished: false);
+        await watching;
+    }
+}

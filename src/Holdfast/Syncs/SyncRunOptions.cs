@@ -1,0 +1,160 @@
+using System.CommandLine;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Protection.Patterns;
+using Holdfast.Sync.Endpoints;
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Remote;
+
+namespace Holdfast.Cli.Syncs;
+
+/// <summary>The arguments and options of <c>holdfast sync run</c>.</summary>
+internal sealed class SyncRunOptions
+{
+    public const string AllowMassChange = "--allow-mass-change";
+
+    private readonly Argument<string> _source = new("SOURCE")
+    {
+        Description = "The directory whose contents are copied: a path, or [user@]host:path.",
+    };
+    private readonly Argument<string> _destination = new("DEST")
+    {
+        Description = "The directory to update, in the same form. It is created if its parent exists.",
+    };
+    private readonly Option<bool> _delete = Flag("--delete", "Also delete files that SOURCE does not have.");
+    private readonly Option<bool> _twoWay = Flag(
+        "--two-way",
+        "Send changes and deletions in both directions. A conflict keeps both versions."
+    );
+    private readonly Option<bool> _newerOnly = Flag("--newer-only", "Skip files that are newer in DEST.", "-u");
+    private readonly Option<bool> _watch = Flag("--watch", "Keep running, and sync each change as it happens.");
+    private readonly Option<bool> _lock = Flag(
+        "--lock",
+        "With --two-way --watch: lock a file on one side while it is open for writing on the other."
+    );
+    private readonly Option<bool> _dryRun = Flag("--dry-run", "List the changes without writing anything.", "-n");
+    private readonly Option<bool> _verbose = Flag("--verbose", "List every change.", "-v");
+    private readonly Option<bool> _allowMassChange = Flag(
+        AllowMassChange,
+        "Confirm a mass deletion or overwrite, or an empty source. With --watch, only at the start."
+    );
+    private readonly Option<string[]> _excludes = Arguments.Repeated(
+        "--exclude",
+        "Exclude paths that match a pattern: *.tmp, /cache, **/old. A leading ! includes them again.",
+        "PATTERN"
+    );
+    private readonly Option<string[]> _excludeFiles = Arguments.Repeated(
+        "--exclude-file",
+        "Read exclude patterns from a file, one per line.",
+        "FILE"
+    );
+    private readonly Option<string[]> _excludesIgnoringCase = Arguments.Repeated(
+        "--iexclude",
+        "Like --exclude, but ignore case.",
+        "PATTERN"
+    );
+    private readonly Option<string[]> _excludeFilesIgnoringCase = Arguments.Repeated(
+        "--iexclude-file",
+        "Like --exclude-file, but ignore case.",
+        "FILE"
+    );
+    private readonly Option<long?> _bandwidth = Vaults.ConnectionOptions.Limit(
+        "--bwlimit",
+        "Bandwidth limit per second: a number of KiB, or a size such as 10M."
+    );
+    private readonly Option<int?> _keepDays = new("--keep-days")
+    {
+        Description = "Days to keep overwritten and deleted files for 'sync undo'. The default is 30; 0 keeps none.",
+        HelpName = "DAYS",
+    };
+    private readonly RemoteShellOptions _shell = new();
+
+    public void AddTo(Command command)
+    {
+        command.Add(_source);
+        command.Add(_destination);
+        foreach (
+            var option in (Option[])
+                [
+                    _delete,
+                    _twoWay,
+                    _newerOnly,
+                    _watch,
+                    _lock,
+                    _dryRun,
+                    _verbose,
+                    _allowMassChange,
+                    _excludes,
+                    _excludeFiles,
+                    _excludesIgnoringCase,
+                    _excludeFilesIgnoringCase,
+                    _bandwidth,
+                    _keepDays,
+                ]
+        )
+            command.Add(option);
+        _shell.AddTo(command);
+    }
+
+    /// <exception cref="HoldfastException"><c>usage.*</c>, <c>pattern.*</c> or <c>sync.invalid-location</c>.</exception>
+    public SyncRunRequest Read(Invocation run)
+    {
+        Refuse(run, _twoWay, _delete, "A two-way sync always passes deletions on. Remove --delete.");
+        Refuse(run, _twoWay, _newerOnly, "A two-way sync does not compare times. Remove one of them.");
+        Refuse(run, _delete, _newerOnly, "A mirror makes DEST identical to SOURCE. Remove one of them.");
+        Refuse(run, _watch, _dryRun, "Do the dry run without --watch.");
+        if (run.Get(_lock) && !(run.Get(_twoWay) && run.Get(_watch)))
+            throw new UsageException("lock", "--lock requires --two-way and --watch.", "Add them, or remove --lock.");
+        if (run.Get(_keepDays) is < 0 or > EndpointOptions.MaxKeepVersionsDays)
+            throw new UsageException("keep-days", "--keep-days is out of range.", "Use a number from 0 to 36500.");
+
+        var (source, destination) = (SyncLocation.Parse(run.Get(_source)), SyncLocation.Parse(run.Get(_destination)));
+        return new()
+        {
+            Source = source,
+            Destination = destination,
+            Rule =
+                run.Get(_twoWay) ? SyncRule.MultiWay
+                : run.Get(_delete) ? SyncRule.Mirror
+                : run.Get(_newerOnly) ? SyncRule.NewerOnly
+                : SyncRule.Copy,
+            Settings = new()
+            {
+                Excludes = ReadPatterns(run, _excludes, _excludeFiles),
+                ExcludesIgnoringCase = ReadPatterns(run, _excludesIgnoringCase, _excludeFilesIgnoringCase),
+                KeepVersionsDays = run.Get(_keepDays) ?? EndpointOptions.DefaultKeepVersionsDays,
+                Locking = run.Get(_lock),
+            },
+            Ssh = _shell.Read(run, source, destination),
+            SshArguments = [.. _shell.Given(run)],
+            BandwidthLimit = run.Get(_bandwidth),
+            Watch = run.Get(_watch),
+            DryRun = run.Get(_dryRun),
+            ListChanges = run.Get(_verbose) || run.Get(_watch) || run.Get(_dryRun),
+            AllowMassChange = run.Get(_allowMassChange),
+        };
+    }
+
+    private static Option<bool> Flag(string name, string help, params string[] aliases) =>
+        new(name, aliases) { Description = help };
+
+    private static string[] ReadPatterns(Invocation run, Option<string[]> patterns, Option<string[]> files)
+    {
+        string[] all =
+        [
+            .. run.Get(patterns),
+            .. run.Get(files).SelectMany(file => PatternFile.Read(file, run.Report.Warn)),
+        ];
+        _ = new PatternList(all); // Refuses an invalid pattern before anything connects.
+        return all;
+    }
+
+    private static void Refuse(Invocation run, Option<bool> first, Option<bool> second, string hint)
+    {
+        if (run.Get(first) && run.Get(second))
+            throw new UsageException(
+                "conflicting-options",
+                $"{first.Name} and {second.Name} cannot be combined.",
+                hint
+            );
+    }
+}

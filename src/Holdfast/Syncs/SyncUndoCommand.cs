@@ -1,0 +1,192 @@
+using System.CommandLine;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
+using Holdfast.Cluster.Calendars;
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Remote;
+
+namespace Holdfast.Cli.Syncs;
+
+/// <summary><c>holdfast sync undo FOLDER [PATH…]</c></summary>
+internal sealed class SyncUndoCommand
+{
+    private readonly Argument<string> _folder = new("FOLDER")
+    {
+        Description = "The directory in which a sync overwrote or deleted files: a path, or [user@]host:path.",
+    };
+    private readonly Argument<string[]> _paths = new("PATH")
+    {
+        Description = "Files or directories to restore, relative to FOLDER. Use . for all.",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+    private readonly Option<bool> _list = new("--list")
+    {
+        Description = "List the kept versions. This is the default if nothing is selected.",
+    };
+    private readonly Option<bool> _last = new("--last")
+    {
+        Description = "Restore what the last run overwrote or deleted.",
+    };
+    private readonly Option<string?> _since = Arguments.Text(
+        "--since",
+        "Restore what was overwritten or deleted since a time, or within a duration such as 2h.",
+        "TIME"
+    );
+    private readonly Option<string[]> _ids = Arguments.List("--id", "Restore these versions from the list.", "ID");
+    private readonly Option<bool> _dryRun = new("--dry-run", "-n") { Description = "Show what would be restored." };
+    private readonly RemoteShellOptions _shell = new();
+
+    public static Verb Create()
+    {
+        var command = new SyncUndoCommand();
+        var verb = new Verb(
+            "undo",
+            "List or restore files that a sync overwrote or deleted. What a restore replaces is kept too.",
+            "holdfast sync undo /srv/files",
+            "holdfast sync undo /srv/files reports/2026.ods",
+            "holdfast sync undo backup:/srv/files --last",
+            "holdfast sync undo /srv/files reports --since 2h --dry-run"
+        )
+        {
+            command._folder,
+            command._paths,
+            command._list,
+            command._last,
+            command._since,
+            command._ids,
+            command._dryRun,
+        };
+        command._shell.AddTo(verb);
+        return verb.Does(command.RunAsync);
+    }
+
+    private static SyncPath ParsePath(string text) =>
+        text.StartsWith('/') || text.Length == 0
+            ? throw SyncErrors.InvalidPath(NameText.ForPeople(text))
+            : SyncPath.Parse(string.Join('/', text.Split('/').Where(name => name is not ("" or "."))));
+
+    private static DateTimeOffset ParseTime(string text, TimeProvider time) =>
+        Durations.TryParse(text, out var duration) && duration < time.GetUtcNow() - DateTimeOffset.MinValue
+            ? time.GetUtcNow() - duration
+        : TimeInput.TryParse(text, TimeZoneInfo.Local, time, out var instant, out var problem) ? instant
+        : throw new UsageException("time", $"--since {problem}.", TimeInput.Hint);
+
+    private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
+    {
+        var selection = new VersionSelection
+        {
+            Paths = [.. run.Get(_paths).Select(ParsePath)],
+            Since = run.Get(_since) is { } since ? ParseTime(since, run.Surroundings.Time) : null,
+            LastRun = run.Get(_last),
+            Ids = run.Get(_ids),
+        };
+        if ((selection.Since is null ? 0 : 1) + (selection.LastRun ? 1 : 0) + Math.Sign(selection.Ids.Count) > 1)
+            throw new UsageException("conflicting-options", "--last, --since and --id cannot be combined.", "Use one.");
+
+        var location = SyncLocation.Parse(run.Get(_folder));
+        await using var folder = new SyncFolder(location, new(), _shell.Read(run, location), run.Report.Warn);
+        await folder.PrepareAsync(mustExist: true, cancellationToken);
+        await using var endpoint = await folder.ConnectAsync(locks: null, cancellationToken);
+        var matches = await selection.FindAsync(endpoint, cancellationToken);
+        if (run.Get(_list) || selection.IsEmpty)
+        {
+            List(run.Report, folder.Name, matches);
+            return;
+        }
+
+        var chosen = selection.Choose(matches, folder.Name);
+        var failed = 0;
+        foreach (var batch in chosen.Chunk(ISyncEndpoint.MaxBatch))
+        {
+            var results = run.Get(_dryRun)
+                ? new OperationResult[batch.Length]
+                : await endpoint.RestoreVersionsAsync([.. batch.Select(version => version.Id)], cancellationToken);
+            foreach (var (version, result) in batch.Zip(results))
+                failed += ShowResult(run.Report, version, result, run.Get(_dryRun)) ? 0 : 1;
+        }
+
+        var files = Phrases.Count(chosen.Count - failed, "file", "files");
+        run.Report.Line(
+            run.Get(_dryRun) ? $"Dry run: {files} would be restored." : $"Restored {files} in {folder.Name}."
+        );
+        if (failed > 0)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "sync.undo-incomplete",
+                $"{Phrases.Count(failed, "file", "files")} could not be restored.",
+                "Fix the problems listed above, then restore those files by name."
+            );
+        }
+    }
+
+    private static void List(Report report, string folder, List<KeptVersion> versions)
+    {
+        if (report.Json)
+        {
+            versions.ForEach(version => report.JsonLine(LineOf("version", version), SyncLines.Default.SyncVersionLine));
+            return;
+        }
+
+        if (versions.Count == 0)
+        {
+            report.Line($"No kept versions were found in {folder}.");
+            return;
+        }
+
+        var table = new TextTable("ID", "KEPT", "WAS", "SIZE", "PATH");
+        foreach (var version in versions)
+        {
+            table.Row(
+                version.Id,
+                Phrases.Instant(version.KeptAt),
+                version.WasDeleted ? "deleted" : "overwritten",
+                SizeText.Format(version.Size),
+                NameText.ForPeople(version.Path.ToText())
+            );
+        }
+
+        table.Write(report.Out, report.Palette, int.MaxValue);
+        report.Line("To restore files, name their paths, or use --last, --since or --id.");
+    }
+
+    private static bool ShowResult(Report report, KeptVersion version, OperationResult result, bool dryRun)
+    {
+        var path = NameText.ForPeople(version.Path.ToText());
+        var isRestored = result.Outcome == OperationOutcome.Applied;
+        if (isRestored)
+        {
+            var text = $"restore  {path} (as before {Phrases.Instant(version.KeptAt)})";
+            report.Result(LineOf(dryRun ? "version" : "restored", version), SyncLines.Default.SyncVersionLine, _ =>
+                report.Line(text)
+            );
+        }
+
+        if (!isRestored || result.Problem is not null)
+        {
+            var message = result.Problem?.Message ?? "The path changed during the restore. Try again.";
+            var line = new SyncProblemLine(
+                isRestored ? "warning" : "error",
+                null,
+                SyncPathJson.Of(version.Path),
+                result.Problem?.Code,
+                message
+            );
+            report.Result(line, SyncLines.Default.SyncProblemLine, _ => report.Warn($"{path}: {message}"));
+        }
+
+        return isRestored;
+    }
+
+    private static SyncVersionLine LineOf(string type, KeptVersion version) =>
+        new(
+            type,
+            version.Id,
+            SyncPathJson.Of(version.Path),
+            Phrases.Word(version.Kind),
+            version.Size,
+            version.Modified,
+            version.KeptAt,
+            version.WasDeleted
+        );
+}
