@@ -34,6 +34,11 @@ internal sealed class SyncUndoCommand
     );
     private readonly Option<string[]> _ids = Arguments.List("--id", "Restore these versions from the list.", "ID");
     private readonly Option<bool> _dryRun = new("--dry-run", "-n") { Description = "Show what would be restored." };
+    private readonly Option<string?> _sync = Arguments.Text(
+        "--sync",
+        "A sync of the cluster. FOLDER is then the name of one of its endpoints.",
+        "SYNC"
+    );
     private readonly RemoteShellOptions _shell = new();
 
     public static Verb Create()
@@ -45,7 +50,8 @@ internal sealed class SyncUndoCommand
             "holdfast sync undo /srv/files",
             "holdfast sync undo /srv/files reports/2026.ods",
             "holdfast sync undo backup:/srv/files --last",
-            "holdfast sync undo /srv/files reports --since 2h --dry-run"
+            "holdfast sync undo /srv/files reports --since 2h --dry-run",
+            "holdfast sync undo --sync projects branch reports"
         )
         {
             command._folder,
@@ -55,6 +61,7 @@ internal sealed class SyncUndoCommand
             command._since,
             command._ids,
             command._dryRun,
+            command._sync,
         };
         command._shell.AddTo(verb);
         return verb.Does(command.RunAsync);
@@ -82,6 +89,16 @@ internal sealed class SyncUndoCommand
         };
         if ((selection.Since is null ? 0 : 1) + (selection.LastRun ? 1 : 0) + Math.Sign(selection.Ids.Count) > 1)
             throw new UsageException("conflicting-options", "--last, --since and --id cannot be combined.", "Use one.");
+
+        if (run.Get(_sync) is { } sync)
+        {
+            var undo = new ClusterUndo(run, sync, run.Get(_folder), selection);
+            if (run.Get(_list) || selection.IsEmpty)
+                await undo.ListAsync(cancellationToken);
+            else
+                await undo.RestoreAsync(run.Get(_dryRun), cancellationToken);
+            return;
+        }
 
         var location = SyncLocation.Parse(run.Get(_folder));
         await using var folder = new SyncFolder(location, new(), _shell.Read(run, location), run.Report.Warn);

@@ -28,7 +28,6 @@ internal static class ClusterSyncCommands
             SyncFileCommands.Conflicts(),
             SyncFileCommands.Locks(),
             SyncFileCommands.Unlock(),
-            SyncVersionCommands.Versions(),
             Delete(),
         ];
         foreach (var verb in verbs)

@@ -10,9 +10,6 @@ namespace Holdfast.Cli.Syncs;
 /// <summary><c>holdfast sync conflicts</c>, <c>locks</c> and <c>unlock</c></summary>
 internal static class SyncFileCommands
 {
-    public static Option<string?> Limit() =>
-        Arguments.Text("--limit", "The most entries to list, up to 1000. The default is 100.", "N");
-
     public static Verb Conflicts()
     {
         var name = ClusterSyncCommands.Name();
@@ -37,7 +34,7 @@ internal static class SyncFileCommands
     public static Verb Locks()
     {
         var name = ClusterSyncCommands.Name();
-        var limit = Limit();
+        var limit = Arguments.Text("--limit", "The most locks to list, up to 1000. The default is 100.", "N");
         var verb = new Verb("locks", "List the locked files of a cluster sync.", "holdfast sync locks projects")
         {
             name,

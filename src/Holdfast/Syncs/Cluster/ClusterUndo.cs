@@ -1,0 +1,74 @@
+using System.Globalization;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Syncs;
+
+namespace Holdfast.Cli.Syncs;
+
+/// <summary><c>holdfast sync undo --sync SYNC ENDPOINT [PATH]</c>, which works through the agent.</summary>
+internal sealed class ClusterUndo
+{
+    private readonly Invocation _run;
+    private readonly string _sync;
+    private readonly SyncUndoRequest _request;
+
+    public ClusterUndo(Invocation run, string sync, string endpoint, VersionSelection selection)
+    {
+        if (selection.LastRun || selection.Ids.Count > 0 || selection.Paths.Count > 1)
+        {
+            throw new UsageException(
+                "conflicting-options",
+                "--sync cannot be combined with --last, --id or several paths.",
+                "Select the versions with one path, --since or both."
+            );
+        }
+
+        (_run, _sync) = (run, sync);
+        _request = new(endpoint, selection.Paths is [var path] ? path.ToString() : null, selection.Since);
+        run.Agent.AnswerLimit = ClusterSyncCommands.ScanLimit;
+    }
+
+    public Task ListAsync(CancellationToken cancellationToken)
+    {
+        var call = SyncApi
+            .ListVersions.At(_sync)
+            .With("endpoint", _request.Endpoint)
+            .With("path", _request.Path)
+            .With("since", _request.Since?.ToString("O", CultureInfo.InvariantCulture))
+            .With("limit", "1000");
+        return _run.ShowAsync(call, list => Write(list.Versions, list.Total), cancellationToken);
+    }
+
+    public async Task RestoreAsync(bool dryRun, CancellationToken cancellationToken)
+    {
+        var report = _run.Report;
+        var request = _request with { DryRun = dryRun };
+        var result = await _run.Agent.CallAsync(SyncApi.Undo.At(_sync), request, cancellationToken);
+        report.Result(result, _ =>
+        {
+            Write(result.Restored, result.Total);
+            var files = result.Total == 1 ? "1 file" : $"{result.Total} files";
+            report.Line(dryRun ? $"Dry run: {files} would be restored." : $"Restored {files} at {request.Endpoint}.");
+            foreach (var failure in result.Failures)
+                report.Warn(SyncTables.Describe(failure));
+        });
+        if (result.Failures.Any(failure => !failure.IsWarning))
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "sync.undo-incomplete",
+                $"Some files could not be restored at {request.Endpoint}.",
+                "Fix the problems listed above, then restore those files by name."
+            );
+        }
+    }
+
+    private void Write(IEnumerable<SyncVersionInfo> versions, long total)
+    {
+        var rows = versions.Select<SyncVersionInfo, string[]>(one =>
+            [Phrases.Instant(one.Time), one.Reason, SizeText.Format(one.Size), one.Path]
+        );
+        SyncTables.Write(_run.Report, ["KEPT", "WAS", "SIZE", "PATH"], rows, total, "No kept versions were found.");
+    }
+}
