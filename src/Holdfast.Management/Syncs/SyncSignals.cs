@@ -28,13 +28,15 @@ internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<Al
             return [Held(sync), Conflict(sync)];
 
         var (held, waiting, files) = (Held(sync), Waiting(sync), FileErrors(sync));
-        var failed = (held ?? waiting ?? files) is null ? FailedRun(sync) : null;
+        var failed = (held ?? waiting ?? files) is null && !IsMonitor(sync) ? FailedRun(sync) : null;
         return [held, waiting, files, failed, held is null ? Lag(sync) : null, Conflict(sync)];
     }
 
     // A laptop that is switched off is normal. One that is up but cannot serve its directory is not.
     private bool IsAway(SyncEndpointInfo endpoint) =>
         endpoint is { Kind: "client", Node: { } node } && !upNodes.Contains(node);
+
+    private static bool IsMonitor(SyncInfo sync) => sync.Schedule == "monitor";
 
     private static AlertSignal? Held(SyncInfo sync) =>
         sync.Held is not { } held
@@ -55,13 +57,16 @@ internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<Al
         if (missing.Count > 0)
         {
             var headline = $"cannot reach {string.Join(", ", missing.Select(one => one.Name))}";
-            var causes = string.Join(' ', missing.Select(one => one.Reason ?? sync.Reason).Distinct());
+            var causes = string.Join("; ", missing.Select(one => $"{one.Name}: {one.Reason ?? sync.Reason}"));
             return Signal(sync, AlertTrigger.SyncWaiting, headline, causes, hint) with
             {
                 Related = [.. missing.SelectMany(Related).Distinct()],
             };
         }
 
+        // A monitor that keeps failing is restarted each time, so both states must give the same signal.
+        if (IsMonitor(sync) && sync.State == SyncCondition.Failed)
+            return Signal(sync, AlertTrigger.SyncWaiting, "is waiting", sync.Reason, hint);
         return sync.State == SyncCondition.Waiting && (sync.Node is null || !sync.Endpoints.Any(IsAway))
             ? Signal(sync, AlertTrigger.SyncWaiting, "is waiting", sync.Reason, hint)
             : null;
@@ -87,7 +92,7 @@ internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<Al
 
         // The start of the next run does not close the alert; only its success does.
         var isOpen = open.Any(other => (other.Trigger, other.Subject) == (signal.Trigger, signal.Subject));
-        var isRetrying = isOpen && sync.Schedule != "monitor" && sync.LastRun?.State == JobState.Failed;
+        var isRetrying = isOpen && sync.LastRun?.State == JobState.Failed;
         if (sync.State == SyncCondition.Failed || isRetrying)
             return signal;
         return sync.LastRun is { State: JobState.Missed } && !sync.Endpoints.Any(IsAway)
@@ -102,7 +107,7 @@ internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<Al
     private static AlertSignal? Lag(SyncInfo sync)
     {
         var behind = sync.Endpoints.Where(one => one.Connected && one.Backlog > sync.FailedPaths);
-        if (sync.Schedule != "monitor" || behind.MaxBy(one => one.LagSeconds) is not { } slowest)
+        if (!IsMonitor(sync) || behind.MaxBy(one => one.LagSeconds) is not { } slowest)
             return null;
 
         var lag = TimeSpan.FromSeconds(Math.Floor(slowest.LagSeconds));

@@ -143,6 +143,15 @@ public sealed class SyncSignalsTests
     }
 
     [Fact]
+    public void A_monitor_that_keeps_restarting_opens_an_alert()
+    {
+        for (var minute = 0; minute < 5; minute++)
+            Observe(Monitor with { State = minute % 2 == 0 ? SyncCondition.Failed : SyncCondition.Waiting }, 1);
+
+        Assert.Equal("sync-waiting", Assert.Single(Open).Rule);
+    }
+
+    [Fact]
     public void A_conflict_is_reported_for_a_day()
     {
         var sync = Monitor with { LastConflict = _world.Now };
