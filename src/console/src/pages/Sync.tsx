@@ -1,28 +1,24 @@
-import { Button, Code, SimpleGrid, Tabs, Text } from '@mantine/core';
+import { Button, SimpleGrid, Text } from '@mantine/core';
 import type { ReactNode } from 'react';
 import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
-import type { RunInfo } from '../api/jobs';
-import type { SyncDetail, SyncEndpointInfo, SyncInfo } from '../api/syncs';
-import { call } from '../api/world';
+import type { SyncEndpointInfo, SyncInfo } from '../api/syncs';
 import { Act } from '../parts/Act';
 import { State } from '../parts/Badge';
 import { NodeLink, RoleLink } from '../parts/ConsoleLink';
 import { DataTable, type Column } from '../parts/DataTable';
 import { Facts } from '../parts/Facts';
-import { bytes, moment } from '../parts/format';
+import { bytes } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
-import { go, setQuery, usePlace } from '../parts/router';
+import { go } from '../parts/router';
 import { FailureList, FileName } from '../parts/sync/FileList';
 import { SyncActions, touches } from '../parts/sync/SyncActions';
 import { SyncBrake } from '../parts/sync/SyncBrake';
-import { SyncConflicts, SyncLocks } from '../parts/sync/SyncFiles';
 import { backlogOf, direction, endpointState, lagOf, number, ruleName, stateTones } from '../parts/sync/syncText';
-import { SyncTrial } from '../parts/sync/SyncTrial';
-import { SyncVersions } from '../parts/sync/SyncVersions';
+import { SyncTabs } from '../parts/sync/SyncTabs';
 import { When } from '../parts/When';
 
 const trail = [{ to: '/syncs', text: 'Sync' }];
@@ -83,13 +79,6 @@ const endpointColumns: Column<SyncEndpointInfo>[] = [
   { title: 'Backlog', cell: backlogOf, look: 'right' },
 ];
 
-const runColumns: Column<RunInfo>[] = [
-  { title: 'Scheduled', cell: (row) => moment(row.due), look: 'tight' },
-  { title: 'State', cell: (row) => <State of={row.state} />, look: 'tight' },
-  { title: 'Node', cell: (row) => <NodeLink name={row.node} />, look: 'tight' },
-  { title: 'Result', cell: (row) => row.reason, look: 'wide' },
-];
-
 export function Sync({ sync: name }: { sync: string }) {
   const { data, error } = useGet('/syncs/{sync}', { sync: name }, 2_000);
   if (!data)
@@ -117,7 +106,7 @@ export function Sync({ sync: name }: { sync: string }) {
           <FailureList failures={sync.failures} total={sync.failedPaths} />
         </Panel>
       )}
-      <Details detail={data} />
+      <SyncTabs detail={data} />
     </PageFrame>
   );
 }
@@ -190,65 +179,5 @@ function Summary({ sync }: { sync: SyncInfo }) {
         />
       </Panel>
     </SimpleGrid>
-  );
-}
-
-function Details({ detail: { sync, runs, declaration } }: { detail: SyncDetail }) {
-  const can = useCan();
-  const params = { sync: sync.name };
-  const tabs = [
-    { value: 'conflicts', title: 'Conflicts', content: <SyncConflicts sync={sync.name} /> },
-    { value: 'locks', title: 'Locks', hidden: !sync.locking, content: <SyncLocks sync={sync.name} /> },
-    { value: 'versions', title: 'Kept versions', content: <SyncVersions sync={sync} /> },
-    {
-      value: 'runs',
-      title: 'Runs',
-      content: (
-        <DataTable label="Runs" columns={runColumns} rows={runs} rowKey={(row) => row.id} empty="No finished runs." />
-      ),
-    },
-    {
-      value: 'test',
-      title: 'Test and preview',
-      hidden: !can('POST /syncs/{sync}/test'),
-      content: (
-        <div className="inside">
-          <SyncTrial
-            test={() => call('POST /syncs/{sync}/test', { params })}
-            preview={() => call('POST /syncs/{sync}/preview', { params })}
-          />
-        </div>
-      ),
-    },
-    {
-      value: 'configuration',
-      title: 'Configuration',
-      content: (
-        <Code block tabIndex={0} aria-label="Configuration">
-          {declaration}
-        </Code>
-      ),
-    },
-  ].filter((tab) => !tab.hidden);
-  const wanted = usePlace().query.get('tab');
-  return (
-    <Tabs
-      value={tabs.some((tab) => tab.value === wanted) ? wanted : 'conflicts'}
-      onChange={(tab) => setQuery({ tab })}
-      keepMounted={false}
-    >
-      <Tabs.List mb="sm">
-        {tabs.map(({ value, title }) => (
-          <Tabs.Tab key={value} value={value}>
-            {title}
-          </Tabs.Tab>
-        ))}
-      </Tabs.List>
-      {tabs.map(({ value, content }) => (
-        <Tabs.Panel key={value} value={value} className="panel">
-          {content}
-        </Tabs.Panel>
-      ))}
-    </Tabs>
   );
 }

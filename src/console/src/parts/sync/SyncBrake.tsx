@@ -37,7 +37,7 @@ export function SyncBrake({ sync, held }: { sync: SyncInfo; held: HeldChange }) 
           {rest > 0 && <li>and {number(rest)} more</li>}
         </ul>
       )}
-      {can(confirms) && (
+      {can(confirms) && sync.state !== 'syncing' && (
         <Group gap="xs">
           <Button variant="default" onClick={() => setOpen({ route: rejects, held })}>
             Reject…
