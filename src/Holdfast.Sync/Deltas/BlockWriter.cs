@@ -6,7 +6,9 @@ namespace Holdfast.Sync.Deltas;
 /// <summary>A finished block. The consumer disposes the buffer.</summary>
 internal readonly record struct EncodedBlock(PooledBuffer Buffer, int Length, long FileBytes);
 
-/// <summary>Packs records into blocks and compresses each block as a whole, so that small files share a frame.</summary>
+/// <summary>
+/// Packs records into blocks and compresses each block as a whole, so that small files share a frame.
+/// </summary>
 internal sealed class BlockWriter(Action<EncodedBlock> emit) : IDisposable
 {
     private const int Capacity = BlockHeaderLength + MaxRecordsLength;

@@ -8,7 +8,9 @@ internal sealed class DeltaEncoder(BlockWriter writer) : IDisposable
 {
     private readonly ContentDigest _digest = new();
 
-    /// <summary>Writes all but the last record. Returns the hash, or null if the file is shorter than expected.</summary>
+    /// <summary>
+    /// Writes all but the last record. Returns the hash, or null if the file is shorter than expected.
+    /// </summary>
     /// <param name="isUnchanged">Asked every few megabytes. When it says no, the result is null.</param>
     public BlobId? Encode(Descriptor file, long size, Signature? signature, Func<bool> isUnchanged)
     {

@@ -1,6 +1,8 @@
 namespace Holdfast.Sync.Endpoints;
 
-/// <summary>Counts running calls, so that their owner can cancel them and wait before it closes its descriptors.</summary>
+/// <summary>
+/// Counts running calls, so that their owner can cancel them and wait before it closes its descriptors.
+/// </summary>
 internal sealed class CallGate : IDisposable
 {
     private readonly Lock _lock = new();

@@ -9,7 +9,9 @@ using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Sync.Endpoints;
 
-/// <summary>Reads files to hash or send them. A read counts only if the file matched its row before and after.</summary>
+/// <summary>
+/// Reads files to hash or send them. A read counts only if the file matched its row before and after.
+/// </summary>
 internal sealed class ContentSender(Replica replica, CancellationToken cancellationToken)
 {
     // A larger file is read after its timestamp has settled, because a racy one must be hashed twice.

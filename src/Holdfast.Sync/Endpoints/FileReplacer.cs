@@ -29,7 +29,9 @@ internal sealed class FileReplacer(Location target, StatIdentity expected, Locat
     public bool IsConflict { get; init; }
 
     /// <summary>Returns false if the target changed. The replacement then has its old name.</summary>
-    /// <param name="isPrivate">Whether the replacement is outside the tree, so that a crash may leave it anywhere.</param>
+    /// <param name="isPrivate">
+    /// Whether the replacement is outside the tree, so that a crash may leave it anywhere.
+    /// </param>
     public bool Replace(Location replacement, bool isPrivate)
     {
         if (isPrivate && !IsConflict && TryExchange(replacement) is { } exchanged)

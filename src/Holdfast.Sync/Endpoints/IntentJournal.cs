@@ -149,9 +149,13 @@ internal static class IntentJournal
             Observed = MetadataReader.Of(found),
             IsRacy = row.Kind == EntryKind.File,
         };
+
+        // The inode number alone proves nothing: a user's new file may have got it.
+        if (!isIntact && row.Kind != EntryKind.Directory)
+            return;
         if (intent.Step == Step.Place && row.Kind != EntryKind.Directory)
             recorder.Placed(target, row with { IsRacy = true }, intent.IsResolution);
-        else if (isIntact || row.Kind == EntryKind.Directory)
+        else
             recorder.Update(target, asFound, row.Entry, intent.IsResolution);
 
         using var origin = intent.Origin.IsRoot ? null : replica.Root.TryOpenFile(intent.Origin);

@@ -8,7 +8,9 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Sync.Endpoints;
 
 /// <summary>Sets owner, attributes, ACLs, mode and mtime, in this order, because each can undo the next.</summary>
-/// <remarks>What the account or the file system cannot store is a warning. A full disk or an I/O error throws.</remarks>
+/// <remarks>
+/// What the account or the file system cannot store is a warning. A full disk or an I/O error throws.
+/// </remarks>
 internal static unsafe class MetadataApplier
 {
     public const uint OwnerAccess = 0b111_000_000;

@@ -14,7 +14,7 @@ internal sealed partial class Replica
     private readonly Lock _scanLock = new();
     private readonly ConcurrentQueue<SyncPath> _racy = new();
     private ChangeWatcher? _watcher;
-    private volatile bool _needsFullScan = true;
+    private bool _needsFullScan = true;
 
     public WatchMethod? Detection => _watcher?.Method;
 
@@ -23,10 +23,7 @@ internal sealed partial class Replica
     {
         if (paths is null || paths.Contains(SyncPath.Root))
             return Scan(drain: true, cancellationToken);
-
-        // The paths may be beneath a directory that was unknown, so this scan belongs to the replica, not the caller.
-        new Scanner(this, Calls.Closing).Scan(paths, []);
-        return Publish();
+        return Scan(paths, [], cancellationToken);
     }
 
     /// <summary>Has a watching replica examine the file again once its timestamp can be trusted.</summary>
@@ -54,23 +51,46 @@ internal sealed partial class Replica
 
     private IndexState Scan(bool drain, CancellationToken cancellationToken)
     {
-        lock (_scanLock)
+        while (!_scanLock.TryEnter(TimeSpan.FromMilliseconds(100)))
+            cancellationToken.ThrowIfCancellationRequested();
+        try
         {
             var changes = drain ? _watcher?.Drain() : _watcher?.Take();
-            var isFull = _needsFullScan || changes is not { RescanReason: null };
-            var dirty = isFull ? [] : changes!.Paths;
+            if (Interlocked.Exchange(ref _needsFullScan, false) || changes is not { RescanReason: null })
+                return Scan([], [SyncPath.Root], cancellationToken);
 
             // No event says that an unreadable or unmounted path is back.
-            List<SyncPath> unknown = drain && !isFull ? Read(index => index.UnknownPaths.ToList()) : [];
-            _needsFullScan = true;
-            Verify();
-            new Scanner(this, _watcher is null ? cancellationToken : Calls.Closing).Scan(
-                dirty.Select(change => change.Path).Concat(unknown),
-                isFull ? [SyncPath.Root] : dirty.Where(change => change.IsSubtree).Select(change => change.Path)
+            var unknown = drain ? Read(index => index.UnknownPaths.ToList()) : [];
+            return Scan(
+                changes.Paths.Select(change => change.Path).Concat(unknown),
+                changes.Paths.Where(change => change.IsSubtree).Select(change => change.Path),
+                cancellationToken
             );
+        }
+        finally
+        {
+            _scanLock.Exit();
+        }
+    }
+
+    private IndexState Scan(
+        IEnumerable<SyncPath> paths,
+        IEnumerable<SyncPath> subtrees,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
             Verify();
-            _needsFullScan = false;
+            new Scanner(this, cancellationToken).Scan(paths, subtrees);
+            Verify();
             return Publish();
+        }
+        catch
+        {
+            // The events and new directories that this scan took are lost.
+            Volatile.Write(ref _needsFullScan, true);
+            throw;
         }
     }
 

@@ -155,7 +155,9 @@ internal sealed partial class Replica : IAsyncDisposable
         }
     }
 
-    /// <summary>Announces the committed state. A scan does so only at its end, so that a rename appears as a whole.</summary>
+    /// <summary>
+    /// Announces the committed state. A scan does so only at its end, so that a rename appears as a whole.
+    /// </summary>
     public IndexState Publish()
     {
         lock (_lock)

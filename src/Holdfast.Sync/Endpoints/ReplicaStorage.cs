@@ -7,7 +7,9 @@ using Holdfast.Sync.Scanning;
 
 namespace Holdfast.Sync.Endpoints;
 
-/// <summary>Opens and owns a replica's root, state directory and index. A dry run gets a temporary copy of the index.</summary>
+/// <summary>
+/// Opens and owns a replica's root, state directory and index. A dry run gets a temporary copy of the index.
+/// </summary>
 internal sealed class ReplicaStorage : IDisposable
 {
     private readonly DirectoryInfo? _scratch;

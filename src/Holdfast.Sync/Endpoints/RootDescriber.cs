@@ -59,7 +59,9 @@ internal static class RootDescriber
         }
     }
 
-    /// <summary>Refuses a root inside another root of the same sync, which may be another machine's view of a share.</summary>
+    /// <summary>
+    /// Refuses a root inside another root of the same sync, which may be another machine's view of a share.
+    /// </summary>
     public static void CheckAncestors(EndpointOptions options, string syncId)
     {
         var (root, nearest) = Resolve(options.Root);

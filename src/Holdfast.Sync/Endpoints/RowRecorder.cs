@@ -60,7 +60,9 @@ internal sealed class RowRecorder(Replica replica, FileIndex index)
         return (row, warning);
     }
 
-    /// <summary>Updates the file's other names, whose ctime, and perhaps metadata, the endpoint has just changed.</summary>
+    /// <summary>
+    /// Updates the file's other names, whose ctime, and perhaps metadata, the endpoint has just changed.
+    /// </summary>
     public void RefreshLinks(IndexRow before, EntryMetadata? observed = null)
     {
         if (before.Entry.LinkGroup == 0)

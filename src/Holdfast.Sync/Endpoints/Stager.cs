@@ -9,7 +9,9 @@ using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Sync.Endpoints;
 
-/// <summary>Builds a batch's new files with their metadata, and makes them durable. It does not touch the tree.</summary>
+/// <summary>
+/// Builds a batch's new files with their metadata, and makes them durable. It does not touch the tree.
+/// </summary>
 internal sealed class Stager(Replica replica, CancellationToken cancellationToken) : IDisposable
 {
     private const long MinResumableSize = 2 << 20;

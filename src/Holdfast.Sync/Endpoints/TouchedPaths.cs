@@ -4,7 +4,9 @@ using Holdfast.Sync.Scanning;
 
 namespace Holdfast.Sync.Endpoints;
 
-/// <summary>Remembers what a batch changed, to restore the directories' mtimes and make everything durable at once.</summary>
+/// <summary>
+/// Remembers what a batch changed, to restore the directories' mtimes and make everything durable at once.
+/// </summary>
 internal sealed class TouchedPaths(TreeRoot root)
 {
     private readonly Dictionary<SyncPath, (ulong Inode, long Modified)> _times = [];

@@ -4,7 +4,9 @@ using Holdfast.Sync.Scanning;
 
 namespace Holdfast.Sync.Endpoints;
 
-/// <summary>An open directory whose entries can be changed. A read-only one is writable until this is disposed.</summary>
+/// <summary>
+/// An open directory whose entries can be changed. A read-only one is writable until this is disposed.
+/// </summary>
 internal sealed class WritableDirectory : IDisposable
 {
     private readonly uint? _mode;

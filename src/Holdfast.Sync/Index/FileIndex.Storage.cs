@@ -37,7 +37,9 @@ internal sealed partial class FileIndex : IDisposable
     private readonly long _home;
 
     /// <summary>Opens or creates the index in a directory that the caller has locked.</summary>
-    /// <param name="home">Identifies the directory. An index that was created in another one is a copy, and is reset.</param>
+    /// <param name="home">
+    /// Identifies the directory. An index that was created in another one is a copy, and is reset.
+    /// </param>
     /// <exception cref="IndexException">It is damaged or cannot be written.</exception>
     public FileIndex(Descriptor directory, string name, long home)
     {
@@ -84,7 +86,9 @@ internal sealed partial class FileIndex : IDisposable
         SetNumber("files", 0);
     }
 
-    /// <summary>New sequence numbers are always made durable, so that none that a peer has seen is ever reused.</summary>
+    /// <summary>
+    /// New sequence numbers are always made durable, so that none that a peer has seen is ever reused.
+    /// </summary>
     public void Commit(bool durable = false)
     {
         var state = new IndexState(_sequence, _files);

@@ -7,7 +7,9 @@ using Holdfast.Sync.Model;
 
 namespace Holdfast.Sync.Scanning;
 
-/// <summary>One name in an open directory. No call follows a symlink. Failures throw <see cref="LinuxError"/>.</summary>
+/// <summary>
+/// One name in an open directory. No call follows a symlink. Failures throw <see cref="LinuxError"/>.
+/// </summary>
 internal readonly unsafe struct Location(Descriptor directory, ReadOnlySpan<byte> name)
 {
     public const int Read = 4;
@@ -148,7 +150,9 @@ internal readonly unsafe struct Location(Descriptor directory, ReadOnlySpan<byte
         }
     }
 
-    /// <summary>Renames to a name that only this process uses, so that exactly one file moves on any file system.</summary>
+    /// <summary>
+    /// Renames to a name that only this process uses, so that exactly one file moves on any file system.
+    /// </summary>
     public void MoveToUnused(Location target) => Check(Rename(target, 0), "rename");
 
     /// <summary>Swaps two names atomically. Returns false if the file system cannot.</summary>

@@ -79,6 +79,7 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
     public IndexRow MarkUnknown(SyncPath path, SyncProblem problem)
     {
         Forget(path);
+        _parents[path] = EntryKind.Unknown;
         var row = index.Get(path);
         return row?.Unknown is not null
             ? row

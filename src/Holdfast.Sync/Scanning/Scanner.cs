@@ -25,6 +25,7 @@ internal sealed class Scanner(Replica replica, CancellationToken cancellationTok
             Nominate(new(path, Sighting.None));
         Flush();
         pending.UnionWith(replica.TakeNewDirectories());
+        HashSet<SyncPath> scanned = [];
         while (pending.Count > 0)
         {
             foreach (var directory in pending.Order())
@@ -37,7 +38,10 @@ internal sealed class Scanner(Replica replica, CancellationToken cancellationTok
             }
 
             Flush();
-            pending = [.. replica.TakeNewDirectories()];
+
+            // A directory that can be opened but not listed looks new every time.
+            scanned.UnionWith(pending);
+            pending = [.. replica.TakeNewDirectories().Where(directory => !scanned.Contains(directory))];
         }
     }
 

@@ -7,7 +7,9 @@ namespace Holdfast.Sync.Scanning;
 
 /// <summary>A name that a walk found.</summary>
 /// <param name="Identity">Null if the stat failed.</param>
-/// <param name="Problem">If set, the directory at this path, which the walk has passed, cannot be listed completely.</param>
+/// <param name="Problem">
+/// If set, the directory at this path, which the walk has passed, cannot be listed completely.
+/// </param>
 internal readonly record struct WalkedPath(SyncPath Path, StatIdentity? Identity, SyncProblem? Problem = null);
 
 /// <summary>Walks a subtree in path order. It holds the names of one directory per level in memory.</summary>
