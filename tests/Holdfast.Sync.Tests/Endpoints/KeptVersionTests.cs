@@ -1,0 +1,69 @@
+using Holdfast.Sync.Endpoints;
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Holdfast.Sync.Tests.Endpoints;
+
+public sealed class KeptVersionTests
+{
+    [Fact]
+    public async Task Undo_restores_overwritten_and_deleted_files_and_keeps_what_it_replaces()
+    {
+        using var sync = new SyncFixture();
+        var (a, b) = (sync.A, sync.B);
+        await a.ShellAsync("mkdir -m 700 private; echo secret > private/file; echo first > report; touch x y z");
+        await sync.SyncAsync(SyncRule.MultiWay);
+        var original = await b.DumpAsync();
+        await a.ShellAsync("rm -r private; echo second > report");
+        await sync.SyncAsync(SyncRule.MultiWay);
+        var versions = await b.VersionsAsync();
+        Assert.True(Assert.Single(await b.VersionsAsync(new(SyncPath.Parse("private")))).WasDeleted);
+        Assert.Empty(await b.VersionsAsync(new(Since: versions[0].KeptAt.AddSeconds(1))));
+        Assert.Single(versions.DistinctBy(version => version.Run));
+
+        await using var endpoint = b.Connect();
+        var results = await endpoint.RestoreVersionsAsync(
+            [.. versions.Select(version => version.Id), "../x.0"],
+            default
+        );
+        await sync.SyncAsync(SyncRule.MultiWay);
+
+        Assert.Equal([null, null, "sync.version-not-found"], results.Select(result => result.Problem?.Code));
+        Assert.Equal((original, original), (await b.DumpAsync(), await a.DumpAsync()));
+        Assert.Equal("second\n".Length, Assert.Single(await b.VersionsAsync()).Size);
+    }
+
+    [Fact]
+    public async Task Versions_expire_after_their_own_retention_and_zero_days_keeps_none()
+    {
+        using var sync = new SyncFixture();
+        var time = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
+        sync.B.Write("file", "first");
+
+        await OverwriteAsync("second", days: 2);
+        time.Advance(TimeSpan.FromDays(2));
+        await OverwriteAsync("third", days: 0);
+        Assert.Equal("first".Length, Assert.Single(await sync.B.VersionsAsync()).Size);
+
+        time.Advance(TimeSpan.FromHours(1));
+        await OverwriteAsync("fourth", days: 0);
+        Assert.Empty(Directory.GetFileSystemEntries(sync.B[".holdfast/versions"]));
+        Assert.Empty(sync.B.Partials());
+
+        async Task OverwriteAsync(string text, int days)
+        {
+            sync.A.Write("file", text);
+            await using var source = await sync.A.Connect().ScanAsync();
+            await using var target = await new LocalEndpoint(
+                new()
+                {
+                    Root = sync.B.Root,
+                    KeepVersionsDays = days,
+                    Time = time,
+                }
+            ).ScanAsync();
+            Assert.Equal(OperationOutcome.Applied, (await source.SendAsync(target, "file")).Outcome);
+        }
+    }
+}
