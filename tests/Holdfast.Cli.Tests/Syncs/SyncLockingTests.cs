@@ -1,0 +1,110 @@
+using Holdfast.Testing;
+
+namespace Holdfast.Cli.Tests.Syncs;
+
+public sealed class SyncLockingTests
+{
+    // A write that succeeds before the lock is known changes nothing, and its own lock ends by itself.
+    private const string Functions = """
+        writable() { (: >> "$1"); }
+        locked() { ! writable "$1"; }
+        """;
+
+    [SambaFact]
+    public Task A_file_that_is_open_at_one_Samba_server_is_read_only_at_the_other() =>
+        IsolatedShell.RunAsync(
+            $$"""
+            {{Functions}}
+            serve() {
+              mkdir samba-$1
+              cat > $1.conf <<END
+            [global]
+            interfaces = lo
+            bind interfaces only = yes
+            disable netbios = yes
+            load printers = no
+            map to guest = bad user
+            log file = $PWD/smbd-$1.log
+            ncalrpc dir = $PWD/samba-$1/ncalrpc
+            $(for kind in private state lock cache pid; do echo "$kind directory = $PWD/samba-$1"; done)
+            [files]
+            path = $PWD/$1
+            read only = no
+            guest ok = yes
+            force user = root
+            veto files = /.holdfast/
+            END
+              sleep infinity | unshare --net sh -c "ip link set lo up; exec smbd -F -s $PWD/$1.conf" &
+              echo $! > $1.pid
+            }
+            smb() { nsenter -t "$(< $1.pid)" --net smbclient -N -s $1.conf //127.0.0.1/files -c "$2"; }
+            serve a; serve b
+            echo old > a/doc; echo old > a/probe; echo second > second
+            exec 3>> a/probe
+
+            # As under the leash, the guards cannot see the servers' processes.
+            unshare --pid --fork --kill-child --mount-proc holdfast sync run a b --two-way --watch --lock > sync.log 2>&1 3>&- &
+            eventually test -s b/doc -a -s b/probe
+            eventually locked b/probe
+            eventually smb a ls; eventually smb b ls
+
+            mkfifo typing
+            smb a 'put - doc' < typing &
+            exec 4> typing
+            eventually test ! -s a/doc
+            smb b 'put second doc' > refused.log 2>&1 && exit 1
+            grep -E 'NT_STATUS_(SHARING_VIOLATION|ACCESS_DENIED)' refused.log
+            smb b 'get doc read'
+
+            # The first write that b accepts finds a's change.
+            echo first >&4; exec 4>&-
+            eventually writable b/doc
+            test "$(< b/doc)" = first
+            smb b 'put second doc'
+            eventually cmp second a/doc
+            test "$(ls a)" = "$(printf 'doc\nprobe')"
+            """
+        );
+
+    [RootFact]
+    public Task No_open_hangs_when_the_guard_or_the_endpoint_is_stopped_or_killed() =>
+        IsolatedShell.RunAsync(
+            $$"""
+            {{Functions}}
+            guards() { pgrep -f "^[^ ]*(holdfast|dotnet).* lock-guard -- $PWD/$1"; }
+            gone() { ! guards; }
+            echo old > a/doc; echo old > a/free
+            exec 3>> a/doc
+            holdfast sync run a b --two-way --watch --lock > sync.log 2>&1 3>&- &
+            endpoint=$!
+            eventually test -s b/doc -a -s b/free
+            eventually locked b/doc
+
+            # The kernel kills a guard that does not answer. Its successor learns of the lock.
+            kill -STOP "$(guards b)"
+            cat b/doc
+            eventually grep 'guard was restarted' sync.log
+            eventually locked b/doc
+
+            kill -STOP $endpoint
+            writable b/free
+
+            kill -KILL $endpoint
+            eventually gone
+            writable b/doc
+            exec 3>&-
+            umount a b
+            """
+        );
+
+    private sealed class SambaFactAttribute : FactAttribute
+    {
+        public SambaFactAttribute() =>
+            Skip = RootFactAttribute.Problem
+                ?? (
+                    File.Exists("/usr/sbin/smbd") && File.Exists("/usr/bin/smbclient")
+                        ? null
+                        : "Needs the Debian packages samba and smbclient."
+                );
+    }
+}
