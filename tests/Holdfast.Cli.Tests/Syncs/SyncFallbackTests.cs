@@ -48,11 +48,10 @@ public sealed class SyncFallbackTests
         IsolatedShell.RunAsync(
             """
             export HOLDFAST_VAULT=$PWD/vault HOLDFAST_PASSWORD_FILE=$PWD/password
-            echo secret > password; mkdir data a/fuse; echo text > data/file
+            echo secret > password; mkdir a/fuse
             holdfast vault init
-            holdfast backup data
-            holdfast mount a/fuse --snapshot "latest:$PWD/data" > mount.log 2>&1 &
-            eventually test -f a/fuse/file
+            holdfast mount a/fuse > mount.log 2>&1 &
+            eventually mountpoint -q a/fuse
 
             holdfast sync run a/fuse b --two-way --watch --lock > refused.log 2>&1 && exit 1
             grep 'network or FUSE.*sync.locking-unavailable' refused.log

@@ -93,7 +93,7 @@ public sealed class SyncLockingTests
             eventually gone
             writable b/doc
             exec 3>&-
-            umount a b
+            eventually umount a; eventually umount b
             """
         );
 
