@@ -11,7 +11,7 @@ public sealed record FileWriter(int ProcessId, string User)
     private const int DoNotSync = 0x4000; // AT_STATX_DONT_SYNC: an unreachable network mount must not block.
     private const int OwnerMayWrite = 0x80;
 
-    /// <summary>Searches the descriptors of all visible processes. The numbers are an <see cref="OpenedFile"/>'s.</summary>
+    /// <summary>Searches all visible processes. The numbers are an <see cref="OpenedFile"/>'s.</summary>
     public static FileWriter? Find(ulong device, ulong inode)
     {
         foreach (var process in Entries("/proc"))

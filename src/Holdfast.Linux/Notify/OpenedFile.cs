@@ -35,8 +35,10 @@ public sealed unsafe class OpenedFile : IDisposable
 
     internal int Descriptor { get; private set; }
 
+    public bool IsSameFile(OpenedFile other) => (Device, Inode) == (other.Device, other.Inode);
+
     /// <summary>Whether any process has the file open or mapped for writing, or waits at the gate to do so.</summary>
-    /// <remarks>The kernel counts a writer before it asks the gate, and refuses a read lease while it counts one.</remarks>
+    /// <remarks>The kernel counts a writer before it asks the gate, and then refuses a read lease.</remarks>
     public bool HasWriters()
     {
         _ = LibC.fcntl(Descriptor, SetSignal, IgnoredSignal); // A broken lease would send SIGIO, which is fatal.

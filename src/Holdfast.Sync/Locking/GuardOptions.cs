@@ -4,7 +4,7 @@ namespace Holdfast.Sync.Locking;
 
 internal sealed record GuardOptions(string Root)
 {
-    /// <summary>Gets the filter, which is told whether the path is a directory. Excluded files are not locked.</summary>
+    /// <summary>Gets the filter, which is told whether the path is a directory.</summary>
     public Func<SyncPath, bool, bool>? IsExcluded { get; init; }
 
     /// <summary>Gets the process whose opens are never delayed or denied.</summary>

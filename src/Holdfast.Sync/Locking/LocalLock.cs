@@ -26,14 +26,13 @@ internal sealed class LocalLock(FileLock description, TimeSpan created)
 
     public TimeSpan NextProbe { get; set; }
 
-    /// <summary>Gets one descriptor for each file that was written under this path and may still have writers.</summary>
+    /// <summary>Gets one descriptor for each file written under this path and may still have writers.</summary>
     public List<OpenedFile> Files { get; } = [];
 
     /// <summary>Gets the opens that wait for the coordinator.</summary>
     public List<OpenedFile> Waiting { get; } = [];
 
-    public bool Tracks(OpenedFile file) =>
-        Files.Exists(known => (known.Device, known.Inode) == (file.Device, file.Inode));
+    public bool Tracks(OpenedFile file) => Files.Exists(file.IsSameFile);
 
     /// <summary>Takes over the descriptor of an open that has been answered.</summary>
     public void Track(OpenedFile file)

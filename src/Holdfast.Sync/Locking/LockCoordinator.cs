@@ -64,7 +64,7 @@ public sealed class LockCoordinator : IDisposable
         _stop.Dispose();
     }
 
-    /// <summary>Runs one exchange. Returns false if the endpoint has no locking, so that trying again is futile.</summary>
+    /// <summary>Runs one exchange. Returns false if the endpoint has no locking.</summary>
     private async Task<bool> ServeAsync(
         string name,
         ISyncEndpoint endpoint,

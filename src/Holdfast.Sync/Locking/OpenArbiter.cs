@@ -4,7 +4,7 @@ using Holdfast.Sync.Model;
 
 namespace Holdfast.Sync.Locking;
 
-/// <summary>Decides each open at one endpoint, and follows the files until their writers are gone. One thread.</summary>
+/// <summary>Decides each open at one endpoint, and follows files until their writers leave. One thread.</summary>
 internal sealed partial class OpenArbiter : IDisposable
 {
     private static readonly TimeSpan ShortestProbe = TimeSpan.FromMilliseconds(10);

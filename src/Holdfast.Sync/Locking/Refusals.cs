@@ -6,7 +6,8 @@ namespace Holdfast.Sync.Locking;
 /// <summary>Denies writers of files that are locked elsewhere, and lets the readers between them pass.</summary>
 /// <remarks>
 /// The kernel tells only that a file has a writer, not which of several waiting opens it is. The first one is taken for
-/// the writer, since a reader would have been allowed before it. The next waits until that writer has gone.
+/// the writer, since a reader would have been allowed before it. The others are readers if the file is then seen
+/// without a writer.
 /// </remarks>
 /// <param name="adopt">Takes over a file whose writer does not wait at the gate: it was there before the mark.</param>
 internal sealed class Refusals(OpenGate gate, LockTiming timing, Action<SyncPath, OpenedFile> adopt) : IDisposable
@@ -21,7 +22,7 @@ internal sealed class Refusals(OpenGate gate, LockTiming timing, Action<SyncPath
     {
         if (_refusals.TryGetValue(path, out var refusal))
         {
-            refusal.Waiting.Enqueue((file, now));
+            refusal.Waiting.Add((file, now));
             return;
         }
 
@@ -36,26 +37,35 @@ internal sealed class Refusals(OpenGate gate, LockTiming timing, Action<SyncPath
             file.Dispose();
     }
 
-    /// <summary>Returns the waiting opens that must be decided again, because the writer or the lock has gone.</summary>
+    /// <summary>Returns the waiting opens that must be decided again, because the lock has gone.</summary>
     public List<OpenedFile> Tick(TimeSpan now, Func<SyncPath, bool> isLocked)
     {
         List<OpenedFile> undecided = [];
         foreach (var (path, refusal) in _refusals.ToArray())
         {
-            var (last, waiting) = (refusal.Last, refusal.Waiting);
-            if (!last.HasWriters() || (waiting.Count > 0 && !isLocked(path)))
+            var waiting = refusal.Waiting;
+            if (!isLocked(path))
             {
                 undecided.AddRange(waiting.Select(open => open.File));
-                _refusals.Remove(path);
-                last.Dispose();
+                waiting.Clear();
             }
-            else if (waiting.Count == 0 && now - refusal.Answered >= timing.RefusalTimeout)
+
+            AllowReaders(waiting);
+            while (waiting.Count > 0 && IsDue(refusal, now))
+                DenyNext(refusal, now);
+            if (waiting.Count > 0)
+                continue;
+
+            if (!refusal.Last.HasWriters())
             {
                 _refusals.Remove(path);
-                adopt(path, last);
+                refusal.Last.Dispose();
             }
-            else
-                DenyDue(refusal, now);
+            else if (now - refusal.Answered >= timing.RefusalTimeout)
+            {
+                _refusals.Remove(path);
+                adopt(path, refusal.Last);
+            }
         }
 
         return undecided;
@@ -66,21 +76,31 @@ internal sealed class Refusals(OpenGate gate, LockTiming timing, Action<SyncPath
         foreach (var refusal in _refusals.Values)
         {
             refusal.Last.Dispose();
-            foreach (var (file, _) in refusal.Waiting)
-                file.Dispose();
+            refusal.Waiting.ForEach(open => open.File.Dispose());
         }
     }
 
-    private void DenyDue(Refusal refusal, TimeSpan now)
+    private bool IsDue(Refusal refusal, TimeSpan now) =>
+        now - refusal.Answered >= timing.RefusalTimeout / 20 || now - refusal.Waiting[0].Since >= timing.RefusalTimeout;
+
+    private void DenyNext(Refusal refusal, TimeSpan now)
     {
-        while (
-            refusal.Waiting.TryPeek(out var next)
-            && (now - refusal.Answered >= timing.RefusalTimeout / 20 || now - next.Since >= timing.RefusalTimeout)
-        )
+        refusal.Last.Dispose();
+        (refusal.Last, refusal.Answered) = (refusal.Waiting[0].File, now);
+        refusal.Waiting.RemoveAt(0);
+        gate.Deny(refusal.Last);
+    }
+
+    // A waiting writer is counted all the time, so one probe without a writer proves that an open is a reader.
+    private void AllowReaders(List<(OpenedFile File, TimeSpan Since)> waiting)
+    {
+        if (waiting is not [(var first, _), ..] || first.HasWriters())
+            return;
+        foreach (var reader in waiting.FindAll(open => open.File.IsSameFile(first)))
         {
-            gate.Deny(next.File);
-            refusal.Last.Dispose();
-            (refusal.Last, refusal.Answered) = (refusal.Waiting.Dequeue().File, now);
+            gate.Allow(reader.File);
+            reader.File.Dispose();
+            waiting.Remove(reader);
         }
     }
 
@@ -90,6 +110,6 @@ internal sealed class Refusals(OpenGate gate, LockTiming timing, Action<SyncPath
 
         public TimeSpan Answered { get; set; } = answered;
 
-        public Queue<(OpenedFile File, TimeSpan Since)> Waiting { get; } = new();
+        public List<(OpenedFile File, TimeSpan Since)> Waiting { get; } = [];
     }
 }

@@ -10,7 +10,7 @@ public interface IChangeWatcher : IDisposable
     /// <summary>Waits until <see cref="Take"/> has something to return.</summary>
     Task WaitAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns the changes that are due. A file that is still being written is held back for a while.</summary>
+    /// <summary>Returns the changes that are due. A file that is still being written is held back.</summary>
     ChangeSet Take();
 
     /// <summary>Returns every change that was made before the call, and every polled subtree.</summary>

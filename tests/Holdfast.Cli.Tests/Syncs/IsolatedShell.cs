@@ -5,7 +5,7 @@ namespace Holdfast.Cli.Tests.Syncs;
 /// <summary>Runs a script in its own namespaces, so that its mounts and processes end with it.</summary>
 internal static class IsolatedShell
 {
-    /// <summary>The directories <c>a</c> and <c>b</c> are empty file systems. <c>eventually</c> repeats a command.</summary>
+    /// <summary><c>a</c> and <c>b</c> are empty file systems. <c>eventually</c> repeats a command.</summary>
     public static Task<string> RunAsync(string script) =>
         ProductShell.RunAsync(
             $$"""

@@ -43,7 +43,8 @@ public sealed class SyncLockingTests
             exec 3>> a/probe
 
             # As under the leash, the guards cannot see the servers' processes.
-            unshare --pid --fork --kill-child --mount-proc holdfast sync run a b --two-way --watch --lock > sync.log 2>&1 3>&- &
+            unshare --pid --fork --kill-child --mount-proc \
+              holdfast sync run a b --two-way --watch --lock > sync.log 2>&1 3>&- &
             eventually test -s b/doc -a -s b/probe
             eventually locked b/probe
             eventually smb a ls; eventually smb b ls

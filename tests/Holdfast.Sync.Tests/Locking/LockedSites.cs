@@ -9,7 +9,7 @@ using Holdfast.Sync.Tests.Watching;
 
 namespace Holdfast.Sync.Tests.Locking;
 
-/// <summary>Two endpoints, a and b, with real guards. Files are synced and limits run out only when a test says so.</summary>
+/// <summary>Two endpoints, a and b, with real guards. A test decides when they sync and when time runs out.</summary>
 internal sealed class LockedSites : IAsyncDisposable
 {
     public static readonly LockTiming Timing = new()
