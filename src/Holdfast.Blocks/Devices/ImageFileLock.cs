@@ -4,13 +4,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Blocks.Devices;
 
-/// <summary>Opens an image for writing, unless another server has it or it is a mounted device.</summary>
+/// <summary>Keeps a server, a mirror, an export and an image restore from writing the same image.</summary>
 internal static class ImageFileLock
 {
-    private const int LockExclusiveWithoutWaiting = 2 | 4;
-    private const int SeekEnd = 2;
     private const int SectorBytes = 512;
 
+    /// <summary>Opens an image for writing, unless another server has it or it is a mounted device.</summary>
     public static (SafeFileHandle File, long Length) Open(string path)
     {
         // The type is checked first, because opening some character devices has side effects.
@@ -28,9 +27,13 @@ internal static class ImageFileLock
         var file = new SafeFileHandle(descriptor, ownsHandle: true);
         try
         {
-            if (LibC.flock(descriptor, LockExclusiveWithoutWaiting) != 0)
+            if (LibC.flock(descriptor, LibC.LockExclusiveWithoutWaiting) != 0)
                 throw LastError(path);
-            var length = LibC.lseek(file, 0, SeekEnd);
+            if (LibC.statx(LibC.AtCurrentDirectory, path, 0, LibC.BasicStats, out var locked) != 0)
+                throw LastError(path);
+            if (locked.Inode != status.Inode) // An export replaced it, so writes would go to the unlinked file.
+                throw InUse(path);
+            var length = LibC.lseek(file, 0, LibC.SeekEnd);
             if (length <= 0 || length % SectorBytes != 0)
                 throw Unusable(path, $"Its size, {length} bytes, is not a positive multiple of {SectorBytes}");
             return (file, length);
@@ -42,15 +45,63 @@ internal static class ImageFileLock
         }
     }
 
+    /// <summary>Locks a file that is about to be replaced. Writes to it would be lost after that.</summary>
+    /// <exception cref="HoldfastException"><c>image.in-use</c>.</exception>
+    public static SafeFileHandle OpenToReplace(string path)
+    {
+        // NFS grants an exclusive lock only to a writer, but a read-only file can be replaced too.
+        const int Flags = LibC.CloseOnExec | LibC.NonBlocking | LibC.NoFollow;
+        var descriptor = LibC.open(path, Flags | LibC.ReadWrite);
+        if (descriptor < 0)
+            descriptor = LibC.open(path, Flags | LibC.ReadOnly);
+        if (descriptor < 0)
+            throw new IOException($"{path} cannot be checked for use: {Marshal.GetLastPInvokeErrorMessage()}");
+        var file = new SafeFileHandle(descriptor, ownsHandle: true);
+        if (!IsRefused(LibC.flock(descriptor, LibC.LockExclusiveWithoutWaiting)) && !IsOpenElsewhere(file, path))
+            return file;
+        file.Dispose();
+        throw InUse(path);
+    }
+
+    /// <summary>Excludes the other writers of a file that QEMU writes. A backup can still read it.</summary>
+    /// <remarks>On NFS and SMB a flock is a byte-range lock. It would block QEMU, whose own locks do the job.</remarks>
+    public static bool TryLockForQemu(SafeFileHandle file, string path) =>
+        IsOnNetwork(path) || !IsRefused(LibC.flock((int)file.DangerousGetHandle(), LibC.LockSharedWithoutWaiting));
+
+    /// <summary>The kernel grants a write lease only on a file that no other program or loop device has open.</summary>
+    public static bool IsOpenElsewhere(SafeFileHandle file, string path)
+    {
+        const int SetSignal = 10,
+            SetLease = 1024,
+            WriteLease = 1,
+            NoLease = 2,
+            IgnoredSignal = 23; // SIGURG
+        var descriptor = (int)file.DangerousGetHandle();
+        _ = LibC.fcntl(descriptor, SetSignal, IgnoredSignal); // By default, a broken lease would kill this process.
+
+        // NFS and SMB also refuse a lease when the server has not delegated the file.
+        if (IsRefused(LibC.fcntl(descriptor, SetLease, WriteLease)))
+            return !IsOnNetwork(path);
+        _ = LibC.fcntl(descriptor, SetLease, NoLease);
+        return false;
+    }
+
+    private static bool IsRefused(int result) => result != 0 && Marshal.GetLastPInvokeError() == Errno.WouldBlock;
+
+    private static bool IsOnNetwork(string path) => new DriveInfo(path).DriveType == DriveType.Network;
+
     private static HoldfastException LastError(string path) =>
         Marshal.GetLastPInvokeError() is Errno.WouldBlock or Errno.Busy
-            ? new(
-                ErrorKind.Conflict,
-                "image.in-use",
-                $"The image {path} is in use.",
-                "Unmount it or stop the program that uses it, and list it only once."
-            )
+            ? InUse(path)
             : Unusable(path, Marshal.GetLastPInvokeErrorMessage());
+
+    private static HoldfastException InUse(string path) =>
+        new(
+            ErrorKind.Conflict,
+            "image.in-use",
+            $"The image {path} is in use.",
+            "Unmount it or stop the program that uses it. A target can serve it only once."
+        );
 
     private static HoldfastException Unusable(string path, string cause) =>
         new(

@@ -10,7 +10,6 @@ namespace Holdfast.Blocks.Devices;
 /// </summary>
 internal sealed class ScratchDirectory : IDisposable
 {
-    private const int LockExclusiveWithoutWaiting = 2 | 4;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private readonly SafeFileHandle _handle;
@@ -68,7 +67,7 @@ internal sealed class ScratchDirectory : IDisposable
         if (
             LibC.statx(handle, "", LibC.AtEmptyPath, LibC.BasicStats, out var status) == 0
             && (status.User == LibC.geteuid() || !IsInSharedDirectory(path))
-            && LibC.flock(descriptor, LockExclusiveWithoutWaiting) == 0
+            && LibC.flock(descriptor, LibC.LockExclusiveWithoutWaiting) == 0
             && Directory.Exists(path)
         )
             return new(path, handle);

@@ -3,6 +3,7 @@ using System.Text;
 using Holdfast.Blocks.Devices;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
+using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Blocks.Exports;
 
@@ -12,9 +13,6 @@ namespace Holdfast.Blocks.Exports;
 /// </summary>
 internal sealed class ExportFile : IDisposable
 {
-    private const int TypeMask = 0xF000;
-    private const int RegularFileType = 0x8000;
-
     private readonly ScratchDirectory _directory;
     private readonly string _target;
     private readonly bool _overwrite;
@@ -26,7 +24,7 @@ internal sealed class ExportFile : IDisposable
 
     public static ExportFile Create(string target, bool overwrite)
     {
-        CheckTarget(target, overwrite);
+        LockTarget(target, overwrite)?.Dispose();
         var parent = Path.GetDirectoryName(target)!;
         if (!Directory.Exists(parent))
             throw Invalid(target, "its directory does not exist");
@@ -74,8 +72,8 @@ internal sealed class ExportFile : IDisposable
 
     public void Publish()
     {
-        CheckTarget(_target, _overwrite);
-        if (_overwrite)
+        using var replaced = LockTarget(_target, _overwrite);
+        if (replaced is not null)
             File.Move(PartialPath, _target, overwrite: true);
         else if (!DurableFolder.TryRename(PartialPath, _target))
             throw Exists(_target);
@@ -84,16 +82,16 @@ internal sealed class ExportFile : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    private static void CheckTarget(string target, bool overwrite)
+    /// <summary>Validates the target, and locks the file that would be replaced, if there is one.</summary>
+    private static SafeFileHandle? LockTarget(string target, bool overwrite)
     {
         if (Path.EndsInDirectorySeparator(target))
             throw Invalid(target, "it names a directory");
         if (LibC.statx(LibC.AtCurrentDirectory, target, LibC.AtNoFollow, LibC.BasicStats, out var status) != 0)
-            return;
-        if ((status.Mode & TypeMask) != RegularFileType)
+            return null;
+        if (!status.IsRegularFile)
             throw Invalid(target, "it is not a regular file ('holdfast restore' writes to a device)");
-        if (!overwrite)
-            throw Exists(target);
+        return overwrite ? ImageFileLock.OpenToReplace(target) : throw Exists(target);
     }
 
     private static HoldfastException Exists(string target) =>

@@ -1,19 +1,16 @@
 using System.Runtime.InteropServices;
+using Holdfast.Blocks.Devices;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Blocks.Overlays;
 
-/// <summary>The device or file that a disk is mirrored to. While it is open, a device cannot be mounted.</summary>
+/// <summary>The device or file that a disk is mirrored to. While it is open, it cannot be mounted or served.</summary>
 internal sealed class MirrorTarget : IDisposable
 {
-    private const int TypeMask = 0xF000;
-    private const int BlockDeviceType = 0x6000;
-    private const int RegularFileType = 0x8000;
     private const uint OwnerOnly = 0x180; // 0600
     private const uint BirthTime = 0x800;
-    private const int SeekEnd = 2;
     private const int SampleBytes = 1 << 20;
     private const int Samples = 64;
 
@@ -21,7 +18,7 @@ internal sealed class MirrorTarget : IDisposable
 
     private MirrorTarget(string path, SafeFileHandle handle, LibC.Statx status)
     {
-        (Path, _handle, IsDevice) = (path, handle, (status.Mode & TypeMask) == BlockDeviceType);
+        (Path, _handle, IsDevice) = (path, handle, status.IsBlockDevice);
         Identity = IsDevice ? DeviceIdentity.Of(status) : $"inode {status.Inode} {status.Born.TotalNanoseconds}";
     }
 
@@ -32,7 +29,7 @@ internal sealed class MirrorTarget : IDisposable
     /// <summary>Gets what tells it from another at the same path; null for a device with no serial number.</summary>
     public string? Identity { get; }
 
-    private long Length => LibC.lseek(_handle, 0, SeekEnd);
+    private long Length => LibC.lseek(_handle, 0, LibC.SeekEnd);
 
     /// <summary>Validates a path that the user gave, and returns it normalized.</summary>
     /// <param name="overlays">The directory that a discard deletes, so that no target may be in it.</param>
@@ -110,7 +107,7 @@ internal sealed class MirrorTarget : IDisposable
         // On a device, O_EXCL without O_CREAT fails if it or a partition is mounted, or held by LVM or RAID.
         const int Flags = LibC.ReadWrite | LibC.Exclusive | LibC.CloseOnExec | LibC.NonBlocking;
         var exists = LibC.statx(LibC.AtCurrentDirectory, path, 0, LibC.BasicStats, out var status) == 0;
-        if (exists && (status.Mode & TypeMask) is not (BlockDeviceType or RegularFileType))
+        if (exists && !status.IsBlockDevice && !status.IsRegularFile)
             throw Unusable(path, "it is neither a block device nor a file");
         var descriptor = LibC.open(path, Flags | (create && !exists ? LibC.Create : 0), OwnerOnly);
         if (descriptor < 0)
@@ -126,6 +123,8 @@ internal sealed class MirrorTarget : IDisposable
             if (LibC.statx(handle, "", LibC.AtEmptyPath, LibC.BasicStats | BirthTime, out status) != 0)
                 throw new IOException(Marshal.GetLastPInvokeErrorMessage());
             var target = new MirrorTarget(path, handle, status);
+            if (!target.IsDevice && !ImageFileLock.TryLockForQemu(handle, path))
+                throw InUse(path);
             check(target);
             return target;
         }
@@ -160,26 +159,11 @@ internal sealed class MirrorTarget : IDisposable
             );
     }
 
-    /// <summary>The kernel grants a write lease only on a file that no other program or loop device has open.</summary>
     private void RequireUnused()
     {
-        const int SetSignal = 10,
-            SetLease = 1024,
-            WriteLease = 1,
-            NoLease = 2,
-            IgnoredSignal = 23; // SIGURG
-        if (IsDevice)
-            return;
-        var descriptor = (int)_handle.DangerousGetHandle();
-        _ = LibC.fcntl(descriptor, SetSignal, IgnoredSignal); // By default, a broken lease would kill this process.
-        if (LibC.fcntl(descriptor, SetLease, WriteLease) == 0)
-            _ = LibC.fcntl(descriptor, SetLease, NoLease);
-        else if (Marshal.GetLastPInvokeError() == Errno.WouldBlock && !IsOnNetwork())
+        if (!IsDevice && ImageFileLock.IsOpenElsewhere(_handle, Path))
             throw InUse(Path);
     }
-
-    // NFS and SMB also refuse a lease when the server has not delegated the file.
-    private bool IsOnNetwork() => new DriveInfo(Path).DriveType == DriveType.Network;
 
     /// <summary>A device is only sampled: at both ends, where signatures are, and at even distances between.</summary>
     private bool HoldsData()

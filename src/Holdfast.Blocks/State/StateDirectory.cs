@@ -14,7 +14,6 @@ public sealed class StateDirectory : IDisposable
 {
     private const string RecordName = "recovery.json";
     private const string DataName = "recovery-data";
-    private const int LockExclusiveWithoutWaiting = 2 | 4;
     private const UnixFileMode OwnerFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode OwnerDirectory = OwnerFile | UnixFileMode.UserExecute;
 
@@ -99,7 +98,7 @@ public sealed class StateDirectory : IDisposable
         if (descriptor < 0)
             throw new IOException(Marshal.GetLastPInvokeErrorMessage());
         var handle = new SafeFileHandle(descriptor, ownsHandle: true);
-        if (LibC.flock(descriptor, LockExclusiveWithoutWaiting) == 0)
+        if (LibC.flock(descriptor, LibC.LockExclusiveWithoutWaiting) == 0)
             return handle;
 
         var (errno, message) = (Marshal.GetLastPInvokeError(), Marshal.GetLastPInvokeErrorMessage());

@@ -13,7 +13,6 @@ public sealed class LoopDevice : IDisposable
     private const uint GetFree = 0x4C82;
     private const uint AutoClearAndDirectIO = 4 | 16;
     private const int Direct = 0x4000;
-    private const int LockWithoutWaiting = 2 | 4;
     private const int Attempts = 64;
 
     private readonly SafeFileHandle _device;
@@ -42,7 +41,7 @@ public sealed class LoopDevice : IDisposable
             var device = Open(path, LibC.ReadWrite);
 
             // udev skips a locked device. It would otherwise point /dev/disk/by-uuid of a live disk at its copy.
-            var isLocked = LibC.flock((int)device.DangerousGetHandle(), LockWithoutWaiting) == 0;
+            var isLocked = LibC.flock((int)device.DangerousGetHandle(), LibC.LockExclusiveWithoutWaiting) == 0;
             if (isLocked && LibC.ioctl(device, Configure, &configuration) == 0)
                 return new(path, device);
 

@@ -7,6 +7,10 @@ namespace Holdfast.Linux.Native;
 
 public static unsafe partial class LibC
 {
+    public const int SeekEnd = 2;
+    public const int LockSharedWithoutWaiting = 1 | 4; // LOCK_SH | LOCK_NB
+    public const int LockExclusiveWithoutWaiting = 2 | 4; // LOCK_EX | LOCK_NB
+
     /// <summary>RWF_NOWAIT: a read returns only what is in the page cache.</summary>
     public const int ReadWithoutWaiting = 8;
 

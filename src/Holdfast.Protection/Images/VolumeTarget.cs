@@ -33,6 +33,10 @@ public sealed class VolumeTarget : IImageTarget
             RandomAccess.SetLength(file, length);
             return new(file, path, !existed);
         }
+        catch (IOException locked) when (locked.HResult == Errno.WouldBlock) // FileShare.None is an exclusive flock.
+        {
+            throw new HoldfastException(ErrorKind.Conflict, "volume.in-use", $"'{path}' is in use.", "Stop the program that serves it. The restore replaces its contents.", locked);
+        }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
             throw Unwritable(path, refused);

@@ -49,7 +49,11 @@ internal static class ExportCommand
 
                     await using var opened = await access.OpenAsync(run, cancellationToken);
                     var vault = await opened.LockedAsync(run, cancellationToken);
-                    var summary = await new SnapshotExport(vault, new RunDisplay(run), run.Surroundings.Time).RunAsync(
+                    var (summary, _) = await new SnapshotExport(
+                        vault,
+                        new RunDisplay(run),
+                        run.Surroundings.Time
+                    ).RunAsync(
                         SnapshotChoice.Parse(run.Get(name)),
                         filter.Read(run),
                         new(run.Get(format)!, Path.GetFullPath(path), run.Get(overwrite)),

@@ -12,7 +12,7 @@ namespace Holdfast.Cli.Disks;
 /// <summary>The export of a snapshot, for the command and the job. The vault is locked and its index loaded.</summary>
 internal sealed class SnapshotExport(VaultRepository vault, IOperationReport report, TimeProvider time)
 {
-    public async Task<ExportSummary> RunAsync(
+    public async Task<(ExportSummary Summary, Snapshot Snapshot)> RunAsync(
         SnapshotChoice choice,
         SnapshotFilter filter,
         ExportRequest request,
@@ -34,7 +34,10 @@ internal sealed class SnapshotExport(VaultRepository vault, IOperationReport rep
             report.Warn(
                 $"The image does not end at a sector boundary, so {result.PaddingBytes} zero bytes were appended."
             );
-        return new("summary", snapshot.Id, request.Format, request.Target, result.ImageBytes, result.AllocatedBytes);
+        return (
+            new("summary", snapshot.Id, request.Format, request.Target, result.ImageBytes, result.AllocatedBytes),
+            snapshot
+        );
     }
 }
 

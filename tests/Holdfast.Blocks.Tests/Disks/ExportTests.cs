@@ -1,5 +1,8 @@
+using Holdfast.Blocks.Devices;
 using Holdfast.Blocks.Exports;
 using Holdfast.Blocks.Tests.Support;
+using Holdfast.Protection.Images;
+using Microsoft.Win32.SafeHandles;
 using static Holdfast.Blocks.Tests.Disks.DiskWorld;
 
 namespace Holdfast.Blocks.Tests.Disks;
@@ -64,6 +67,33 @@ public sealed class ExportTests
         {
             await FailsAsync("export.running", () => ExportAsync(world, request));
             await File.WriteAllTextAsync(request.Target, "mine");
+        }
+    }
+
+    [Fact]
+    public async Task A_served_image_and_the_target_of_a_mirror_get_no_second_writer()
+    {
+        await using var world = await CreateAsync(2 * MiB);
+        var (image, mirrored) = (world.Space["image"], world.Space["mirrored"]);
+        await using var disk = await world.OpenAsync();
+        await disk.StartMirrorAsync(mirrored, overwrite: false, default);
+        SafeFileHandle? served = null;
+        var request = new ExportRequest("raw", image, Overwrite: true)
+        {
+            BeforePublish = () => Task.FromResult(served = ImageFileLock.Open(image).File),
+        };
+
+        await FailsAsync("image.in-use", () => ExportAsync(world, request));
+
+        using (served)
+        {
+            foreach (var path in (string[])[image, mirrored])
+            {
+                await FailsAsync("image.in-use", () => ExportAsync(world, new("raw", path, Overwrite: true)));
+                await FailsAsync("image.in-use", () => Task.FromResult(ImageFileLock.Open(path)));
+                await FailsAsync("volume.in-use", () => Task.FromResult(VolumeTarget.Open(path, MiB)));
+                Assert.Equal(2 * MiB, new FileInfo(path).Length);
+            }
         }
     }
 

@@ -4,6 +4,10 @@ using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Tests.Workers;
 
@@ -12,7 +16,7 @@ public sealed class ExportWorkerTests(WorkerFolder folder) : IClassFixture<Worke
     private JsonElement? _checkpoint;
 
     [Fact]
-    public async Task An_export_job_overwrites_only_with_permission_and_not_after_it_has_published()
+    public async Task An_export_job_overwrites_only_once_with_permission_and_fails_if_data_is_lacking()
     {
         await File.WriteAllTextAsync(folder.In("image"), "saved");
         var backup = await CommandLineRun.OfAsync([
@@ -39,6 +43,19 @@ public sealed class ExportWorkerTests(WorkerFolder folder) : IClassFixture<Worke
         await File.WriteAllTextAsync(job.Target, "written since");
         Assert.False((await RunAsync(job)).Completed);
         Assert.Equal("written since", await File.ReadAllTextAsync(job.Target));
+
+        using (var password = new VaultPassword((await File.ReadAllTextAsync(folder.PasswordFile)).Trim()))
+        {
+            var backend = VaultBackends.Open(VaultUrl.Parse(folder.Vault), new());
+            await using var vault = await VaultRepository.OpenAsync(backend, password, default);
+            var image = (await SnapshotFiles.ListAsync(vault, unreadable: null, default))[^1];
+            var repaired = image with { Tags = [.. image.Tags, ReservedTags.Repaired] };
+            job = job with { Snapshot = (await SnapshotFiles.SaveAsync(vault, repaired, default)).Id };
+        }
+
+        var lacking = await RunAsync(job with { Target = folder.In("lacking") });
+        Assert.EndsWith("[restore.snapshot-repaired]", lacking.Reason, StringComparison.Ordinal);
+        Assert.False(lacking.Completed);
     }
 
     private Task<WorkerMessage.Result> RunAsync(ExportJob job) =>

@@ -32,16 +32,18 @@ internal sealed class ExportWorker(TimeProvider time) : Worker<ExportJob>(Export
         {
             BeforePublish = () => talk.CheckpointAsync(JsonElement.Parse("\"publishing\""), stop),
         };
-        var summary = await new SnapshotExport(vault.Repository, report, time).RunAsync(
+        var (summary, snapshot) = await new SnapshotExport(vault.Repository, report, time).RunAsync(
             SnapshotChoice.Parse(job.Snapshot),
             SnapshotChoiceOptions.Any(time),
             request,
             stop
         );
-        return report.Completed(
+        var result = report.Completed(
             summary.Describe(),
             ("bytes", summary.ImageBytes),
             ("writtenBytes", summary.AllocatedBytes)
         );
+        var failure = RestoreWorker.RepairFailure(snapshot, request.Target);
+        return failure is not null ? ResultOf(failure) with { Figures = result.Figures } : result;
     }
 }
