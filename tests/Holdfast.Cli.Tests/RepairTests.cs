@@ -3,6 +3,23 @@ namespace Holdfast.Cli.Tests;
 public sealed class RepairTests
 {
     [Fact]
+    public async Task A_repair_that_lost_data_succeeds_and_says_so()
+    {
+        using var scratch = await ScratchVault.MakeAsync();
+        scratch.Write("data/a.txt", "one");
+        Assert.Equal(0, (await scratch.RunAsync("backup", scratch["data"])).Exit);
+        new DirectoryInfo(scratch.Vault + "/data").GetFiles("*", SearchOption.AllDirectories).MinBy(pack => pack.Length)!.Delete();
+        await scratch.RunAsync("vault", "repair", "index", "--apply");
+
+        var rehearsed = await scratch.RunAsync("vault", "repair", "snapshots", "--json");
+        var repaired = await scratch.RunAsync("vault", "repair", "snapshots", "--apply");
+
+        Assert.Matches("\"dataLost\": ?true", rehearsed.Out);
+        Assert.Equal(0, repaired.Exit);
+        Assert.Contains("Repaired, but data was lost.", repaired.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task No_snapshot_is_forgotten_for_what_may_be_in_a_pack_that_no_index_lists()
     {
         using var scratch = await ScratchVault.MakeAsync();

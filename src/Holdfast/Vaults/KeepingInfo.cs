@@ -40,7 +40,7 @@ internal sealed record PruneLine(bool DryRun, PruneStatistics Statistics, long F
 internal sealed record UnlockLine(int Removed);
 
 /// <summary>What a repair did or would do.</summary>
-internal sealed record RepairLine(bool Applied, IReadOnlyList<string> Found, IReadOnlyList<SnapshotChange> Snapshots);
+internal sealed record RepairLine(bool Applied, IReadOnlyList<string> Found, IReadOnlyList<SnapshotChange> Snapshots, bool DataLost = false);
 
 /// <summary>What a copy did.</summary>
 internal sealed record CopyLine(string Source, string Copy, bool WasThere, long Blobs, long AddedBytes);

@@ -98,7 +98,8 @@ internal sealed class VaultRepair(
                         $"data/{pack.Pack}: {pack.Whole.Count} blobs can be read, {pack.Damaged.Count} cannot"
                     ),
                 ],
-                []
+                [],
+                DataLost: plan.Exists(pack => pack.Damaged.Count > 0)
             ),
             Failure: failure
         );
@@ -166,7 +167,7 @@ internal sealed class VaultRepair(
                 "Damaged snapshot files remain.",
                 "Restore them from a copy of the vault, or forget them by ID."
             );
-        return new(new(apply, found, changes), damageRemains, failure);
+        return new(new(apply, found, changes, DataLost: changes.Count > 0), damageRemains, failure);
     }
 
     private HoldfastException Warn(string code, string message, string hint)
@@ -216,6 +217,7 @@ internal sealed record RepairOutcome(RepairLine Line, bool DamageRemains = false
     public string Summary =>
         !Details.Any() ? "There is nothing to repair."
         : !Line.Applied ? "Nothing was changed. Add --apply to repair."
-        : DamageRemains ? "Damaged snapshot files remain."
+        : DamageRemains ? $"{(Line.DataLost ? "Data was lost. " : "")}Damaged snapshot files remain."
+        : Line.DataLost ? "Repaired, but data was lost."
         : "Repaired.";
 }
