@@ -7,14 +7,16 @@ public sealed partial class VaultRepository
     private readonly Lock _refreshLock = new();
     private Task _refresh = Task.CompletedTask;
     private HashSet<string>? _refreshedFiles;
+    private List<string> _damagedFiles = [];
     private int _indexGeneration;
 
     /// <summary>Gets a number that changes whenever <see cref="RefreshIndexAsync"/> has replaced the index.</summary>
     public int IndexGeneration => Volatile.Read(ref _indexGeneration);
 
     /// <summary>
-    /// Reads the index again if its files have changed. Unlike <see cref="LoadIndexAsync(CancellationToken)"/>, it is
-    /// safe while other threads read blobs. Concurrent calls share one refresh. Not while blobs are being saved.
+    /// Reads the index again if its files have changed or a damaged one was restored. Unlike
+    /// <see cref="LoadIndexAsync(CancellationToken)"/>, it is safe while other threads read blobs. Concurrent calls
+    /// share one refresh. Not while blobs are being saved.
     /// </summary>
     public Task RefreshIndexAsync(CancellationToken cancellationToken)
     {
@@ -30,9 +32,12 @@ public sealed partial class VaultRepository
     {
         _refreshedFiles ??= [.. Index.Files.Select(file => file.Name)];
         var names = await ListIndexFilesAsync();
+        if (names.SetEquals(_refreshedFiles) && await FindRestoredFileAsync() is { } restored)
+            _refreshedFiles.Remove(restored);
         while (!names.SetEquals(_refreshedFiles))
         {
             var fresh = Index.CreateEmpty();
+            List<string> damaged = [];
             foreach (var name in names)
             {
                 try
@@ -42,6 +47,7 @@ public sealed partial class VaultRepository
                 catch (HoldfastException error) when (VaultErrors.IsLoss(error))
                 {
                     // The next listing shows whether a prune replaced it. A damaged file costs only its own blobs.
+                    damaged.Add(name);
                 }
             }
 
@@ -50,12 +56,30 @@ public sealed partial class VaultRepository
             if (names.IsSubsetOf(after))
             {
                 Index.ReplaceWith(fresh);
-                _refreshedFiles = names;
+                (_refreshedFiles, _damagedFiles) = (names, damaged);
                 Interlocked.Increment(ref _indexGeneration);
             }
 
             names = after;
         }
+    }
+
+    private async Task<string?> FindRestoredFileAsync()
+    {
+        foreach (var name in _damagedFiles)
+        {
+            try
+            {
+                await LoadIndexFileAsync(new(VaultFileKind.Index, name), default);
+                return name;
+            }
+            catch (HoldfastException error) when (VaultErrors.IsLoss(error))
+            {
+                // Still damaged, so the whole index need not be read again.
+            }
+        }
+
+        return null;
     }
 
     private async Task<HashSet<string>> ListIndexFilesAsync() =>

@@ -81,6 +81,27 @@ public sealed class PinTests
     }
 
     [Fact]
+    public async Task An_index_file_that_was_damaged_during_a_refresh_is_read_once_it_is_restored()
+    {
+        using var workspace = await Workspace.CreateAsync();
+        await using var vault = await workspace.OpenVaultAsync();
+        var source = new PinnedBlobSource(vault, new ProblemLog(TimeProvider.System, _ => { }));
+        Directory.CreateDirectory(workspace["source"]);
+        File.WriteAllBytes(workspace["source/kept"], Content(seed: 1));
+        await BackUpAsync(workspace, seed: 2);
+        var index = Assert.Single(new DirectoryInfo(Path.Join(workspace.Vault, "index")).GetFiles());
+        var intact = File.ReadAllBytes(index.FullName);
+        index.IsReadOnly = false;
+        File.WriteAllBytes(index.FullName, new byte[intact.Length]);
+        var blob = BlobId.Of(Content(seed: 1));
+        await Assert.ThrowsAsync<HoldfastException>(() => source.LoadAsync(BlobKind.Data, blob, default));
+
+        File.WriteAllBytes(index.FullName, intact);
+
+        Assert.Equal(Content(seed: 1), await source.LoadAsync(BlobKind.Data, blob, default));
+    }
+
+    [Fact]
     public async Task A_damaged_snapshot_file_is_not_removed_while_a_pin_may_name_it()
     {
         using var workspace = await Workspace.CreateAsync();
