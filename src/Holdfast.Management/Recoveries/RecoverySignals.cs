@@ -39,6 +39,19 @@ internal static class RecoverySignals
     public static string SubjectOf(RecoveryInfo recovery) =>
         recovery.Role is null ? $"recovery:{recovery.Name}@{recovery.Node}" : $"recovery:{recovery.Name}";
 
+    private static string Headline(RecoveryProblem problem) =>
+        problem.Code switch
+        {
+            "recovery.vault-unavailable" => "cannot reach its vault",
+            "recovery.data-damaged" or "restore.file-unavailable" => "cannot read some of its data",
+            "recovery.not-pinned" => "is not protected against prune",
+            "restore.disk-full" => "is out of disk space",
+            "restore.write-failed" => "cannot write to its disk",
+            "restore.stop-waiting" => "cannot stop while it is in use",
+            "mirror.failed" => "has a failed mirror",
+            _ => $"has a problem ({problem.Code})",
+        };
+
     private static AlertSignal SignalOf(RecoveryInfo recovery) =>
         new()
         {
@@ -46,8 +59,8 @@ internal static class RecoverySignals
             Subject = SubjectOf(recovery),
             Related = recovery.Role is { } role ? [$"node:{recovery.Node}", $"role:{role}"] : [$"node:{recovery.Node}"],
             Sentence =
-                $"The recovery {recovery.Name} on {recovery.Node} reports "
-                + $"{string.Join(", ", recovery.Status!.Problems.Select(problem => problem.Code))}.",
+                $"The recovery {recovery.Name} on {recovery.Node} "
+                + $"{string.Join(" and ", recovery.Status!.Problems.Select(Headline).Distinct())}.",
             Because = string.Join(' ', recovery.Status.Problems.Select(problem => problem.Message)),
             Hint = $"Its clients may wait or get I/O errors. For details: holdfast recovery show {recovery.Id}",
         };

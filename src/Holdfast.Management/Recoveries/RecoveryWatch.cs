@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Link;
@@ -20,16 +21,26 @@ internal sealed partial class RecoveryWatch(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
+    // A recovery that is started with a command does not announce itself, so the polling cannot stop altogether.
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromMinutes(1);
+
     private readonly HungRecoveries _hung = new();
     private HashSet<string> _cataloged = [];
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        long? idleSince = null;
         while (true)
         {
             await Task.Delay(Interval, time, cancellationToken);
             try
             {
+                if (
+                    idleSince is { } since
+                    && time.GetElapsedTime(since) < IdleInterval
+                    && !await IsAnyDeclaredAsync(cancellationToken)
+                )
+                    continue;
                 var list = await agent.CallAsync(RecoveryApi.List, cancellationToken);
                 var open = alerts
                     .State.Alerts.Values.Where(alert => alert.Holds && alert.Source == RecoverySignals.Source)
@@ -37,6 +48,7 @@ internal sealed partial class RecoveryWatch(
                 var signals = RecoverySignals.Of(list, open, _hung.Observe(list, time.GetUtcNow()));
                 await alerts.TellAsync(new AlertInput.Observed(RecoverySignals.Source, signals), cancellationToken);
                 RefreshCatalogs(list);
+                idleSince = list.Recoveries.Count == 0 && signals.IsEmpty ? time.GetTimestamp() : null;
             }
             catch (HoldfastException error)
             {
@@ -44,6 +56,12 @@ internal sealed partial class RecoveryWatch(
             }
         }
     }
+
+    /// <summary>The local agent answers this without asking another node.</summary>
+    private async Task<bool> IsAnyDeclaredAsync(CancellationToken cancellationToken) =>
+        (await agent.CallAsync(RoleApi.List, cancellationToken))
+            .SelectMany(role => role.Resources)
+            .Any(resource => RecoveryResources.KindOf(resource.Type) is not null);
 
     private void RefreshCatalogs(RecoveryList list)
     {
