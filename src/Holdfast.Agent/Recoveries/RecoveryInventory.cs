@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
 
@@ -47,8 +48,6 @@ internal static class RecoveryInventory
         return new([.. recoveries.OrderBy(recovery => recovery.Name, StringComparer.Ordinal)], warnings, format);
     }
 
-    public static string? Text(ResourceSpec resource, string key) => resource.Properties.GetValueOrDefault(key)?.Text;
-
     private static RecoveryInfo Declared(
         RoleSpec role,
         RoleSummary summary,
@@ -66,7 +65,7 @@ internal static class RecoveryInventory
             : summary.Owner is not null && report is null ? RecoveryState.Unknown
             : StateWithoutProcess(summary.State, reported?.State, isWanted);
         var reason = reported is { Reason.Length: > 0 } ? reported.Reason : summary.Reason;
-        IReadOnlyList<string> snapshots = Text(resource, "snapshot") is { } snapshot
+        IReadOnlyList<string> snapshots = resource.Text("snapshot") is { } snapshot
             ? [snapshot]
             : resource.Properties.GetValueOrDefault("snapshots")?.Items ?? [];
         return new()
@@ -79,8 +78,8 @@ internal static class RecoveryInventory
             Node = summary.Owner ?? (role.PossibleOwners is [var only] ? only.Value : null),
             Role = role.Name.Value,
             Resource = resource.Name.Value,
-            StateDirectory = Text(resource, "state") ?? Text(resource, "target") ?? "",
-            Vault = Text(resource, "vault"),
+            StateDirectory = resource.Text("state") ?? resource.Text("target") ?? "",
+            Vault = resource.Text("vault"),
             Snapshots = status?.Snapshots ?? snapshots,
             Status = status,
             Backup = status is null ? null : report!.Backups.GetValueOrDefault(status.Id),

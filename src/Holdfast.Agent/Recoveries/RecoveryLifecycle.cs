@@ -121,8 +121,14 @@ internal sealed class RecoveryLifecycle(
     /// <exception cref="HoldfastException"><c>recovery.has-changes</c> or <c>recovery.serves-disks</c>.</exception>
     internal static void RequireNothingToConfirm(RecoveryInfo recovery)
     {
+        const string Hint = "To confirm, set discardChanges to true in the request.";
         if (recovery.MayHaveChanges)
-            throw RecoveryInfo.Unconfirmed(recovery.Name, recovery.Status?.ChangedBytes);
+        {
+            var changes = recovery.Status?.ChangedBytes is null ? "any changes it has" : "its changes";
+            var hint = recovery.HasMirror() ? $"{RecoveryInfo.UnfinishedMirror(recovery.Name)} {Hint}" : Hint;
+            throw RecoveryInfo.Unconfirmed(recovery.Name, changes, hint);
+        }
+
         if (recovery.Status?.Disks?.Where(disk => !disk.HasOverlay).ToList() is not { Count: > 0 } disks)
             return;
         throw new HoldfastException(
@@ -131,7 +137,7 @@ internal sealed class RecoveryLifecycle(
             $"The recovery {recovery.Name} serves {string.Join(", ", disks.Select(disk => disk.Path))}. "
                 + "Discarding it keeps that data, but its clients lose access, and any overlays are deleted. "
                 + "Nothing was changed.",
-            "To confirm, use --yes, or set discardChanges to true in the request."
+            Hint
         );
     }
 
@@ -260,9 +266,9 @@ internal sealed class RecoveryLifecycle(
             request,
             recovery.Name,
             recovery.Vault,
-            RecoveryInventory.Text(resource, "password-file"),
-            RecoveryInventory.Text(resource, "cacert"),
-            recovery.Kind == RecoveryKind.Mount ? RecoveryInventory.Text(resource, "target") : null
+            resource.Text("password-file"),
+            resource.Text("cacert"),
+            recovery.Kind == RecoveryKind.Mount ? resource.Text("target") : null
         );
         try
         {

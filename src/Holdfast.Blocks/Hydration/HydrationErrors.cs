@@ -19,6 +19,15 @@ internal static class HydrationErrors
             "Nothing was changed. Restore to another directory."
         );
 
+    public static HoldfastException Untrusted(string path) =>
+        new(
+            ErrorKind.Conflict,
+            "restore.state-untrusted",
+            $"{path} must belong to root and have mode 0700, but other users have access to it. Nothing was changed.",
+            "If your own chown or chmod caused this, give that directory owner root and mode 0700, "
+                + "and run the command again. It holds the changes made since the restore began, so do not delete it."
+        );
+
     public static HoldfastException TooNew(string path, int version) =>
         new(
             ErrorKind.Conflict,

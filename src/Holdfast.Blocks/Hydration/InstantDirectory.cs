@@ -42,7 +42,7 @@ public sealed class InstantDirectory
     private string RecordPath => DataFile("restore.json");
 
     /// <summary>Opens a target that need not exist, and detaches the mounts that a killed server left.</summary>
-    /// <exception cref="HoldfastException"><c>recovery.running</c> or <c>restore.state-damaged</c>.</exception>
+    /// <exception cref="HoldfastException"><c>recovery.running</c> or <c>restore.state-*</c>.</exception>
     public static InstantDirectory Open(string target)
     {
         var directory = new InstantDirectory(TargetMounts.Uncover(target));
@@ -100,17 +100,20 @@ public sealed class InstantDirectory
     }
 
     /// <summary>Deletes the files, with all changes, and the state. A hydrated restore is finished instead.</summary>
-    public void Discard()
+    /// <returns>The other targets in which its files were not found, perhaps because a disk is not mounted.</returns>
+    public IReadOnlyList<string> Discard()
     {
         if (IsHydrated)
         {
             Finish();
-            return;
+            return [];
         }
 
+        var missing = Targets().Skip(1).Where(target => !target.IsClaimed).Select(target => target.Path).ToList();
         DiscardOtherTargets();
         Main.Reopen();
         Main.RemoveHidden();
+        return missing;
     }
 
     /// <summary>Deletes the skeleton of a restore that was never in use, but not the state directory.</summary>

@@ -44,11 +44,12 @@ internal sealed class TargetDirectory(string path, string id)
     {
         using var root = TargetRoot.Open(path);
         const uint GroupAndOthers = 0b111_111;
-        if (
-            root.TryStat(LinuxPath.Of(Hidden)) is { } stat
-            && (stat.Type != NodeType.Directory || stat.Uid != LibC.geteuid() || (stat.Mode & GroupAndOthers) != 0)
-        )
-            throw HydrationErrors.Damaged($"{path}/{Hidden}", "is not a directory of root with mode 0700");
+        if (root.TryStat(LinuxPath.Of(Hidden)) is not { } stat)
+            return;
+        if (stat.Type != NodeType.Directory)
+            throw HydrationErrors.Damaged($"{path}/{Hidden}", "is not a directory");
+        if (stat.Uid != LibC.geteuid() || (stat.Mode & GroupAndOthers) != 0)
+            throw HydrationErrors.Untrusted($"{path}/{Hidden}");
     }
 
     public static void EmptyTrash(string path)

@@ -52,6 +52,11 @@ public sealed record OverlayFiles(string Directory, int Disk)
         }
     }
 
+    /// <summary>Returns whether a disk of a stopped recovery has a mirror that was not finished.</summary>
+    public static bool HasMirrorIn(string directory) =>
+        System.IO.Directory.Exists(directory)
+        && System.IO.Directory.EnumerateFiles(directory, $"{Prefix}*.mirror.json", new EnumerationOptions()).Any();
+
     /// <summary>Returns null only if the file does not exist.</summary>
     internal static DiskRecord? Read(string path)
     {

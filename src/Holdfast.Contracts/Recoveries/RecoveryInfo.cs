@@ -97,17 +97,18 @@ public sealed record RecoveryInfo
         );
 
     /// <summary>The error for a discard without confirmation.</summary>
-    /// <param name="changedBytes">Null if unknown.</param>
-    public static HoldfastException Unconfirmed(string name, long? changedBytes) =>
+    /// <param name="changes">What would be lost, such as "64.0 KiB of changes".</param>
+    public static HoldfastException Unconfirmed(string name, string changes, string hint) =>
         new(
             ErrorKind.Conflict,
             "recovery.has-changes",
-            changedBytes is null
-                ? $"The recovery {name} may have changes, which discarding it would delete. Nothing was deleted."
-                : $"The recovery {name} has {changedBytes} bytes of changes, which discarding it would delete. "
-                    + "Nothing was deleted.",
-            "To delete them, use --yes, or set discardChanges to true in the request."
+            $"Discarding the recovery {name} would delete {changes}. Nothing was deleted.",
+            hint
         );
+
+    /// <summary>What to know before discarding a recovery that has a mirror.</summary>
+    public static string UnfinishedMirror(string name) =>
+        $"The mirror of {name} is not finished, so its target may be incomplete. To keep the disk, finish it first.";
 }
 
 [JsonConverter(typeof(CamelCaseEnum<RecoveryBackupState>))]

@@ -62,6 +62,7 @@ internal sealed class InstantDatabaseRestore(
                 ' ',
                 ["database", Name, .. point.AsTyped(run), .. Flags, .. mapping.Order(StringComparer.Ordinal)]
             ),
+            WantsLatest = !point.HasEnd(run),
             ChooseAsync = ChooseAsync,
             BuildAsync = BuildAsync,
             PrintReady = PrintReady,

@@ -7,7 +7,7 @@ using Holdfast.Vault.Locks;
 
 namespace Holdfast.Cli.InstantRestores;
 
-/// <summary>A start after hydration is complete. It needs neither FUSE nor the vault.</summary>
+/// <summary>A start after hydration is complete. Under a supervisor it needs neither FUSE nor the vault.</summary>
 internal sealed class FinishedRestore(Invocation run, InstantRestoreRequest request, InstantDirectory directory)
 {
     private static readonly TimeSpan UnpinLimit = TimeSpan.FromSeconds(10);
@@ -46,6 +46,45 @@ internal sealed class FinishedRestore(Invocation run, InstantRestoreRequest requ
             await using var vault = await request.Access.OpenAsync(run, cancellationToken);
             await SnapshotPins.RemoveAsync(vault.Repository, record.Id, cancellationToken);
         }
+    }
+
+    /// <summary>
+    /// Fails if <c>latest</c> is now another snapshot. A supervisor repeats its command at every start, and a
+    /// database's command is repeated for its start command, so those only get a warning.
+    /// </summary>
+    public async Task CheckLatestAsync(InstantRecord record, CancellationToken cancellationToken)
+    {
+        if (!request.WantsLatest || request.Foreground || record.Database is not null)
+        {
+            WarnOfNewerBackups(record);
+            return;
+        }
+
+        await using var vault = await request.Access.OpenAsync(run, cancellationToken);
+        var choice = new RecoveryRequest(RecoveryKind.InstantRestore, directory.StatePath)
+        {
+            SnapshotNames = request.SnapshotNames,
+            Filter = request.Filter,
+        };
+        var latest = (await RecoverySnapshots.ChooseAsync(run, vault.Repository, choice, cancellationToken))[0];
+        if (latest.Id == record.Snapshot || latest.LastingId == record.Snapshot)
+            return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "restore.not-latest",
+            $"{directory.Target} holds a finished restore of snapshot {record.Snapshot[..8]}, "
+                + $"but the latest snapshot is {latest.ShortId}. Nothing was restored.",
+            "Choose another directory, or restore without --instant."
+        );
+    }
+
+    public void WarnOfNewerBackups(InstantRecord record)
+    {
+        if (request.WantsLatest)
+            run.Report.Warn(
+                $"{directory.Target} keeps its restore of snapshot {record.Snapshot[..8]}. "
+                    + "Backups made since that restore began are not restored."
+            );
     }
 
     /// <summary>Reports ready. In the foreground it then idles, so that a supervisor needs no special case.</summary>

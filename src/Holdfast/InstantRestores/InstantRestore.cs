@@ -69,11 +69,20 @@ internal sealed class InstantRestore(Invocation run, InstantRestoreRequest reque
     {
         var finished = new FinishedRestore(run, request, _directory);
         if (_directory.IsHydrated)
-            await finished.ServeAsync(await finished.FinishAsync(RequireSame), cancellationToken);
+        {
+            var hydrated = await finished.FinishAsync(RequireSame);
+            finished.WarnOfNewerBackups(hydrated);
+            await finished.ServeAsync(hydrated, cancellationToken);
+        }
         else if (_directory.FindFinished() is { } record && IsSame(record))
+        {
+            await finished.CheckLatestAsync(record, cancellationToken);
             await finished.ServeAsync(record, cancellationToken);
+        }
         else
+        {
             await StartAsync(cancellationToken);
+        }
     }
 
     private async Task StartAsync(CancellationToken cancellationToken)

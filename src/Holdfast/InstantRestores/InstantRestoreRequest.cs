@@ -26,6 +26,9 @@ internal sealed record InstantRestoreRequest(string Target, VaultAccess Access)
     /// <inheritdoc cref="RecoveryRequest.ChooseAsync"/>
     public Func<VaultRepository, CancellationToken, Task<IReadOnlyList<Snapshot>>>? ChooseAsync { get; init; }
 
+    /// <summary>Gets whether the arguments ask for the newest data, not for a snapshot or a point in time.</summary>
+    public bool WantsLatest { get; init; }
+
     /// <summary>Gets the other arguments that decide the content. A resume with different ones is refused.</summary>
     public required string Identity { get; init; }
 

@@ -53,6 +53,7 @@ internal sealed class InstantTreeRestore(Invocation run, string directory, Resto
         return new(target, access)
         {
             SnapshotNames = [snapshot],
+            WantsLatest = SnapshotChoice.Parse(snapshot).IsLatest,
             Filter = filter,
             Identity = string.Join('\0', ["files", directory.Trim('/'), .. choices]),
             BuildAsync = new InstantTreeRestore(run, directory, selection).BuildAsync,

@@ -124,6 +124,7 @@ internal sealed class DiscardCommand
             );
         RequireOwner(run, stopped.Path, stopped.Record.Name);
         var (record, changedBytes) = (stopped.Record, stopped.MeasureChanges());
+        WarnOfMirror(run, stopped.Record.Name, stopped.HasMirror);
         if (changedBytes != 0)
             Confirm(run, stopped.Path, changedBytes);
         if (record.Vault is not { } location || stopped.IsUnpinned)
@@ -142,9 +143,8 @@ internal sealed class DiscardCommand
             )
         );
         await pin.CheckAsync(() => SnapshotPins.ListAsync(vault.Repository, cancellationToken));
-        var deleted = Delete();
         return new(
-            deleted + await pin.RemoveAsync(token => SnapshotPins.RemoveAsync(vault.Repository, record.Id, token))
+            await pin.RemoveAsync(Delete(), token => SnapshotPins.RemoveAsync(vault.Repository, record.Id, token))
         );
 
         string Delete()
@@ -189,6 +189,7 @@ internal sealed class DiscardCommand
     private bool ConfirmIfNeeded(Invocation run, RecoveryInfo recovery)
     {
         var (kept, changedBytes) = (KeptDisks(recovery), recovery.Status?.ChangedBytes);
+        WarnOfMirror(run, recovery.Name, recovery.HasMirror());
         if (recovery.MayHaveChanges && changedBytes != 0)
         {
             Confirm(run, recovery.Name, changedBytes);
@@ -206,11 +207,17 @@ internal sealed class DiscardCommand
         return true;
     }
 
+    private static void WarnOfMirror(Invocation run, string name, bool hasMirror)
+    {
+        if (hasMirror)
+            run.Report.Warn(RecoveryInfo.UnfinishedMirror(name));
+    }
+
     private void Confirm(Invocation run, string name, long? changedBytes)
     {
-        if (!CanConfirm(run))
-            throw RecoveryInfo.Unconfirmed(name, changedBytes);
         var changes = changedBytes is null ? "any changes it has" : $"{SizeText.Format(changedBytes)} of changes";
+        if (!CanConfirm(run))
+            throw RecoveryInfo.Unconfirmed(name, changes, "To confirm, use --yes.");
         Confirmation.Ask(run, _yes, $"Discard {name} and permanently delete {changes}?");
     }
 

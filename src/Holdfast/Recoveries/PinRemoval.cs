@@ -29,18 +29,29 @@ internal sealed class PinRemoval(string id, string vault, TimeProvider time)
         }
     }
 
+    /// <param name="deleted">What the discard has deleted.</param>
     /// <param name="remove">Returns whether there was a pin.</param>
-    /// <returns>What happened to the pin, to append to the result.</returns>
-    public async Task<string> RemoveAsync(Func<CancellationToken, Task<bool>> remove)
+    /// <returns>The result of the discard.</returns>
+    /// <exception cref="HoldfastException"><c>recovery.pin-remains</c>.</exception>
+    public async Task<string> RemoveAsync(string deleted, Func<CancellationToken, Task<bool>> remove)
     {
         using var limit = new CancellationTokenSource(Limit, time);
         try
         {
-            return await remove(limit.Token) ? $" Removed the pin from {vault}." : $" The vault had no pin {id}.";
+            return await remove(limit.Token)
+                ? $"{deleted} Removed the pin from {vault}."
+                : $"{deleted} The vault had no pin {id}.";
         }
         catch (Exception error) when (error is HoldfastException or OperationCanceledException)
         {
-            return $" {(error is HoldfastException ? error.Message : "The vault does not answer.")}{KeptMessage}";
+            var cause = error is HoldfastException ? error.Message : "The vault does not answer.";
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recovery.pin-remains",
+                $"{deleted} The pin {id} remains in {vault}: {cause}",
+                $"Run 'holdfast vault unpin {id}'. If the recovery is still listed, discard it again.",
+                error
+            );
         }
     }
 }

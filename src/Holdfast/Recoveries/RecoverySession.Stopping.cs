@@ -102,7 +102,7 @@ internal sealed partial class RecoverySession
             return deleted;
         if (command.KeepPin)
             return deleted + Removal.KeptMessage;
-        return deleted + await Removal.RemoveAsync(RemoveAsync);
+        return await Removal.RemoveAsync(deleted, RemoveAsync);
 
         async Task<bool> RemoveAsync(CancellationToken token)
         {

@@ -162,6 +162,8 @@ internal static class RecoveryStatusCommands
 
         foreach (var disk in status?.Disks ?? [])
             Field($"Disk {disk.Number}", disk.HasOverlay ? $"overlay {disk.Path}" : disk.Path);
+        if (recovery.HasMirror() && status?.Progress is { IsComplete: true })
+            Field("Next step", $"holdfast recovery mirror {recovery.Name} --finish");
         Field("Database", status?.Database?.Name);
         Field("Start command", status?.Database?.StartCommand);
         Field("Backup", recovery.Backup?.Message);
@@ -180,6 +182,6 @@ internal static class RecoveryStatusCommands
 
     private static string PercentOf(RecoveryInfo recovery, RecoveryProgress progress) =>
         progress.IsComplete
-            ? (recovery.HasMirror() ? "ready; finish it" : "complete")
+            ? (recovery.HasMirror() ? "ready to finish" : "complete")
             : $"{Math.Min(99, progress.DoneBytes * 100 / Math.Max(1, progress.TotalBytes))} %";
 }

@@ -1,6 +1,7 @@
 using Holdfast.Blocks.Hydration;
 using Holdfast.Blocks.Overlays;
 using Holdfast.Blocks.State;
+using Holdfast.Protection.Restores;
 
 namespace Holdfast.Cli.Recoveries;
 
@@ -18,6 +19,8 @@ internal sealed class StoppedRecovery : IDisposable
 
     /// <summary>Gets whether it is a complete restore that has removed its pin.</summary>
     public bool IsUnpinned => _restore is { IsUnpinned: true };
+
+    public bool HasMirror => OverlayFiles.HasMirrorIn(_state.DataPath);
 
     /// <summary>Uses a state directory that the caller has locked and will dispose; null if it has no state.</summary>
     public static StoppedRecovery? Of(StateDirectory state) =>
@@ -56,16 +59,21 @@ internal sealed class StoppedRecovery : IDisposable
             if (_restore is null)
             {
                 var changes = MeasureChanges() == 0 ? "" : " and changes";
+                var mirror = HasMirror ? " Its mirror was not finished, so do not use the mirror's target." : "";
                 _state.Delete();
                 RemoveIfEmpty();
-                return $"Deleted the recovery's state{changes} in {Path}.";
+                return $"Deleted the recovery's state{changes} in {Path}.{mirror}";
             }
 
             var isHydrated = _restore.IsHydrated;
-            _restore.Discard();
+            var skipped = string.Concat(
+                from target in _restore.Discard()
+                select $" Found none of its files in {target}. If that disk is not mounted, "
+                    + $"mount it and delete {target}/{UnfinishedRestore.DirectoryName}."
+            );
             return isHydrated
                 ? $"The restore is complete, so its files in {Path} are kept."
-                : $"Deleted the partly restored files in {Path}, with all changes.";
+                : $"Deleted the partly restored files in {Path}, with all changes.{skipped}";
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

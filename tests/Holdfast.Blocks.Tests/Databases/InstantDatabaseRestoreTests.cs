@@ -55,6 +55,20 @@ public sealed class InstantDatabaseRestoreTests(BackedUpDatabase backup) : IClas
     }
 
     [RootFact]
+    public async Task A_discard_names_the_tablespace_that_it_did_not_find()
+    {
+        var (target, tablespace) = (Workspace["gone"], Workspace["gone-tablespace"]);
+        string[] options = ["--tablespace", $"{Workspace["fast"]}={tablespace}", .. HeldBack];
+        var (restore, _) = await RestoreAsync(target, options);
+        (await restore.StopAsync()).Succeeded();
+        Directory.Move(tablespace, Workspace["unmounted"]);
+
+        var discard = await Workspace.HoldfastAsync("recovery", "discard", target, "--yes");
+
+        Assert.Contains($"delete {tablespace}/.holdfast-instant", discard.Succeeded());
+    }
+
+    [RootFact]
     public async Task A_database_recovers_to_a_time_and_passes_pg_amcheck_before_hydration() =>
         Assert.Equal("1,2", await NotesAtAsync("time", "--target-time", backup.AfterSecond.Time));
 

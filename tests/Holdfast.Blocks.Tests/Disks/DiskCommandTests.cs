@@ -36,7 +36,7 @@ public sealed class DiskCommandTests
 
         (await space.HoldfastAsync("recovery", "mirror", "lab", "--target", space["target"])).Succeeded();
         Assert.Contains(
-            "ready; finish it",
+            "holdfast recovery mirror lab --finish",
             (await space.HoldfastAsync("recovery", "show", "lab", "--wait")).Succeeded()
         );
         Assert.Contains("overwrites its target", (await space.HoldfastAsync("recovery", "stop", "lab")).Errors);

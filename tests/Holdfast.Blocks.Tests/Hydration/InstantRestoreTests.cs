@@ -68,7 +68,9 @@ public sealed class InstantRestoreTests
 
         await lab.FinishAsync(await lab.StartAsync(InstantLab.Unlimited));
         await lab.AssertSameContentAsync();
-        Assert.Contains("already complete", (await lab.Workspace.HoldfastAsync(lab.Command)).Succeeded());
+        var supervised = await lab.StartAsync(InstantLab.Unlimited);
+        Assert.Contains("already complete", (await supervised.StopAsync()).Succeeded());
+        Assert.Contains("are not restored", supervised.Errors);
         string[] other = [.. lab.Command, "--foreground", "--include", "f0"];
         (await lab.Workspace.HoldfastAsync(other)).FailedWith("restore.target-not-empty");
     }
@@ -87,6 +89,11 @@ public sealed class InstantRestoreTests
         );
         (await workspace.HoldfastAsync("backup", lab.Target)).FailedWith("stopped instant restore");
         (await workspace.HoldfastAsync("backup", $"{lab.Hidden}/files")).FailedWith("stopped instant restore");
+
+        await lab.ShellAsync("""chown -R 1234 "$2" """);
+        (await workspace.HoldfastAsync([.. lab.Command, "--foreground"])).FailedWith("restore.state-untrusted");
+        await lab.ShellAsync("""chown root "$2/.holdfast-instant" """);
+        (await (await lab.StartAsync(InstantLab.Paused)).StopAsync()).Succeeded();
 
         (await workspace.HoldfastAsync("recovery", "discard", lab.Target, "--yes")).Succeeded();
         Assert.Empty(InstantLab.Names(lab.Target));
@@ -113,6 +120,8 @@ public sealed class InstantRestoreTests
 
         await lab.AssertSameContentAsync();
         Assert.Empty(InstantLab.Names($"{volume}/other"));
+        (await workspace.HoldfastAsync(lab.Command)).FailedWith("restore.not-latest");
+        (await workspace.HoldfastAsync("vault", "forget", plain, marked)).Succeeded();
         Assert.Contains("already complete", (await workspace.HoldfastAsync(lab.Command)).Succeeded());
     }
 
@@ -178,6 +187,6 @@ public sealed class InstantRestoreTests
         await lab.ShellAsync("""mkdir -p "$2"; echo mine > "$2/file" """);
         (await workspace.HoldfastAsync(foreground)).FailedWith("restore.target-not-empty");
         await lab.ShellAsync("""cd "$2"; rm file; mkdir -m 700 .holdfast-instant; chown 1234 .holdfast-instant""");
-        (await workspace.HoldfastAsync(foreground)).FailedWith("restore.state-damaged");
+        (await workspace.HoldfastAsync(foreground)).FailedWith("restore.state-untrusted");
     }
 }

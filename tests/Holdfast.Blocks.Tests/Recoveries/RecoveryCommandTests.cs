@@ -27,7 +27,11 @@ public sealed class RecoveryCommandTests
         (await workspace.RunAsync("qemu-io", "-f", "raw", "-c", "write -P 7 0 64k", $"{portal}/0")).Succeeded();
         await Wait.UntilAsync(async () => (await workspace.Control.ListAsync(default))[0].ChangedBytes > 0, "changes");
 
-        (await workspace.HoldfastAsync("recovery", "discard", "lun", "--json")).FailedWith("recovery.has-changes");
+        (await workspace.HoldfastAsync("recovery", "mirror", "lun", "--target", workspace["mirror"])).Succeeded();
+        var refused = await workspace.HoldfastAsync("recovery", "discard", "lun", "--json");
+        refused.FailedWith("recovery.has-changes");
+        refused.FailedWith("64.0 KiB of changes");
+        refused.FailedWith("The mirror of lun is not finished");
         string[] discardOther = ["recovery", "discard", state, "--yes", "--name", "other"];
         (await workspace.HoldfastAsync(discardOther)).FailedWith("recovery.other-owner");
         (await workspace.HoldfastAsync("recovery", "stop", "lun")).Succeeded();
@@ -43,7 +47,7 @@ public sealed class RecoveryCommandTests
             await workspace.HoldfastAsync("recovery", "discard", state, "--yes", "--name", "lun")
         ).Succeeded();
 
-        Assert.Contains($"Deleted the recovery's state and changes in {state}.", output);
+        Assert.Contains($"Deleted the recovery's state and changes in {state}. Its mirror was not finished", output);
         Assert.False(Directory.Exists(state));
         Assert.Empty(await PinsAsync(workspace));
     }

@@ -97,6 +97,11 @@ function DiscardDialog({ recovery, onDiscarded, onClose }: Props & { onClose: ()
       <Text size="sm" fw={discardChanges ? 600 : undefined}>
         {lossOf(recovery)}
       </Text>
+      {hasMirror(recovery) && (
+        <Text size="sm" fw={600}>
+          Its mirror is not finished, so the target may be incomplete. To keep the disk, finish the mirror first.
+        </Text>
+      )}
       <Text size="sm">
         The recovery is stopped and removed.
         {recovery.snapshots.length > 0 && ' Its snapshot stays in the vault, and retention applies to it again.'}

@@ -51,7 +51,7 @@ export function RecoveryActivity({ of }: { of: Recovery }) {
       {progress && (
         <Text size="sm">
           {progress.activity}
-          {hasMirror(of) && progress.isComplete && ': ready; finish it'}
+          {hasMirror(of) && progress.isComplete && ': ready to finish'}
         </Text>
       )}
       {progress && !progress.isComplete && (
