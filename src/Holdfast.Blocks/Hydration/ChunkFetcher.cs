@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Holdfast.Blocks.State;
 using Holdfast.Linux.Fuse;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
 
 namespace Holdfast.Blocks.Hydration;
 
@@ -45,7 +46,7 @@ internal sealed class ChunkFetcher(
             files.LimitUnsaved();
             file.Fill(chunk, await source.LoadAsync(BlobKind.Data, file.Entry.Blobs[chunk], _stopping.Token));
         }
-        catch (HoldfastException error) when (error.Kind is ErrorKind.Conflict or ErrorKind.NotFound)
+        catch (HoldfastException error) when (VaultErrors.IsLoss(error))
         {
             problems.Report(HydrationErrors.Unavailable(file.Entry.Path, error));
             throw;

@@ -1,5 +1,6 @@
 using Holdfast.Blocks.State;
 using Holdfast.Protection.Scanning;
+using Holdfast.Vault.Backends;
 
 namespace Holdfast.Blocks.Hydration;
 
@@ -19,9 +20,9 @@ internal sealed class HydrationLoop(
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(60);
 
-    private readonly Lock _lock = new();
-    private readonly long _start = time.GetTimestamp();
-    private TimeSpan _due;
+    private readonly TokenBucket? _limit = bytesPerSecond is > 0
+        ? new(bytesPerSecond.Value, time) { Burst = TimeSpan.Zero }
+        : null;
 
     /// <summary>Returns when every chunk is in the map on disk.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -104,17 +105,7 @@ internal sealed class HydrationLoop(
     private async ValueTask PaceAsync(int bytes, CancellationToken cancellationToken)
     {
         await clients.YieldAsync(cancellationToken);
-        if (bytesPerSecond is not { } rate)
-            return;
-
-        TimeSpan wait;
-        lock (_lock)
-        {
-            var now = time.GetElapsedTime(_start);
-            _due = (_due > now ? _due : now) + TimeSpan.FromSeconds((double)bytes / rate);
-            wait = _due - now;
-        }
-
-        await Task.Delay(wait, time, cancellationToken);
+        if (_limit is not null)
+            await _limit.TakeAsync(bytes, cancellationToken);
     }
 }

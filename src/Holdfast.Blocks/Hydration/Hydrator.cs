@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Holdfast.Blocks.State;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
 using Places = System.Collections.Generic.Dictionary<
     Holdfast.Vault.Blobs.BlobId,
     System.Collections.Generic.List<(Holdfast.Blocks.Hydration.PendingFile File, int Chunk)>
@@ -35,8 +36,6 @@ internal sealed class Hydrator(
             await Parallel.ForEachAsync(GroupByPack(batch), parallel, HydrateAsync);
     }
 
-    private static bool IsLoss(HoldfastException error) => error.Kind is ErrorKind.Conflict or ErrorKind.NotFound;
-
     private Dictionary<BlobId, Places>.ValueCollection GroupByPack((PendingFile File, int Chunk)[] chunks)
     {
         Dictionary<BlobId, Places> packs = [];
@@ -59,7 +58,7 @@ internal sealed class Hydrator(
         {
             await source.ReadAsync(() => ReadPacksAsync(places, cancellationToken), cancellationToken);
         }
-        catch (HoldfastException error) when (IsLoss(error))
+        catch (HoldfastException error) when (VaultErrors.IsLoss(error))
         {
             // A damaged blob must not take its neighbours with it; they are read one by one below.
         }
@@ -71,7 +70,7 @@ internal sealed class Hydrator(
                 var content = await source.LoadAsync(BlobKind.Data, id, cancellationToken);
                 await FillAsync(places[id], content, cancellationToken);
             }
-            catch (HoldfastException error) when (IsLoss(error))
+            catch (HoldfastException error) when (VaultErrors.IsLoss(error))
             {
                 problems.Report(HydrationErrors.Unavailable(places[id][0].File.Entry.Path, error));
             }

@@ -69,7 +69,7 @@ internal sealed class SnapshotCatalog(
         {
             return _snapshots.GetValueOrDefault(id) ?? await SnapshotFiles.LoadAsync(vault, id, cancellationToken);
         }
-        catch (HoldfastException error) when (error.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
+        catch (HoldfastException error) when (VaultErrors.IsLoss(error))
         {
             if (error.Kind == ErrorKind.Conflict)
                 problems.Report(

@@ -3,6 +3,7 @@ using Holdfast.Blocks.Devices;
 using Holdfast.Blocks.Nbd;
 using Holdfast.Blocks.State;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Blocks.Overlays;
@@ -178,7 +179,7 @@ public sealed partial class OverlayDisk
     // An outage of the vault is left to the blob source, which also sees when it ends.
     private void ReportImageError(HoldfastException error)
     {
-        if (error.Kind is ErrorKind.Conflict or ErrorKind.NotFound)
+        if (VaultErrors.IsLoss(error))
             _problems.Report(new(error.Kind, "recovery.data-damaged", error.Message, error.Hint));
     }
 }

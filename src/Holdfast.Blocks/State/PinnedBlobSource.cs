@@ -70,7 +70,7 @@ public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems)
         }
         catch (HoldfastException error)
         {
-            if (IsLoss(error))
+            if (VaultErrors.IsLoss(error))
                 problems.Resolve(UnavailableCode); // The vault has answered.
         }
     }
@@ -85,7 +85,7 @@ public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems)
         }
         catch (HoldfastException error)
         {
-            var code = IsLoss(error) ? DamagedCode : UnavailableCode;
+            var code = VaultErrors.IsLoss(error) ? DamagedCode : UnavailableCode;
             problems.Report(new HoldfastException(error.Kind, code, error.Message, error.Hint));
             throw;
         }
@@ -108,8 +108,6 @@ public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems)
             throw;
         }
     }
-
-    private static bool IsLoss(HoldfastException error) => error.Kind is ErrorKind.Conflict or ErrorKind.NotFound;
 
     private async Task CountAsync(Task read)
     {
@@ -134,7 +132,7 @@ public sealed class PinnedBlobSource(VaultRepository vault, ProblemLog problems)
                 await read();
                 return;
             }
-            catch (HoldfastException error) when (IsLoss(error))
+            catch (HoldfastException error) when (VaultErrors.IsLoss(error))
             {
                 await vault.RefreshIndexAsync(cancellationToken);
                 if (vault.IndexGeneration == generation)

@@ -20,16 +20,7 @@ public sealed record RecoveryControl(string SocketDirectory)
 
     public string SocketOf(string id) => Path.Join(SocketDirectory, $"{id}.sock");
 
-    /// <summary>Asks every recovery for its status. The sockets of killed processes are skipped.</summary>
-    public async Task<IReadOnlyList<RecoveryStatus>> ListAsync(CancellationToken cancellationToken)
-    {
-        var replies = await Task.WhenAll(
-            Sockets().Select(socket => TrySendAsync(socket, new RecoveryCommand.Status(), cancellationToken))
-        );
-        return [.. replies.Select(reply => reply?.Status).OfType<RecoveryStatus>().OrderBy(status => status.Created)];
-    }
-
-    /// <summary>Like <see cref="ListAsync"/>, but a recovery that hangs is reported instead of waited for.</summary>
+    /// <summary>Asks every recovery for its status. One that hangs is reported; a killed one is skipped.</summary>
     public async Task<RecoverySurvey> SurveyAsync(TimeProvider time, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(StatusLimit, time);

@@ -1,5 +1,6 @@
 using Holdfast.Protection.Patterns;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Protection.Coverage;
@@ -24,7 +25,7 @@ public static class RelativeSources
                 if (await roots.LocateAsync(source, cancellationToken) is { } location && location != source)
                     found[location] = source;
             }
-            catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
+            catch (HoldfastException damaged) when (VaultErrors.IsLoss(damaged))
             {
                 // The restore reports a damaged directory if it is selected. Other sources must stay restorable.
             }

@@ -1,6 +1,7 @@
 using Holdfast.Protection.Patterns;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Browsing;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
 
@@ -26,7 +27,7 @@ internal sealed class SourceHistory(IBlobSource vault, IEnumerable<Snapshot> sna
                 ? await LevelOfAsync(node, cancellationToken)
                 : ContentLevel.None;
         }
-        catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
+        catch (HoldfastException damaged) when (VaultErrors.IsLoss(damaged))
         {
             // A snapshot that cannot be read is no evidence that the source was empty.
             return ContentLevel.Data;

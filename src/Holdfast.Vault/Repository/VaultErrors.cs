@@ -4,7 +4,7 @@ using Holdfast.Vault.Blobs;
 namespace Holdfast.Vault.Repository;
 
 /// <summary>What a vault answers with, in one wording.</summary>
-internal static class VaultErrors
+public static class VaultErrors
 {
     private const string CheckHint = "Check the vault: holdfast vault check --read-data";
 

@@ -57,7 +57,7 @@ public sealed partial class VaultRepository
                 cancellationToken
             );
         }
-        catch (HoldfastException error) when (error.Kind is ErrorKind.Conflict or ErrorKind.NotFound)
+        catch (HoldfastException error) when (VaultErrors.IsLoss(error))
         {
             // The caller loads the rest one by one, which finds other copies and names the blob that is lost.
         }

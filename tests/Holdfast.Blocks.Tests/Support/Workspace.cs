@@ -98,6 +98,7 @@ internal sealed class Workspace : IDisposable
     {
         foreach (var program in Enumerable.Reverse(_programs))
             program.Dispose();
+        Control.KillAll();
         var mounts = File.ReadLines("/proc/self/mounts").Select(line => line.Split(' ')[1]);
         foreach (var mount in mounts.Where(path => path.StartsWith(Root + "/", StringComparison.Ordinal)).Reverse())
             RunAsync("umount", "--lazy", "--no-canonicalize", mount).GetAwaiter().GetResult();

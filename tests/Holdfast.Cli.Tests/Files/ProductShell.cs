@@ -55,6 +55,8 @@ internal static class ProductShell
         start.Environment.Clear();
         start.Environment["PATH"] = $"{home}/bin:{Environment.GetEnvironmentVariable("PATH")}";
         start.Environment["HOME"] = home;
+        if (Environment.GetEnvironmentVariable("HOLDFAST_TEST_RUN") is { } mark) // ./test finds leftovers by it.
+            start.Environment["HOLDFAST_TEST_RUN"] = mark;
         start.Environment["HOLDFAST_KEY_CACHE"] = "off";
     }
 }

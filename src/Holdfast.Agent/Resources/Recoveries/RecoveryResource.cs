@@ -18,7 +18,6 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
     // Long enough for a large index, and for a vault outage never to use up the default restart limit.
     private static readonly TimeSpan DefaultStartTimeout = TimeSpan.FromHours(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ShortestPoll = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(500);
     private static readonly string[] TransientCodes = ["[vault.unreachable]", "[lock.held]"];
@@ -160,31 +159,9 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
         return true;
     }
 
-    /// <summary>Asks each socket separately, so that a hung recovery delays this one only briefly.</summary>
     private async Task<bool> IsServingAsync(CancellationToken cancellationToken)
     {
-        var control = RecoveryControl.In(context.RunDirectory);
-        var sockets = Directory.Exists(control.SocketDirectory)
-            ? Directory.GetFiles(control.SocketDirectory, "*.sock")
-            : [];
-        var answers = await Task.WhenAll(sockets.Select(IsOwnAsync));
-        cancellationToken.ThrowIfCancellationRequested();
-        return answers.Contains(true);
-
-        async Task<bool> IsOwnAsync(string socket)
-        {
-            using var timeout = new CancellationTokenSource(ReplyTimeout, context.Time);
-            using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-            try
-            {
-                var id = Path.GetFileNameWithoutExtension(socket);
-                var reply = await control.SendAsync(id, new RecoveryCommand.Status(), linked.Token);
-                return reply.Status?.Name == RecoveryResourceType.NameOf(context.Role, context.Resource);
-            }
-            catch (Exception error) when (error is HoldfastException or OperationCanceledException)
-            {
-                return false;
-            }
-        }
+        var survey = await RecoveryControl.In(context.RunDirectory).SurveyAsync(context.Time, cancellationToken);
+        return survey.Running.Any(status => status.Name == RecoveryResourceType.NameOf(context.Role, context.Resource));
     }
 }

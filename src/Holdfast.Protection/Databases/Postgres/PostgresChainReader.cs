@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Databases.Postgres;
@@ -25,7 +26,7 @@ internal sealed class PostgresChainReader(IBlobSource vault)
             {
                 await AddAsync(entry, cancellationToken);
             }
-            catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
+            catch (HoldfastException damaged) when (VaultErrors.IsLoss(damaged))
             {
                 foreach (var segment in PostgresLog.SegmentsOf(entry))
                     _segments.TryAdd(segment, null);

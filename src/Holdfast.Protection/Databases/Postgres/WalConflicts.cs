@@ -1,4 +1,5 @@
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Databases.Postgres;
@@ -34,7 +35,7 @@ internal static class WalConflicts
                         different[name] = entry;
                 }
             }
-            catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
+            catch (HoldfastException damaged) when (VaultErrors.IsLoss(damaged))
             {
                 // A damaged copy must not keep a good one out.
             }

@@ -2,8 +2,10 @@ using System.Collections.Immutable;
 using Holdfast.Agent.Resources.Recoveries;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Protection.Patterns;
 
 namespace Holdfast.Cli.Roles.InstantRestores;
 
@@ -90,8 +92,8 @@ internal static class RoleRestorePlanner
     {
         foreach (var other in role.Resources.Where(other => other.Type == RestoreType))
         {
-            var taken = Text(other, "target");
-            if (!IsWithin(target, taken) && !IsWithin(taken, target))
+            var taken = PathParts.Clean(Text(other, "target"));
+            if (!PathParts.IsIn(target, taken) && !PathParts.IsIn(taken, target))
                 continue;
             throw new HoldfastException(
                 ErrorKind.Conflict,
@@ -103,7 +105,7 @@ internal static class RoleRestorePlanner
     }
 
     private static ResourceSpec DiskOf(RoleSpec role, string path) =>
-        role.Resources.Where(disk => disk.Type == "disk" && IsWithin(path, Text(disk, "target")))
+        role.Resources.Where(disk => disk.Type == "disk" && PathParts.IsIn(path, PathParts.Clean(Text(disk, "target"))))
             .MaxBy(disk => Text(disk, "target").Length)
         ?? throw new HoldfastException(
             ErrorKind.Invalid,
@@ -148,11 +150,7 @@ internal static class RoleRestorePlanner
     private static bool IsPostgresService(ResourceSpec resource) =>
         resource.Type == "service" && Text(resource, "service").StartsWith("postgresql", StringComparison.Ordinal);
 
-    private static bool IsWithin(string path, string parent) =>
-        $"{path}/".StartsWith($"{parent.TrimEnd('/')}/", StringComparison.Ordinal);
-
-    private static string Text(ResourceSpec resource, string key) =>
-        resource.Properties.GetValueOrDefault(key)?.Text ?? "";
+    private static string Text(ResourceSpec resource, string key) => resource.Text(key) ?? "";
 
     private static RoleSpec With(RoleSpec role, ResourceSpec resource) =>
         role with
