@@ -140,8 +140,7 @@ internal sealed class DebianSite : IDisposable
 
     public void Dispose()
     {
-        foreach (var server in _servers)
-            server.Kill();
+        Assert.All(_servers, server => server.Kill()); // Unlike a loop, it reaches every server after a failure.
         Directory.Delete(Root, recursive: true);
     }
 }
