@@ -6,7 +6,7 @@ using static Holdfast.Sync.Remote.WireEncoder;
 
 namespace Holdfast.Sync.Remote;
 
-/// <summary>The server side of the calls: validate the request, call the endpoint, encode the result or error.</summary>
+/// <summary>Validates each request, calls the endpoint, and encodes its result or error.</summary>
 internal sealed partial class EndpointService(ConnectionOptions options) : Wire.Endpoint.EndpointBase
 {
     private static readonly Wire.Empty Nothing = new();

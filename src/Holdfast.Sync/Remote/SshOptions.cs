@@ -3,7 +3,7 @@ namespace Holdfast.Sync.Remote;
 /// <summary>How to start <c>holdfast sync serve</c> on another machine.</summary>
 public sealed record SshOptions
 {
-    /// <summary>Gets the remote shell and its arguments. As with rsync, it receives <c>[-l USER] HOST COMMAND</c>.</summary>
+    /// <summary>Gets the remote shell and its arguments. It also receives <c>[-l USER] HOST COMMAND</c>.</summary>
     public IReadOnlyList<string> Shell { get; init; } = ["ssh"];
 
     /// <summary>Gets the shell command that runs Holdfast there, such as <c>sudo holdfast</c>.</summary>

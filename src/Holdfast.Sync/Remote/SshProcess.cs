@@ -97,7 +97,7 @@ internal sealed class SshProcess
         );
     }
 
-    /// <summary>Waits briefly for the exit, and returns the last messages or the exit code; null if it runs on.</summary>
+    /// <summary>Waits briefly for the exit. Returns the last messages or the exit code, if any.</summary>
     public async Task<string?> ReadLastWordsAsync(CancellationToken cancellationToken)
     {
         var hasEnded = await WaitAsync(_ended, cancellationToken);

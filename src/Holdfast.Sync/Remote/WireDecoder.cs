@@ -103,7 +103,7 @@ internal static class WireDecoder
                 ModifiedNanoseconds = entry.ModifiedNanoseconds,
                 Attributes = entry.Xattrs.Count == 0 ? [] : List(entry.Xattrs, Decode),
             },
-            LinkTarget = entry.LinkTarget.Memory,
+            LinkTarget = entry.LinkTarget.IsEmpty ? default : entry.LinkTarget.Memory,
             LinkGroup = entry.LinkGroup,
             Problem = Decode(entry.Problem),
         };
@@ -116,9 +116,9 @@ internal static class WireDecoder
         return new(Text(attribute.Name, MaxAttributeName), value.ToArray());
     }
 
-    private static SyncOperation Decode(Wire.Operation operation)
-    {
-        var decoded = new SyncOperation
+    // The endpoint checks that the fields fit together.
+    private static SyncOperation Decode(Wire.Operation operation) =>
+        new()
         {
             Kind = Defined((OperationKind)operation.Kind),
             Entry = Decode(operation.Entry ?? throw SyncErrors.InvalidData("an operation has no entry")),
@@ -128,19 +128,6 @@ internal static class WireDecoder
             Origin = operation.Origin is { } origin ? Decode(origin) : null,
             OriginVersion = VersionVector.FromBytes(operation.OriginVersion.Span),
         };
-        var kind = decoded.Entry.Kind;
-        var isComplete = decoded.Kind switch
-        {
-            OperationKind.SetMetadata => decoded.Entry.Exists || kind == EntryKind.Deleted,
-            OperationKind.CreateDirectory => kind == EntryKind.Directory,
-            OperationKind.CreateSymlink => kind == EntryKind.Symlink && !decoded.Entry.LinkTarget.IsEmpty,
-            OperationKind.Write => kind == EntryKind.File,
-            OperationKind.Delete => kind == EntryKind.Deleted,
-            _ => kind == EntryKind.File && decoded.Origin is not null,
-        };
-        Require(isComplete, "an operation does not match its entry");
-        return decoded;
-    }
 
     private static OperationResult Decode(Wire.Result result) =>
         new(Defined((OperationOutcome)result.Outcome), NotNegative(result.Sequence), Decode(result.Problem));

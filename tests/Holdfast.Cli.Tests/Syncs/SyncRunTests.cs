@@ -1,0 +1,144 @@
+using System.Text.Json;
+using Holdfast.Cli.Tests.Files;
+
+namespace Holdfast.Cli.Tests.Syncs;
+
+public sealed class SyncRunTests : IDisposable
+{
+    private readonly string _work = Directory.CreateTempSubdirectory("hf-sync-").FullName;
+
+    public SyncRunTests() => Directory.CreateDirectory(A);
+
+    private string A => Path.Join(_work, "a");
+
+    private string B => Path.Join(_work, "b");
+
+    public void Dispose() => ProductShell.RunAsync($"rm -rf '{_work}'").GetAwaiter().GetResult();
+
+    [Theory]
+    [InlineData("run A B --two-way --delete", 2, "usage.conflicting-options")]
+    [InlineData("run A B --two-way --newer-only", 2, "usage.conflicting-options")]
+    [InlineData("run A B --delete --newer-only", 2, "usage.conflicting-options")]
+    [InlineData("run A B --watch --dry-run", 2, "usage.conflicting-options")]
+    [InlineData("run A B --lock", 2, "usage.lock")]
+    [InlineData("run A B --keep-days -1", 2, "usage.keep-days")]
+    [InlineData("run A B -e *.tmp", 2, "usage.no-remote-folder")]
+    [InlineData("run A/file B", 2, "sync.not-a-directory")]
+    [InlineData("run A/missing B", 3, "sync.folder-not-found")]
+    [InlineData("run A A/inside", 2, "sync.overlapping-roots")]
+    [InlineData("run A A/", 2, "sync.overlapping-roots")]
+    [InlineData("run A host:b --rsh A/no-ssh", 3, "sync.ssh-missing")]
+    [InlineData("undo A file", 3, "sync.version-not-found")]
+    [InlineData("undo A ../file", 2, "sync.invalid-path")]
+    [InlineData("undo A --last --since 1h", 2, "usage.conflicting-options")]
+    public async Task A_mistake_gets_its_error_and_changes_nothing(string line, int exit, string code)
+    {
+        await File.WriteAllTextAsync(Path.Join(A, "file"), "text");
+
+        var ran = await SyncAsync(line);
+
+        Assert.Contains($"[{code}]", ran.Error, StringComparison.Ordinal);
+        Assert.Equal(exit, ran.Exit);
+        Assert.Equal(
+            [A, Path.Join(A, "file")],
+            Directory.GetFileSystemEntries(_work, "*", SearchOption.AllDirectories)
+        );
+    }
+
+    [Fact]
+    public async Task Only_the_last_component_of_the_destination_is_created()
+    {
+        var ran = await SyncAsync("run A B/inside");
+
+        Assert.Contains("[sync.root-unavailable]", ran.Error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(B));
+    }
+
+    [Fact]
+    public async Task An_emptied_source_needs_confirmation_and_can_be_undone()
+    {
+        await ShellAsync("for i in {1..12}; do echo $i >a/f$i; done");
+        await SyncAsync("run A B");
+        await ShellAsync("echo second >a/f1");
+        await SyncAsync("run A/ B/");
+        await ShellAsync("rm a/f*");
+
+        var preview = await SyncAsync("run A B --delete --dry-run");
+        var held = await SyncAsync("run A B --delete");
+        Assert.Equal(12, Directory.GetFiles(B).Length);
+        var confirmed = await SyncAsync("run A B --delete --allow-mass-change");
+        await SyncAsync("undo B --last --dry-run");
+        Assert.Empty(Directory.GetFiles(B));
+        var undone = await SyncAsync("undo B --last");
+
+        Assert.Contains("needs --allow-mass-change", preview.Error, StringComparison.Ordinal);
+        Assert.Equal(4, held.Exit);
+        Assert.Contains("add --allow-mass-change. [sync.mass-change]", held.Error, StringComparison.Ordinal);
+        Assert.Contains("Changes: 12 deleted.", confirmed.Lines);
+        Assert.EndsWith($"holdfast sync undo {B} --last", confirmed.Lines[^1], StringComparison.Ordinal);
+        Assert.Equal($"Restored 12 files in {B}.", undone.Lines[^1]);
+        Assert.Equal("second\n", await File.ReadAllTextAsync(Path.Join(B, "f1")));
+        await SyncAsync("undo B f1 --since 1d");
+        Assert.Equal("1\n", await File.ReadAllTextAsync(Path.Join(B, "f1")));
+    }
+
+    [Fact]
+    public async Task Names_are_escaped_in_text_and_exact_in_JSON()
+    {
+        await ShellAsync(@"touch a/$'x\e[2J\n\xff'");
+
+        var text = await SyncAsync("run A B --dry-run");
+        var json = await SyncAsync("run A B --verbose --json");
+
+        Assert.Matches(@"^create +\S+/b/x\\x1b\[2J\\\w+\\xff$", text.Lines[0]);
+        var lines = Array.ConvertAll(json.Lines, line => JsonElement.Parse(line));
+        Assert.Equal(
+            [.. "x\u001b[2J\n"u8, 0xFF],
+            lines[0].GetProperty("path").GetProperty("bytes").GetBytesFromBase64()
+        );
+        Assert.Equal(1, lines[1].GetProperty("totals").GetProperty("created").GetInt32());
+    }
+
+    [Fact]
+    public async Task A_path_that_cannot_be_synced_fails_the_run_but_not_the_other_files()
+    {
+        await ShellAsync("mkdir -p b/name; touch a/name a/other b/name/excluded.tmp");
+
+        var ran = await SyncAsync("run A B --exclude *.tmp");
+
+        Assert.Equal(4, ran.Exit);
+        Assert.Contains($"{B}/name: ", ran.Error, StringComparison.Ordinal);
+        Assert.Contains("[sync.incomplete]", ran.Error, StringComparison.Ordinal);
+        Assert.True(File.Exists(Path.Join(B, "other")) && File.Exists(Path.Join(B, "name/excluded.tmp")));
+    }
+
+    [Fact]
+    public Task A_watch_confirms_only_the_mass_deletion_that_it_finds_at_the_start() =>
+        ShellAsync(
+            """
+            mkdir b; touch a/new{1..20} b/old{1..40}
+            holdfast sync run a b --delete --watch --allow-mass-change >log &
+            until grep -q Watching log; do kill -0 $!; sleep 0.1; done
+            test ! -e b/old1
+            rm a/new*
+            until grep -q '^Paused: .*--allow-mass-change' log; do kill -0 $!; sleep 0.1; done
+            test -e b/new1
+            """
+        );
+
+    private Task<string> ShellAsync(string script) => ProductShell.RunAsync(script, _work);
+
+    private Task<Ran> SyncAsync(string line) =>
+        CommandLineRun.OfAsync([
+            "sync",
+            .. line.Split(' ')
+                .Select(word =>
+                    word[0] switch
+                    {
+                        'A' => A + word[1..],
+                        'B' => B + word[1..],
+                        _ => word,
+                    }
+                ),
+        ]);
+}
