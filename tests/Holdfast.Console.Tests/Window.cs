@@ -85,7 +85,7 @@ public sealed class Window : IAsyncDisposable
     }
 
     /// <summary>Keeps what is seen.</summary>
-    public Task KeepAsync(string name) => Page.ScreenshotAsync(new() { Path = Path.Combine(_screenshots, name + ".png") });
+    public Task KeepAsync(string name, bool wholePage = false) => Page.ScreenshotAsync(new() { Path = Path.Combine(_screenshots, name + ".png"), FullPage = wholePage });
 
     /// <summary>Another page of the same person.</summary>
     public async Task<Window> BesideAsync() => new(_context, await _context.NewPageAsync(), _screenshots);

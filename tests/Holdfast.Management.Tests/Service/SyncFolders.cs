@@ -23,6 +23,17 @@ internal sealed class SyncFolders : IDisposable
 
     public string Branch(string path = "") => Path.Join(Root, "branch", path);
 
+    /// <summary>Removes most files of <c>hq</c> in one step, so that the brake sees all deletions together.</summary>
+    public void RemoveReports() => Directory.Move(Hq("reports"), Path.Join(Root, $"removed-{Guid.NewGuid()}"));
+
+    /// <summary>Waits until a paused sync's session has ended.</summary>
+    public static Task WaitForPauseAsync(ApiClient api, string sync) =>
+        api.WaitForAsync($"syncs/{sync}", detail =>
+            detail.GetProperty("sync") is var info
+            && info.Text("state") == "paused"
+            && !info.GetProperty("endpoints").EnumerateArray().Any(one => one.GetProperty("connected").GetBoolean())
+        );
+
     /// <summary>Waits until a file has this content, or is gone if that is null.</summary>
     public static async Task WaitForAsync(string file, string? content)
     {

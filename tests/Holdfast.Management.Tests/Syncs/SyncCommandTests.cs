@@ -1,0 +1,129 @@
+using System.Diagnostics;
+using System.Net;
+using System.Text.Json;
+using Holdfast.Management.Tests.Service;
+
+namespace Holdfast.Management.Tests.Syncs;
+
+/// <summary>Has its own cluster, because it leaves alerts and approval settings behind.</summary>
+public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
+{
+    private ApiClient Api => dev.Admin;
+
+    [Fact]
+    public async Task A_sync_is_operated_with_commands_and_guarded_by_alerts_and_approvals()
+    {
+        using var folders = new SyncFolders();
+        var file = Path.Join(folders.Root, "sync.yaml");
+        var node = (await Api.GetAsync("cluster")).Text("answeredBy");
+        await File.WriteAllTextAsync(file, Declaration(folders.Branch("missing")));
+        Assert.Contains("Some checks failed.", await RunAsync(exitCode: 5, "sync", "test", "-f", file));
+        await File.WriteAllTextAsync(file, Declaration(folders.Branch()));
+        Assert.Contains("1 sync (projects)", await RunAsync(0, "config", "check", file));
+        Assert.Matches(@"create +branch +5 B +plan\.txt", await SyncAsync("preview", "-f", file));
+        Assert.Empty(Directory.GetFileSystemEntries(folders.Branch()));
+
+        Assert.Contains("Sync projects: created.", await RunAsync(0, "apply", "-f", file, "--wait"));
+        await SyncFolders.WaitForAsync(folders.Branch("plan.txt"), "first");
+        await WaitForStateAsync("idle");
+        Assert.Contains("All checks passed.", await SyncAsync("test", "projects"));
+        Assert.Matches("projects +mirror +idle", await SyncAsync("list"));
+
+        await HoldAsync(folders);
+        await ConfirmWithApprovalAsync(folders);
+
+        await SyncAsync("pause", "projects");
+        await SyncFolders.WaitForPauseAsync(Api, "projects");
+        Assert.Matches(@"deleted +8 B +reports/7\.txt", await SyncAsync("undo", "--sync", "projects", "branch"));
+        Assert.Contains("Restored 30 files", await SyncAsync("undo", "--sync", "projects", "branch", "reports"));
+        Assert.Equal("report 7", await File.ReadAllTextAsync(folders.Branch("reports/7.txt")));
+
+        await RunAsync(0, "delete", "-f", file);
+        await Api.WaitForAsync("syncs", list => list.GetProperty("syncs").GetArrayLength() == 0);
+        Assert.Contains("sync.not-found", await RunAsync(exitCode: 3, "sync", "show", "projects"));
+        Assert.True(File.Exists(folders.Branch("plan.txt")));
+
+        string Declaration(string destination) =>
+            $$"""
+                kind: Sync
+                name: projects
+                rule: mirror
+                source: hq
+                user: {{Environment.UserName}}
+                endpoints:
+                  hq: { node: {{node}}, path: {{folders.Hq()}} }
+                  branch: { node: {{node}}, path: {{destination}} }
+                """;
+    }
+
+    private async Task HoldAsync(SyncFolders folders)
+    {
+        folders.RemoveReports();
+
+        var alerts = await Api.WaitForAsync("alerts?subject=sync:projects", page => Items(page).Length > 0);
+        Assert.Equal("sync-held", Assert.Single(Items(alerts)).Text("rule"));
+        var metrics = await Api.Http.GetStringAsync("metrics");
+        Assert.Contains("holdfast_sync_held{sync=\"projects\"} 1\n", metrics);
+        Assert.Contains("# TYPE holdfast_sync_saved_bytes_total counter\n", metrics);
+        Assert.Contains("holdfast_sync_endpoint_available{sync=\"projects\",endpoint=\"hq\"} 1\n", metrics);
+        Assert.Contains("  reports/0.txt\n", await SyncAsync("show", "projects"));
+        Assert.Contains("sync.not-held", await RunAsync(exitCode: 4, "sync", "confirm", "projects", "--id", "old"));
+    }
+
+    private async Task ConfirmWithApprovalAsync(SyncFolders folders)
+    {
+        var shown = JsonElement.Parse(await SyncAsync("show", "projects", "--json"));
+        var decision = new { id = shown.GetProperty("sync").GetProperty("held").Text("id") };
+        using var operatorToken = await dev.WithTokenAsync("operator");
+        var refusal = await operatorToken.RefusedAsync(HttpMethod.Post, "syncs/projects/confirm", decision);
+        Assert.Equal(HttpStatusCode.Forbidden, refusal.Status);
+
+        using var second = new ApiClient(dev.Address);
+        await Api.PutAsync("people/second", new { level = "admin", password = "a long enough one" });
+        await second.SignInAsync("second", "a long enough one");
+        await Api.PutAsync("settings", new { secondPerson = new { acts = (string[])["sync.confirm", "sync.undo"] } });
+        var undo = new Dictionary<string, object> { ["endpoint"] = "branch", ["since"] = DateTimeOffset.UnixEpoch };
+        Assert.True((await Api.PostAsync("syncs/projects/undo", undo)).TryGetProperty("approval", out _));
+        undo["dryRun"] = true;
+        Assert.True((await Api.PostAsync("syncs/projects/undo", undo)).GetProperty("dryRun").GetBoolean());
+        var approval = (await Api.PostAsync("syncs/projects/confirm", decision)).GetProperty("approval");
+        await WaitForStateAsync("held");
+        Assert.Equal(SyncFolders.Reports, Directory.GetFiles(folders.Branch("reports")).Length);
+
+        await second.PostAsync($"approvals/{approval.Text("id")}/approve", new { digest = approval.Text("digest") });
+
+        await Api.WaitForAsync("alerts?subject=sync:projects", page => Items(page).Length == 0);
+        await WaitForStateAsync("idle");
+        Assert.False(File.Exists(folders.Branch("reports/7.txt")));
+        await Api.WaitForAsync("audit", page =>
+            page.ToString().Contains("syncs/projects/confirm", StringComparison.Ordinal)
+        );
+    }
+
+    private static JsonElement[] Items(JsonElement page) => [.. page.GetProperty("items").EnumerateArray()];
+
+    private Task<JsonElement> WaitForStateAsync(string state) =>
+        Api.WaitForAsync("syncs/projects", detail => detail.GetProperty("sync").Text("state") == state);
+
+    private Task<string> SyncAsync(params string[] arguments) => RunAsync(0, ["sync", .. arguments]);
+
+    /// <summary>Runs the program and returns its output and errors.</summary>
+    private async Task<string> RunAsync(int exitCode, params string[] arguments)
+    {
+        var program = Path.Join(DevService.Root(), "dist", "holdfast");
+        var start = new ProcessStartInfo(program, [.. arguments, "--run-dir", dev.State])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using var process = Process.Start(start)!;
+        var streams = await Task.WhenAll(
+            process.StandardOutput.ReadToEndAsync(),
+            process.StandardError.ReadToEndAsync()
+        );
+        await process.WaitForExitAsync();
+        var text = string.Concat(streams);
+        Assert.True(process.ExitCode == exitCode, $"{string.Join(' ', arguments)} exited {process.ExitCode}: {text}");
+        return text;
+    }
+}
