@@ -37,11 +37,11 @@ internal static class Greeting
         var line = string.Concat(Encoding.UTF8.GetString(bytes, 0, length).Where(c => !char.IsControl(c)));
         if (!line.StartsWith(Prefix, StringComparison.Ordinal))
         {
-            var text = line.Split(Prefix)[0];
+            var text = line.Split(Prefix)[0] is { Length: > 0 } printed ? $"'{printed}'" : "an empty line";
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 UnexpectedOutputCode,
-                $"The sync protocol cannot start, because {peer} printed {(text.Length > 0 ? $"'{text}'" : "an empty line")}.",
+                $"The sync protocol cannot start, because {peer} printed {text}.",
                 "Make its login scripts, such as ~/.bashrc, print nothing when the shell is not interactive."
             );
         }

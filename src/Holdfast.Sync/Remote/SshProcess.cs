@@ -17,6 +17,7 @@ internal sealed class SshProcess
     private readonly ChildProcess _process;
     private readonly SshOptions _options;
     private readonly string _host;
+    private readonly string _login;
     private readonly Queue<string> _lines = new();
     private readonly Task _ended;
     private volatile bool _connected;
@@ -25,6 +26,7 @@ internal sealed class SshProcess
     public SshProcess(SyncLocation location, SshOptions options)
     {
         (_options, _host) = (options, location.Host!);
+        _login = $"{string.Join(' ', options.Shell)} {(location.User is { } user ? $"{user}@" : "")}{_host}";
         try
         {
             _process = ChildProcess.Start(new(options.Shell[0], Arguments(location, options)));
@@ -93,7 +95,7 @@ internal sealed class SshProcess
             ErrorKind.Unavailable,
             "sync.ssh-failed",
             $"Cannot start the sync on {_host}: {cause}.",
-            $"Check that '{string.Join(' ', _options.Shell)} {_host} {_options.RemoteProgram} --version' works."
+            $"Check that '{_login} {_options.RemoteProgram} --version' works."
         );
     }
 
