@@ -47,7 +47,7 @@ const columns: Column<SyncInfo>[] = [
   },
   { title: 'Lag', sort: (row) => row.lagSeconds, cell: lagOf, look: 'right' },
   { title: 'Backlog', sort: (row) => row.backlog, cell: backlogOf, look: 'right' },
-  { title: 'Saved', cell: (row) => bytes(row.totals.bytesSaved), look: 'right' },
+  { title: 'Bytes saved', cell: (row) => bytes(row.totals.bytesSaved), look: 'right' },
   { title: 'Conflicts', cell: (row) => number(row.totals.conflicts), look: 'right' },
   {
     title: '',

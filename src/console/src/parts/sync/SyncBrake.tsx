@@ -6,7 +6,6 @@ import { useChange } from '../../api/hooks';
 import type { HeldChange, SyncInfo } from '../../api/syncs';
 import { ConfirmDialog } from '../ConfirmDialog';
 import { told } from '../told';
-import { When } from '../When';
 import { FileName } from './FileList';
 import { touches } from './SyncActions';
 import { number } from './syncText';
@@ -23,10 +22,7 @@ export function SyncBrake({ sync, held }: { sync: SyncInfo; held: HeldChange }) 
   return (
     <Stack component="section" aria-label="Held changes" className="note tone-bad" gap="xs">
       <Text fw={600}>{held.message}</Text>
-      <Text size="sm">
-        The brake stopped these changes from {held.source} (<When at={held.since} />
-        ). Check that endpoint before you decide.
-      </Text>
+      <Text size="sm">The brake stopped these changes from {held.source}. Check that endpoint before you decide.</Text>
       {held.paths.length > 0 && (
         <ul style={{ margin: 0, paddingLeft: 20, columnWidth: '18rem', columnGap: 32 }}>
           {held.paths.map((path, index) => (
