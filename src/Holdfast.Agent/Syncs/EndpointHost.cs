@@ -66,6 +66,7 @@ internal sealed class EndpointHost(SyncContext node, string id) : WorkerHost(nod
                 Fingerprint = report.Fingerprint,
                 Epoch = report.Epoch is >= 0 and < long.MaxValue / 2 ? report.Epoch : 0,
                 Problem = report.Problem is null ? null : SessionRecords.Shorten(report.Problem),
+                Detection = report.Detection is null ? null : SessionRecords.Shorten(report.Detection),
             };
         }
 

@@ -140,7 +140,7 @@ internal static class SyncDescriptions
                 : 0,
             Backlog = progress?.Backlog ?? 0,
             BacklogBytes = progress?.BacklogBytes ?? 0,
-            Detection = progress?.Detection,
+            Detection = location.Worker?.Detection,
         };
     }
 }

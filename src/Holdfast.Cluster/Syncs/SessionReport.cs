@@ -64,7 +64,6 @@ public sealed record SessionReport
 /// <param name="Reason">Why it is not connected.</param>
 /// <param name="Backlog">The number of changes that have not arrived there.</param>
 /// <param name="BehindSince">Since when it has had a backlog or been disconnected; null if it is up to date.</param>
-/// <param name="Detection">How it detects changes: fanotify, inotify or polling.</param>
 public sealed record EndpointProgress(
     string Name,
     bool Connected,
@@ -72,8 +71,7 @@ public sealed record EndpointProgress(
     long Files = 0,
     long Backlog = 0,
     long BacklogBytes = 0,
-    DateTimeOffset? BehindSince = null,
-    string? Detection = null
+    DateTimeOffset? BehindSince = null
 );
 
 /// <param name="Changes">The number of files and directories that were created, updated, renamed or deleted.</param>

@@ -42,7 +42,8 @@ public sealed record EndpointRecord(
     string SpecDigest,
     string? Fingerprint = null,
     long Epoch = 0,
-    string? Problem = null
+    string? Problem = null,
+    string? Detection = null
 );
 
 /// <summary>A test or preview in progress, which has workers of its own: key <c>sync-trials/{id}</c>.</summary>

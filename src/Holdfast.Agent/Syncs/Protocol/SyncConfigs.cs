@@ -51,4 +51,10 @@ public sealed record SessionAddress(string Host, int Port, string Fingerprint);
 /// <param name="Fingerprint">That of its certificate.</param>
 /// <param name="Epoch">The highest that the tree has stored, if known. The agents raise the session's above it.</param>
 /// <param name="Problem">Why it cannot reach the session or use its directory.</param>
-public sealed record EndpointReport(string Fingerprint, long Epoch = 0, string? Problem = null);
+/// <param name="Detection">How it detects changes: fanotify, inotify or polling.</param>
+public sealed record EndpointReport(
+    string Fingerprint,
+    long Epoch = 0,
+    string? Problem = null,
+    string? Detection = null
+);

@@ -19,6 +19,7 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan RedialDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ReopenDelay = TimeSpan.FromSeconds(5);
 
     private readonly Latest<object> _rescans = new();
@@ -47,7 +48,7 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
                 using var disks = HoldDisks();
                 await using var guard = await GuardLocksAsync(stop);
                 await using var endpoint = new ResidentEndpoint(Options(), Config.Sync);
-                Report(problem: null);
+                Report(endpoint);
                 await TaskRace.RunAsync(
                     [
                         over => FollowSessionAsync(new(endpoint, guard, disks), over),
@@ -96,7 +97,7 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
                 ],
                 stop
             );
-            Report(problem: null, tree.Endpoint.StoredEpoch);
+            Report(tree.Endpoint);
         }
     }
 
@@ -110,7 +111,7 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
             {
                 // The first failure usually means that the session has just ended.
                 if (hasFailed)
-                    Report(problem);
+                    Report(problem!);
                 hasFailed = true;
                 await Task.Delay(RetryDelay, time, stop);
                 continue;
@@ -121,18 +122,18 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
             {
                 // After a lazy unmount, a new connection would open the empty directory underneath.
                 tree.Disks.EnsureInPlace();
-                Report(problem: null);
                 await using var connection = tree.Endpoint.Connect();
-                await SyncServer.ServeAsync(
-                    connection,
-                    tree.Guard,
-                    stream,
-                    new() { PeerName = "the session", Time = time },
+                var options = new ConnectionOptions { PeerName = "the session", Time = time };
+                await TaskRace.RunAsync(
+                    [
+                        over => SyncServer.ServeAsync(connection, tree.Guard, stream, options, over),
+                        over => ReportWhileServingAsync(tree.Endpoint, over),
+                    ],
                     stop
                 );
             }
 
-            Report(problem: null, tree.Endpoint.StoredEpoch);
+            Report(tree.Endpoint);
             await Task.Delay(RedialDelay, time, stop);
         }
     }
@@ -198,11 +199,30 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
             Time = time,
         };
 
-    private void Report(string? problem, long epoch = 0)
+    private async Task ReportWhileServingAsync(ResidentEndpoint endpoint, CancellationToken stop)
     {
-        if (problem is not null && problem != _report.Problem)
+        while (true)
+        {
+            Report(endpoint);
+            await Task.Delay(ReportInterval, time, stop);
+        }
+    }
+
+    private void Report(ResidentEndpoint endpoint)
+    {
+        _report = new(
+            tls.Fingerprint,
+            Math.Max(endpoint.StoredEpoch, _report.Epoch),
+            Detection: endpoint.Detection is { } method ? Phrases.Word(method) : null
+        );
+        agent.Link.Report(_report);
+    }
+
+    private void Report(string problem)
+    {
+        if (problem != _report.Problem)
             Log(problem);
-        _report = _report with { Problem = problem, Epoch = Math.Max(epoch, _report.Epoch) };
+        _report = _report with { Problem = problem };
         agent.Link.Report(_report);
     }
 

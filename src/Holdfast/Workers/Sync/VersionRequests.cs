@@ -1,4 +1,5 @@
 using Holdfast.Agent.Syncs.Protocol;
+using Holdfast.Cli.Syncs;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Syncs;
 using Holdfast.Sync.Model;
@@ -24,22 +25,20 @@ internal sealed class VersionRequests(ISyncEndpoint tree, string endpoint, TimeP
     /// <summary>Restores each path's first version since the given time, or without one its newest version.</summary>
     public async Task<SyncUndoResult> UndoAsync(SyncRequest request, CancellationToken cancellationToken)
     {
-        SortedDictionary<SyncPath, KeptVersion> chosen = [];
-        await foreach (var batch in tree.ListVersionsAsync(QueryOf(request), cancellationToken))
+        var (path, since) = QueryOf(request);
+        var selection = new VersionSelection
         {
-            foreach (var version in batch)
-            {
-                if (request.Since is not null || !chosen.ContainsKey(version.Path))
-                    chosen[version.Path] = version;
-            }
-        }
-
+            Paths = path.IsRoot ? [] : [path],
+            Ids = [],
+            Since = since,
+        };
+        var chosen = selection.Choose(await selection.FindAsync(tree, cancellationToken), $"endpoint {endpoint}");
         if (request.DryRun)
-            return new(chosen.Count, [.. chosen.Values.Take(request.Limit).Select(InfoOf)], [], DryRun: true);
+            return new(chosen.Count, [.. chosen.Take(request.Limit).Select(InfoOf)], [], DryRun: true);
 
         List<KeptVersion> restored = [];
         List<SyncFailureInfo> failures = [];
-        foreach (var batch in chosen.Values.Chunk(ISyncEndpoint.MaxBatch))
+        foreach (var batch in chosen.Chunk(ISyncEndpoint.MaxBatch))
         {
             var results = await tree.RestoreVersionsAsync([.. batch.Select(version => version.Id)], cancellationToken);
             foreach (var (version, result) in batch.Zip(results))
