@@ -24,15 +24,18 @@ internal static class ScenarioRun
             result = await All[name].RunAsync(site);
 
         var recoveryMs = Math.Round(result.Recovery.TotalMilliseconds, 1);
+        var json = new JsonObject
+        {
+            ["scenario"] = name,
+            ["recoveryMs"] = recoveryMs,
+            ["acknowledgedLost"] = result.AcknowledgedLost,
+            ["doubleActive"] = result.DoubleActive,
+        };
+        foreach (var (figure, value) in result.Figures)
+            json[figure] = value;
         Console.WriteLine(
             options.Json
-                ? new JsonObject
-                {
-                    ["scenario"] = name,
-                    ["recoveryMs"] = recoveryMs,
-                    ["acknowledgedLost"] = result.AcknowledgedLost,
-                    ["doubleActive"] = result.DoubleActive,
-                }.ToJsonString()
+                ? json.ToJsonString()
                 : $"{name}: client's outage {recoveryMs} ms, acknowledged lost {result.AcknowledgedLost}, "
                     + $"double active {result.DoubleActive}"
         );
