@@ -13,7 +13,8 @@ internal sealed class VersionRequests(ISyncEndpoint tree, string endpoint, TimeP
     {
         long total = 0;
         List<SyncVersionInfo> listed = [];
-        await foreach (var batch in tree.ListVersionsAsync(QueryOf(request), cancellationToken))
+        var query = new VersionQuery(await ResolveAsync(request.Path, cancellationToken), request.Since);
+        await foreach (var batch in tree.ListVersionsAsync(query, cancellationToken))
         {
             total += batch.Count;
             listed.AddRange(batch.Take(request.Limit - listed.Count).Select(InfoOf));
@@ -25,12 +26,12 @@ internal sealed class VersionRequests(ISyncEndpoint tree, string endpoint, TimeP
     /// <summary>Restores each path's first version since the given time, or without one its newest version.</summary>
     public async Task<SyncUndoResult> UndoAsync(SyncRequest request, CancellationToken cancellationToken)
     {
-        var (path, since) = QueryOf(request);
+        var path = await ResolveAsync(request.Path, cancellationToken);
         var selection = new VersionSelection
         {
             Paths = path.IsRoot ? [] : [path],
             Ids = [],
-            Since = since,
+            Since = request.Since,
         };
         var chosen = selection.Choose(await selection.FindAsync(tree, cancellationToken), $"endpoint {endpoint}");
         if (request.DryRun)
@@ -53,8 +54,24 @@ internal sealed class VersionRequests(ISyncEndpoint tree, string endpoint, TimeP
         return new(restored.Count, [.. restored.Take(request.Limit).Select(InfoOf)], failures, DryRun: false);
     }
 
-    private static VersionQuery QueryOf(SyncRequest request) =>
-        new(request.Path is null or "." ? SyncPath.Root : SyncPath.Parse(request.Path.TrimEnd('/')), request.Since);
+    /// <summary>Also accepts a path as lists show it, with <c>\xNN</c> for bytes that are not printable.</summary>
+    private async Task<SyncPath> ResolveAsync(string? text, CancellationToken cancellationToken)
+    {
+        text = text?.TrimEnd('/');
+        if (text is null or ".")
+            return SyncPath.Root;
+        if (text.Contains(@"\x", StringComparison.Ordinal))
+        {
+            await foreach (var batch in tree.ListVersionsAsync(new(), cancellationToken))
+            {
+                var paths = batch.SelectMany(version => version.Path.Ancestors().Append(version.Path));
+                if (paths.FirstOrDefault(path => path.ToString() == text) is { IsRoot: false } shown)
+                    return shown;
+            }
+        }
+
+        return SyncPath.Parse(text);
+    }
 
     private static SyncVersionInfo InfoOf(KeptVersion version) =>
         new(version.Path.ToString(), version.KeptAt, version.Size, version.WasDeleted ? "deleted" : "overwritten");
