@@ -42,9 +42,10 @@ public sealed class SyncTests(ThreePatientNodes lab) : IAsyncLifetime
             "the conflict is counted"
         );
         var conflict = (await sync.QueryAsync("conflicts")).GetProperty("conflicts")[0];
-        Assert.Equal(
-            ["from-x", "from-y"],
-            new[] { Read(c, $"{z}/plan"), Read(c, $"{z}/{conflict.Text("copy")}") }.Order()
+        string?[] Versions() => [Read(c, $"{z}/plan"), Read(c, $"{z}/{conflict.Text("copy")}")];
+        await sync.UntilAsync(
+            () => Task.FromResult(Versions() is ["from-x", "from-y"] or ["from-y", "from-x"]),
+            "z has both versions"
         );
         Assert.Null(Read(c, $"{z}/skip.tmp"));
 
@@ -57,8 +58,12 @@ public sealed class SyncTests(ThreePatientNodes lab) : IAsyncLifetime
         await sync.ArrivesAsync(c, $"{z}/old/7", null);
         await sync.StateAsync("idle");
 
-        Assert.Equal(20, (await sync.QueryAsync("versions", "z", "--path", "old")).Number("total"));
-        await lab.Cluster.CommandAsync(a, "sync", "undo", "--sync", "offices", "z", "old");
+        string[] undo = ["sync", "undo", "--sync", "offices", "z", "old"];
+        await sync.UntilAsync(
+            async () => (await lab.Cluster.QueryAsync(a, [.. undo, "--list"])).Number("total") == 20,
+            "z has kept all deleted files"
+        );
+        Assert.Equal(20, (await lab.Cluster.QueryAsync(a, undo)).Number("total"));
         await sync.ArrivesAsync(b, $"{y}/old/7", "7");
         await sync.ArrivesAsync(a, $"{x}/old/7", "7");
     }
