@@ -14,6 +14,10 @@ public sealed class DemoScenarioTests
     public Task An_instant_restore_keeps_every_commit_through_a_power_cut_and_drops_fuse_at_a_move() =>
         AssertLosesNothingAsync("instant-restore");
 
+    [ClusterFact]
+    [Trait(Tier.Name, Tier.Long)]
+    public Task A_sync_resumes_mid_file_after_its_file_server_loses_power() => AssertLosesNothingAsync("sync-failover");
+
     private static async Task AssertLosesNothingAsync(string scenario)
     {
         var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
