@@ -6,7 +6,7 @@
 cd "$WORK" || exit
 trap 'exit 1' INT TERM # Process 1 would ignore them.
 
-NEAR=192.0.2.1 FAR=192.0.2.2
+NEAR=10.77.0.1 FAR=10.77.0.2
 export HOME=$WORK/home XDG_CACHE_HOME=$WORK/cache
 mkdir "$HOME"
 mount -t tmpfs tmpfs /run

@@ -6,7 +6,7 @@
 result=$WORK/result.json
 ./demo --scenario sync-failover --json >"$result" 2>"$WORK/demo.log" ||
   fail "the demo failed:"$'\n'"$(tail "$WORK/demo.log" "$result")"
-seconds=$(jq '.resumeMs / 10 | round / 100' "$result")
-mib=$(jq '.resentBytes / 1048576 | ceil' "$result")
+seconds=$(tail -1 "$result" | jq '.resumeMs / 10 | round / 100')
+mib=$(tail -1 "$result" | jq '.resentBytes / 1048576 | ceil')
 limit_row "Resume after failover" s "$seconds" 2
 limit_row "Sent again after failover" MiB "$mib" 64

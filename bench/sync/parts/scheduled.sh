@@ -27,7 +27,7 @@ endpoints:
   from: { node: $node, path: "$source" }
   to: { node: $node, path: "$WORK/holdfast.copy" }
 END
-holdfast apply sync.yaml >apply.log
+holdfast apply -f sync.yaml >apply.log
 
 last_run() { holdfast sync show many --json | jq --compact-output .sync.lastRun; }
 has_ended_after() { last_run | tee run.log | jq --exit-status --arg id "$1" '.id != $id and .ended' >/dev/null; }
@@ -40,7 +40,7 @@ run_sync() {
   holdfast sync start many >start.log
   sleep "$1" # Polling would compete with a short run.
   POLL=$1 wait_until 900 has_ended_after "$previous"
-  [[ $(jq --raw-output .state run.log) == succeeded ]] || fail "the run failed: $(<run.log)"
+  [[ $(jq --raw-output .state run.log) == completed ]] || fail "the run failed: $(<run.log)"
   start=$(date +%s.%N --date "$(jq --raw-output .due run.log)")
   date +%s.%N --date "$(jq --raw-output .ended run.log)" | awk -v start="$start" '{ printf "%.2f\n", $1 - start }'
 }
