@@ -15,7 +15,7 @@ internal sealed partial class FileIndex : IDisposable
 
     // Exclusive locking needs no shared memory, which network file systems lack.
     private const string Settings = """
-        PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -24000;
+        PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -12000;
         PRAGMA wal_autocheckpoint = 4000; PRAGMA journal_size_limit = 33554432; PRAGMA temp_store = MEMORY;
         """;
 

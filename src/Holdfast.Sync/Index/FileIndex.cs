@@ -8,6 +8,9 @@ namespace Holdfast.Sync.Index;
 /// <summary>An endpoint's rows and cursors, for one thread at a time. Writes accumulate until a commit.</summary>
 internal sealed partial class FileIndex
 {
+    // Smaller files are cheaper to send than to search for, and each row in by_content dirties a random page.
+    private const long MinSearchedSize = 4096;
+
     private readonly MemoryStream _buffer = new();
     private readonly BinaryWriter _writer;
     private readonly BinaryReader _reader;
@@ -48,7 +51,7 @@ internal sealed partial class FileIndex
         Write("INSERT OR REPLACE INTO entries VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")
             .Bind(1, row.Path.Bytes)
             .Bind(2, row.Entry.Sequence)
-            .Bind(3, isFile ? row.Entry.Size : -1)
+            .Bind(3, isFile && row.Entry.Size >= MinSearchedSize ? row.Entry.Size : -1)
             .Bind(4, isFile ? Prefix(row.Entry.Hash) : 0)
             .Bind(5, isFile ? row.FileId : 0)
             .Bind(6, row.IsMount || row.Unknown is not null ? 1 : 0)
@@ -89,6 +92,7 @@ internal sealed partial class FileIndex
         return paths;
     }
 
+    /// <summary>Finds files by link group, or by size and hash from 4 KiB up.</summary>
     public IEnumerable<IndexRow> Find(FileQuery search)
     {
         const string BySize = "SELECT path, data FROM entries WHERE size >= 0 AND size = ?1 LIMIT ?2";
