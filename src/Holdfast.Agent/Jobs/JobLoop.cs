@@ -75,7 +75,7 @@ internal sealed partial class JobLoop
     public async Task EndAsync(TimeSpan grace, CancellationToken cancellationToken)
     {
         _leaving.Cancel();
-        if (_worker is { } worker) await worker.StopAsync(JobState.Resuming, $"the job is leaving {_resource.Node}; the run resumes on its next owner", grace, cancellationToken);
+        if (_worker is { } worker) await worker.StopAsync(JobState.Resuming, $"the {Noun} is leaving {_resource.Node}; the run resumes on its next owner", grace, cancellationToken);
         try
         {
             await _running.WaitAsync(Again * 3, _desk.Time, cancellationToken); // What it said last is worth a little time; a store that does not answer is not waited for.
@@ -124,7 +124,7 @@ internal sealed partial class JobLoop
             catch (Exception exception) when (!_leaving.IsCancellationRequested)
             {
                 // The store is away, the leash refused, the disk is full: whatever it was, a job that stood still for it would be worse.
-                if (told != exception.Message) _desk.Journal.Add("job.trouble", $"Job {Job}: {exception.Message} Retrying.", Job.Value, epoch: _owner.Epoch.ToString());
+                if (told != exception.Message) _desk.Journal.Add("job.trouble", $"{(IsSync ? "Sync" : "Job")} {Job}: {exception.Message} Retrying.", Job.Value, epoch: _owner.Epoch.ToString());
                 told = exception.Message;
                 await _desk.Time.PauseAsync(Again * 5, _abandoned.Token);
             }
@@ -168,16 +168,16 @@ internal sealed partial class JobLoop
                 break;
             case JobDecision.Pass pass:
                 var passed = await _desk.Jobs.PassAsync(Job, _owner, pass, now, _abandoned.Token);
-                foreach (var row in passed is JobOutcome.Recorded ? pass.Rows : []) Tell($"Run {row.Id} of job {Job} was {(row.State == JobState.Missed ? "missed" : "skipped")}: {row.Reason}.", row);
+                foreach (var row in passed is JobOutcome.Recorded ? pass.Rows : []) Tell($"Run {row.Id} of {Noun} {Job} was {(row.State == JobState.Missed ? "missed" : "skipped")}: {row.Reason}.", row);
                 await RecordAsync(passed);
                 break;
             case JobDecision.Await due:
                 await RecordAsync(await _desk.Jobs.AwaitAsync(Job, _owner, due, now, _abandoned.Token));
-                _desk.Journal.Add("job.waiting", $"Run {due.Run} of job {Job} is due: {due.Reason}.", Job.Value, epoch: _owner.Epoch.ToString());
+                _desk.Journal.Add("job.waiting", $"Run {due.Run} of {Noun} {Job} is due: {due.Reason}.", Job.Value, epoch: _owner.Epoch.ToString());
                 break;
             case JobDecision.EndCancelled cancelled:
                 var ended = await _desk.Jobs.EndCancelledAsync(Job, _owner, cancelled.Run, now, _abandoned.Token);
-                if (ended is JobOutcome.Recorded { Ledger: var left } && left.Find(cancelled.Run) is { } dropped) Tell($"Run {cancelled.Run} of job {Job} was cancelled.", dropped);
+                if (ended is JobOutcome.Recorded { Ledger: var left } && left.Find(cancelled.Run) is { } dropped) Tell($"Run {cancelled.Run} of {Noun} {Job} was cancelled.", dropped);
                 await RecordAsync(ended);
                 break;
             case JobDecision.Stop stop:
@@ -219,7 +219,7 @@ internal sealed partial class JobLoop
                 return;
             }
 
-            Tell($"Run {row.Id} of job {Job} started on {_resource.Node}, attempt {attempt.Number}: {start.Reason}.", row);
+            Tell($"Run {row.Id} of {Noun} {Job} started on {_resource.Node}, attempt {attempt.Number}: {start.Reason}.", row);
         }
         catch (Exception exception) when (exception is HoldfastException or LeashRefusedException { Code: "leash.failed" } or IOException or System.ComponentModel.Win32Exception)
         {
@@ -302,7 +302,7 @@ internal sealed partial class JobLoop
         if (end is { Result: null, Stopped: JobState.Paused or JobState.Resuming })
         {
             var interrupted = await _desk.Jobs.InterruptAsync(Job, worker.Run, worker.Attempt, end.Stopped.Value, end.Reason, _desk.Time.GetUtcNow(), _abandoned.Token);
-            if (interrupted is JobOutcome.Recorded { Ledger: var ledger } && ledger.Find(worker.Run) is { } row) Tell($"Run {worker.Run} of job {Job} was stopped: {end.Reason}.", row);
+            if (interrupted is JobOutcome.Recorded { Ledger: var ledger } && ledger.Find(worker.Run) is { } row) Tell($"Run {worker.Run} of {Noun} {Job} was stopped: {end.Reason}.", row);
             await RecordAsync(interrupted);
         }
         else if (end is { Result: not null } or { Stopped: null })
@@ -324,6 +324,10 @@ internal sealed partial class JobLoop
 
     /// <summary>What this job's runs are about: as it is declared now, or was when it was taken up.</summary>
     private RunSubject? Subject => Declared is var (job, resource) ? RunReport.SubjectOf(job, resource) with { SharedVolumes = [.. AttachedHere.Select(volume => volume.Id)] } : null;
+
+    private bool IsSync => _resource.Role.Sync is not null;
+
+    private string Noun => IsSync ? "sync" : "job";
 
     private JobObstacle? LeavingOf() => _desk.Leaving.Find(RoleNow ?? _resource.Role, Declared?.Resource ?? _resource.Resource);
 

@@ -86,17 +86,18 @@ internal sealed class JobSpool(string directory, JobRegistry jobs, EventJournal 
             return;
         }
 
+        var noun = spooled.Subject?.Kind == Cluster.Syncs.SyncSpec.JobKind ? "sync" : "job";
         switch (await jobs.FinishAsync(spooled.Job, spooled.Run, spooled.Attempt, spooled.Result, spooled.Retries, spooled.At, cancellationToken))
         {
             case JobOutcome.Recorded recorded:
                 // Before the file goes: a run that the ledger has and history does not would never be told. Told twice does no harm.
-                journal.Add(spooled.Result.Completed ? "job.completed" : "job.failed", $"Run {spooled.Run} of job {spooled.Job}, attempt {spooled.Attempt.Number}: {spooled.Result.Reason}.", spooled.Job.Value,
+                journal.Add(spooled.Result.Completed ? "job.completed" : "job.failed", $"Run {spooled.Run} of {noun} {spooled.Job}, attempt {spooled.Attempt.Number}: {spooled.Result.Reason}.", spooled.Job.Value,
                     epoch: spooled.Attempt.Epoch.ToString(), data: RunReport.EntryOf(spooled.Job, spooled.Subject, recorded.Ledger.Find(spooled.Run), spooled.Result.Proved, spooled.Result.Screenshot));
                 await journal.FlushAsync(cancellationToken);
                 File.Delete(path);
                 break;
             case JobOutcome.Refused refused:
-                journal.Add("job.result-late", $"The result of run {spooled.Run} of job {spooled.Job} ({spooled.Result.Reason}) arrived too late to be recorded: {refused.Reason}", spooled.Job.Value, epoch: spooled.Attempt.Epoch.ToString());
+                journal.Add("job.result-late", $"The result of run {spooled.Run} of {noun} {spooled.Job} ({spooled.Result.Reason}) arrived too late to be recorded: {refused.Reason}", spooled.Job.Value, epoch: spooled.Attempt.Epoch.ToString());
                 File.Delete(path);
                 break;
         }

@@ -133,6 +133,8 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
             role,
             spec =>
             {
+                if (spec.Sync is not null)
+                    throw new HoldfastException(ErrorKind.Conflict, "role.is-sync", $"{role} is a sync, which has no resources.", $"To pause it: holdfast sync pause {role}");
                 var index = spec.Resources.IndexOf(spec.Resources.FirstOrDefault(r => r.Name == resource)!);
                 if (index < 0)
                     throw new HoldfastException(ErrorKind.NotFound, "resource.not-found", $"Role {role} has no resource {resource}; it has {string.Join(", ", spec.Resources.Select(r => r.Name))}.", "See 'holdfast role show'.");

@@ -39,6 +39,8 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         foreach (var role in declared.Roles.Select(role => view.Settings is { RetryFailedRoles: true } ? role : role with { ManualRetry = false }))
         {
             var present = view.Roles.TryGetValue(role.Name, out var known) ? known : (Versioned<RoleSpec>?)null;
+            if (present is { Value: { Deleting: true, Sync: not null } })
+                throw new HoldfastException(ErrorKind.Conflict, "role.being-deleted", $"Sync {role.Name} is being deleted.", "Apply again in a few seconds, when its session has stopped.");
             if (present is { Value.Deleting: true })
                 throw new HoldfastException(ErrorKind.Conflict, "role.being-deleted", $"Role {role.Name} is being deleted.", "Wait until it is gone ('holdfast role list'), then apply again.");
             if (present is { } other && other.Value.Mode != role.Mode && view.Placements.Values.Any(placement => placement.Value.Role.Role == role.Name && !placement.Value.IsFree))

@@ -83,14 +83,15 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
     public async Task<string> WantAsync(RoleName name, Func<JobLedger, LedgerVerdict> want, string meaning, CancellationToken cancellationToken)
     {
         Require(operations.Situation().View, name);
+        var (title, command) = operations.Situation().View.IsSync(name) ? ("Sync", "sync") : ("Job", "job");
         switch (await _jobs.WantAsync(name, want, time.GetUtcNow(), cancellationToken))
         {
-            case JobOutcome.Refused refused: throw new HoldfastException(ErrorKind.Conflict, "job.refused", $"Job {name}: {refused.Reason}", $"See 'holdfast job show {name}'.");
+            case JobOutcome.Refused refused: throw new HoldfastException(ErrorKind.Conflict, "job.refused", $"{title} {name}: {refused.Reason}", $"See 'holdfast {command} show {name}'.");
             case JobOutcome.CouldNotAsk unknown: throw new StoreUnavailableException($"The change may or may not have been saved: {unknown.Reason}");
         }
 
         await local.Feed.RefreshAsync(cancellationToken);
-        var message = $"{(operations.Situation().View.IsSync(name) ? "Sync" : "Job")} {name} {meaning}.";
+        var message = $"{title} {name} {meaning}.";
         journal.Add("job.asked", message, name.Value);
         return message;
     }

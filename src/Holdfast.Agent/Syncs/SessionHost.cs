@@ -13,8 +13,6 @@ namespace Holdfast.Agent.Syncs;
 /// </summary>
 internal sealed class SessionHost(SyncContext node, string id) : WorkerHost(node, id)
 {
-    private static readonly TimeSpan PublishInterval = TimeSpan.FromSeconds(2);
-
     private long _publishedAt;
 
     public override Task<SyncReply?> RequestAsync(SyncRequest request, CancellationToken cancellationToken)
@@ -55,7 +53,7 @@ internal sealed class SessionHost(SyncContext node, string id) : WorkerHost(node
             && value.Span.SequenceEqual(RegistryJson.Encode(stored, RegistryJson.Default.SessionRecord).Span)
         )
             return Idle;
-        var wait = PublishInterval - Node.Time.GetElapsedTime(_publishedAt);
+        var wait = SessionRecords.PublishInterval(sync.View, value.Length) - Node.Time.GetElapsedTime(_publishedAt);
         if (wait > TimeSpan.Zero && !SessionRecords.IsUrgent(stored, next))
             return wait + TimeSpan.FromMilliseconds(1);
 

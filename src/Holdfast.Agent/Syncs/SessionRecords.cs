@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Syncs;
 
 namespace Holdfast.Agent.Syncs;
@@ -10,6 +11,9 @@ internal static class SessionRecords
     public const int MaxFailures = 10;
 
     private const int MaxTextLength = 300;
+    private const int MaxReasonLength = 1000;
+    private const double ClusterBytesPerSecond = 32 << 10;
+    private const double MinPublishSeconds = 2;
 
     public static SessionRecord Merge(
         SyncInstance sync,
@@ -35,6 +39,8 @@ internal static class SessionRecords
             {
                 Held = held,
                 Released = null,
+                Reason = ShortenReason(report.Reason),
+                Endpoints = [.. report.Endpoints.Select(one => one with { Reason = ShortenReason(one.Reason) })],
                 Conflicts =
                 [
                     .. report
@@ -47,7 +53,14 @@ internal static class SessionRecords
                 [
                     .. report
                         .Failures.Take(MaxFailures)
-                        .Select(one => one with { Path = Shorten(one.Path), Message = Shorten(one.Message) }),
+                        .Select(one =>
+                            one with
+                            {
+                                Path = Shorten(one.Path),
+                                Code = Shorten(one.Code),
+                                Message = Shorten(one.Message),
+                            }
+                        ),
                 ],
             },
         };
@@ -59,11 +72,23 @@ internal static class SessionRecords
         || (stored.Report.Fingerprint, stored.Epoch, stored.Listening, stored.Report.Held?.Id)
             != (next.Report.Fingerprint, next.Epoch, next.Listening, next.Report.Held?.Id);
 
+    /// <summary>
+    /// The pause between two writes of new figures. etcd keeps the last 20,000 revisions, and a full store renews no
+    /// lease, so all syncs share one write rate.
+    /// </summary>
+    public static TimeSpan PublishInterval(ClusterView view, int recordBytes) =>
+        TimeSpan.FromSeconds(
+            Math.Max(MinPublishSeconds, recordBytes / ClusterBytesPerSecond * view.SyncSessions.Count)
+        );
+
     /// <summary>Bounds a text for the store, which every node holds in memory.</summary>
-    public static string Shorten(string text) =>
-        text.Length <= MaxTextLength
-            ? text
-            : $"{text[..(char.IsHighSurrogate(text[MaxTextLength - 1]) ? MaxTextLength - 1 : MaxTextLength)]}…";
+    public static string Shorten(string text) => Truncate(text, MaxTextLength);
+
+    // A reason may quote an endpoint's error, which the endpoint's account controls.
+    private static string? ShortenReason(string? text) => text is null ? null : Truncate(text, MaxReasonLength);
+
+    private static string Truncate(string text, int length) =>
+        text.Length <= length ? text : $"{text[..(char.IsHighSurrogate(text[length - 1]) ? length - 1 : length)]}…";
 
     /// <summary>
     /// The store's generation and revision only grow, also when the sync is deleted or the store is recovered. A tree

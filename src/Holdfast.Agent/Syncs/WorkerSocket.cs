@@ -135,10 +135,14 @@ internal sealed class WorkerSocket : IDisposable
                 Disconnect();
             }
         }
-        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        catch (Exception) when (!IsBroken)
         {
             IsBroken = true;
-            _changed.Set();
+            Disconnect();
+        }
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        {
+            // The host disposed it. A signal would make a host that cannot start its worker retry without a pause.
         }
     }
 

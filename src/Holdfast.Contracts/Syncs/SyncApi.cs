@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Holdfast.Contracts.Nodes;
 using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
@@ -11,6 +12,9 @@ namespace Holdfast.Contracts.Syncs;
 public static class SyncApi
 {
     private static readonly ApiGroup Group = new(ApiArea.Jobs, ApiServers.All);
+
+    // An unsaved document reads any path as any account, so a limited token needs what saving it would need.
+    private static readonly ImmutableArray<string> AreasOfApply = [ApiArea.Jobs, ApiArea.Cluster, ApiArea.Policies];
 
     public static Contract<SyncList> List => new(Group, "/syncs", "Lists syncs.");
 
@@ -46,10 +50,16 @@ public static class SyncApi
         new(Group, "POST /syncs/{sync}/preview", Operator, [], "Lists what a sync would change now.");
 
     public static Contract<string, SyncTestResult> TestDeclaration =>
-        new(Group, "POST /sync-tests", Admin, [], "Tests the endpoints of an unsaved kind: Sync document.");
+        new(Group, "POST /sync-tests", Admin, [], "Tests the endpoints of an unsaved kind: Sync document.")
+        {
+            Areas = AreasOfApply,
+        };
 
     public static Contract<string, SyncPreview> PreviewDeclaration =>
-        new(Group, "POST /sync-previews", Admin, [], "Lists what an unsaved kind: Sync document would change.");
+        new(Group, "POST /sync-previews", Admin, [], "Lists what an unsaved kind: Sync document would change.")
+        {
+            Areas = AreasOfApply,
+        };
 
     public static Contract<SyncConflictList> ListConflicts =>
         new(Group, "/syncs/{sync}/conflicts", "Lists the latest conflicts, newest first.");

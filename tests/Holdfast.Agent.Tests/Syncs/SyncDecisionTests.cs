@@ -7,6 +7,7 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Store.Registry;
 using static Holdfast.Agent.Tests.Syncs.SyncViews;
 
 namespace Holdfast.Agent.Tests.Syncs;
@@ -100,6 +101,29 @@ public sealed class SyncDecisionTests
         Assert.Equal([conflict], Stored(view).Report.Conflicts);
         Assert.Equal(("h2", null), (other.Report.Held?.Id, other.Decision));
         Assert.Equal((null, null), (released.Report.Held, released.Decision));
+    }
+
+    [Fact]
+    public void Reports_are_bounded_in_size_and_all_syncs_share_one_write_rate()
+    {
+        var huge = new string('x', 100_000);
+        var view = Report(View(), "first", r =>
+            r with
+            {
+                Reason = huge,
+                Endpoints = [new("x", false, huge)],
+                Failures = [new(huge, "x", huge, huge, Now)],
+            }
+        );
+        var bytes = RegistryJson.Encode(Stored(view), RegistryJson.Default.SessionRecord).Length;
+        var others = Enumerable
+            .Range(1, 63)
+            .Select(number => KeyValuePair.Create($"s{number}", view.Instance().Stored));
+        var crowded = view with { SyncSessions = view.SyncSessions.AddRange(others) };
+
+        Assert.InRange(bytes, 0, 4096);
+        Assert.Equal(2, SessionRecords.PublishInterval(view, 16 << 10).TotalSeconds);
+        Assert.Equal(32, SessionRecords.PublishInterval(crowded, 16 << 10).TotalSeconds);
     }
 
     [Fact]

@@ -4,6 +4,8 @@ using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Syncs;
 using Holdfast.Leash.Protocol;
 using Holdfast.Simulation.Clusters;
 using Holdfast.Simulation.Engine;
@@ -93,6 +95,13 @@ public sealed class SyncDeclarationTests
     }
 
     [Fact]
+    public void Only_a_token_that_may_apply_a_sync_may_try_an_unsaved_one()
+    {
+        Assert.Equal(PolicyApi.Apply.Areas.Order(), SyncApi.TestDeclaration.Areas.Order());
+        Assert.Equal(PolicyApi.Apply.Areas.Order(), SyncApi.PreviewDeclaration.Areas.Order());
+    }
+
+    [Fact]
     public void A_cluster_refuses_what_would_break_or_replace_a_sync() => SimulationRun.Play(1, async simulation =>
         {
             var cluster = await SimulatedCluster.StartAsync(simulation, ["a", "b", "c"]);
@@ -136,6 +145,10 @@ public sealed class SyncDeclarationTests
             await RefusedAsync(() => operations.DeleteRoleAsync(new("docs"), default), "is a sync");
             await RefusedAsync(() => operations.DeleteRoleAsync(new("files"), default), "endpoint of sync docs");
             await RefusedAsync(() => declaring.AddResourceAsync(new("docs"), "p: {}", default), "is a sync");
+            await RefusedAsync(
+                () => operations.UpdateResourceAsync(new("docs"), JobDeclaration.Resource, job => job, default),
+                "is a sync"
+            );
 
             Task ApplyAsync(string yaml) => declaring.ApplyAsync(yaml, dryRun: false, default);
 

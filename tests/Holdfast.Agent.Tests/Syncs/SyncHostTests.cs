@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Agent.Tests.Jobs;
 using Holdfast.Cluster.Planning;
@@ -74,6 +75,27 @@ public sealed class SyncHostTests
         }
 
         await world.NextStartAsync();
+    }
+
+    [Fact]
+    public async Task A_start_that_the_leash_refuses_is_retried_with_a_pause()
+    {
+        await using var world = await StartAsync();
+        await world.NextStartAsync();
+        var begun = Stopwatch.GetTimestamp();
+
+        world.Leash.OnStart = () => throw new LeashRefusedException("leash.failed", "No.");
+        await world.PutAsync(RegistryKeys.Role(Docs), Sync("/srv/other"), Json.RoleSpec);
+        for (var retry = 0; retry < 7; retry++)
+            await world.NextStartAsync();
+
+        // Only news ends a pause early. A slower machine makes this more true.
+        Assert.True(Stopwatch.GetElapsedTime(begun) > TimeSpan.FromMilliseconds(900));
+        Assert.EndsWith(
+            "could not be started on a: No",
+            Problem(await world.ViewAsync(view => Problem(view, "docs.x") is not null), "docs.x"),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

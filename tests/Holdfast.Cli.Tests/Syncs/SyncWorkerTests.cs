@@ -105,6 +105,31 @@ public sealed class SyncWorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_directory_that_was_replaced_by_a_symlink_is_not_followed()
+    {
+        Directory.Move(In("copy"), In("private"));
+        File.CreateSymbolicLink(In("copy"), In("private"));
+
+        var (session, _) = await StartSessionAsync(epoch: 1);
+
+        await session.SessionAsync(report => report.Reason?.Contains("symlink", StringComparison.Ordinal) == true);
+        Assert.Empty(Directory.GetFileSystemEntries(In("private")));
+    }
+
+    [Fact]
+    public async Task A_run_that_only_waits_for_an_endpoint_fails_so_that_later_runs_can_start()
+    {
+        await using var session = new SyncWorkerUnderTest(SyncSpec.JobKind, _root, new FastClock());
+        SessionPeer[] peers = [new("source", "a", null, "node a is down"), new("copy", "b", null, "node b is down")];
+
+        await session.ConfigureAsync(new SessionConfig("docs", Spec, "127.0.0.1", Epoch: 1, peers));
+
+        var result = await session.ResultAsync();
+        Assert.Equal((false, ErrorClass.Transient), (result.Completed, result.Error));
+        Assert.Contains("15m: endpoint source: node a is down", result.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_run_that_left_paths_behind_fails_and_names_one()
     {
         var report = new SessionReport
@@ -157,5 +182,11 @@ public sealed class SyncWorkerTests : IAsyncLifetime
         }
 
         return (session, config);
+    }
+
+    /// <summary>Measures an hour for each second. Its timers run at normal speed.</summary>
+    private sealed class FastClock : TimeProvider
+    {
+        public override long TimestampFrequency => base.TimestampFrequency / 3600;
     }
 }

@@ -20,7 +20,7 @@ internal sealed class SyncWorkerUnderTest : IAsyncDisposable
     private readonly Task<SyncChannel> _channel;
     private readonly Task<Ran> _run;
 
-    public SyncWorkerUnderTest(string kind, string directory)
+    public SyncWorkerUnderTest(string kind, string directory, TimeProvider? time = null)
     {
         var path = Path.Join(directory, $"{Guid.NewGuid():n}.sock");
         _listener.Bind(new UnixDomainSocketEndPoint(path));
@@ -41,6 +41,7 @@ internal sealed class SyncWorkerUnderTest : IAsyncDisposable
                 ["worker", kind],
                 JsonSerializer.Serialize(assignment, WorkerJson.Default.WorkerAssignment),
                 interrupted: _stop.Token,
+                time: time,
                 environment: name => name == SyncAgentLink.SocketVariable ? path : null
             )
         );

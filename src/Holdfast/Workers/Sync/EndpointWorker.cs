@@ -59,7 +59,8 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
             }
             catch (HoldfastException error)
             {
-                Report($"{error.Message} {error.Hint}".TrimEnd());
+                // A missing disk's hint is about the placement of jobs.
+                Report(error.Code == "worker.disk-missing" ? error.Message : $"{error.Message} {error.Hint}".TrimEnd());
                 await Task.Delay(ReopenDelay, time, stop);
             }
         }
@@ -192,6 +193,8 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
         new()
         {
             Root = Config.Path,
+            // A symlink would let its owner redirect the worker's account, and would hide a role's disk from the agent.
+            NoSymlinksInRoot = true,
             Excludes = Config.Spec.Exclude,
             KeepVersionsDays = (int)Math.Ceiling(Config.Spec.KeepVersions.TotalDays),
             DryRunOnly = Config.IsTrial,

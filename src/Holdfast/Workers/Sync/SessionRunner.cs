@@ -114,6 +114,7 @@ internal sealed class SessionRunner(AgentConnection agent, Action<string> log, T
     /// <summary>Passes limits and decisions in, and reports out. Returns only when a scheduled run is held.</summary>
     private async Task SuperviseAsync(SyncSession session, SessionReporter reporter, CancellationToken stop)
     {
+        var stall = new StallLimit(time);
         while (true)
         {
             var config = agent.Session.Value;
@@ -135,6 +136,8 @@ internal sealed class SessionRunner(AgentConnection agent, Action<string> log, T
                 return;
             }
 
+            if (!config.Spec.IsMonitor)
+                stall.Check(status, report);
             await Task.Delay(ReportInterval, time, stop);
         }
     }
