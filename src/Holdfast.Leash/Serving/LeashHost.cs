@@ -112,7 +112,8 @@ internal sealed class LeashHost
         var nowhere = new InterfaceAddress("none", int.MaxValue, System.Net.IPAddress.Parse("192.0.2.1"), 32);
         netlink.Delete(nowhere);
         netlink.IsPresent(nowhere, out _);
-        foreach (var line in (string[])[Revocations.Address("192.0.2.1"), Revocations.Mount("/dev/null/nothing"), Revocations.File("/dev/null/nothing"), Revocations.Service("nothing", "/dev/null/nothing", "/nothing")])
+        // These revocations really run, so the address must be one that no interface can have.
+        foreach (var line in (string[])[Revocations.Address("0.0.0.0"), Revocations.Mount("/dev/null/nothing"), Revocations.File("/dev/null/nothing"), Revocations.Service("nothing", "/dev/null/nothing", "/nothing")])
         {
             Revocation.Parse(line)!.Step(new(netlink, Urgent: true, ProcessesOver: false)); // With processes left, no command is started.
         }

@@ -108,6 +108,18 @@ public sealed class AddressTests
         Assert.DoesNotContain("10.77.0.5", await Show(leash));
     }
 
+    [RootFact]
+    public async Task A_starting_leash_leaves_the_hosts_addresses_alone()
+    {
+        await using var leash = await RunningLeash.StartIsolatedAsync();
+        await leash.KillAsync();
+        await leash.ToolAsync("ip", "address", "add", "192.0.2.1/24", "dev", "test0");
+
+        await leash.LaunchAsync();
+
+        Assert.Contains("192.0.2.1/24", await Show(leash));
+    }
+
     private static Task Add(RunningLeash leash, string address, string unit = "orders/ip") => leash.Client.AddAddressAsync(new(unit, leash.Warrant(), "test0", address, "tag"), default);
 
     private static Task<string> Show(RunningLeash leash) => leash.ToolAsync("ip", "address", "show", "dev", "test0");
