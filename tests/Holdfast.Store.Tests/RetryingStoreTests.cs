@@ -4,16 +4,14 @@ using static Holdfast.Store.Tests.Transactions;
 
 namespace Holdfast.Store.Tests;
 
-public sealed class RetryingStoreTests : IAsyncLifetime
+public sealed class RetryingStoreTests : IDisposable
 {
     private static readonly StoreTransaction Create = Writes(("roles/a", "1"), ("owners/a", "2")).If("roles/a", 0);
 
     private readonly FakeTimeProvider _time = new();
     private readonly FlakyStore _flaky = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync() => await _flaky.DisposeAsync();
+    public void Dispose() => _flaky.DisposeAsync().AsTask().Wait();
 
     [Theory]
     [InlineData(false)]

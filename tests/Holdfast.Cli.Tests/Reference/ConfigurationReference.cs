@@ -21,7 +21,7 @@ internal static class ConfigurationReference
             .Add(
                 """
                 `holdfast apply -f FILE` reads YAML documents separated by `---`. A document holds `roles` (a map by name),
-                or has a `kind` (`Job`, `Calendar` or `Policy`) and a `name`. Unknown keys are refused.
+                or has a `kind` (`Job`, `Calendar`, `Policy` or `Sync`) and a `name`. Unknown keys are refused.
                 `holdfast config check FILE` validates a file without a cluster.
 
                 [Values](values.md) lists the forms of sizes, durations, booleans, times and schedules.
@@ -32,6 +32,7 @@ internal static class ConfigurationReference
             .Add(Probe(resource.Probes[0]))
             .Add(Jobs)
             .Add(Policies)
+            .Add(Syncs)
             .ToString();
     }
 
@@ -161,4 +162,40 @@ internal static class ConfigurationReference
             | `boot-timeout` | How long the guest may take. | `10m` |
             | `boot-memory`, `boot-firmware`, `boot-disk-bus` | The guest's hardware, as in `vm start`. | `2G`, `auto`, `sata` |
             """;
+
+    private const string Syncs = $"""
+        ## Sync
+
+        See [sync in a cluster](../guides/sync-cluster.md). The name must differ from those of roles and jobs.
+
+        {Header}
+        | `rule` | `mirror`, `copy`, `newer-only` or `multi-way` (or `two-way`). | required |
+        | `source` | The endpoint that a one-way rule copies from. | required for one-way rules |
+        | `endpoints` | Two to 16 [endpoints](#endpoint), as a map by name. | required |
+        | `user` | The account of all endpoints. Only root preserves the owners of files. | `nobody` |
+        | `exclude` | Up to 200 patterns, as in backups. | none |
+        | `bandwidth` | Limit per second for the whole sync. A lower limit of the session's node applies instead. | unlimited |
+        | `keep-versions` | How long overwritten and deleted files can be restored, from `1d` to `3650d`. | `30d` |
+        | `brake` | A map of [limits](#brake). `off` applies every change without confirmation, even if a source is empty. | on |
+        | `locking` | [Locks files](../guides/sync-locking.md) across endpoints. Needs a multi-way monitor and `user: root`. | `false` |
+        | `schedule` | `monitor`, or a job's schedule. | `monitor` |
+        | `timezone`, `window`, `blackout` | When it may work, as for a job. | always |
+        | `days`, `exclude-days`, `missed`, `late`, `jitter`, `retries`, `concurrency` | As for a job; not for monitors. | |
+        | `placement`, `failback` | Where the session runs, as for a job. | any member |
+        | `desired` | `offline` stops the session and the endpoints' workers. | `online` |
+
+        ### Endpoint
+
+        {Header}
+        | `node` | A member or client machine. | this or `role` |
+        | `role` | A role, whose current owner has the directory. | this or `node` |
+        | `path` | An absolute path. | required |
+        | `user` | The account that reads and writes this endpoint. | the sync's `user` |
+
+        ### Brake
+
+        {Header}
+        | `max-deletions` | More deletions than this at one endpoint wait for confirmation. | `1000` |
+        | `max-percent` | The same for the share of an endpoint's files that is deleted or overwritten. | `50` |
+        """;
 }
