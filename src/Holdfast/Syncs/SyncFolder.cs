@@ -21,30 +21,15 @@ internal sealed class SyncFolder(SyncLocation location, FolderSettings settings,
     /// Makes the first connection before the session starts, so that ssh can prompt undisturbed and a mistyped folder
     /// fails at once.
     /// </summary>
-    public async Task PrepareAsync(bool mustExist, CancellationToken cancellationToken)
+    public async Task PrepareAsync(FolderCheck check, CancellationToken cancellationToken)
     {
         if (location.Host is null && File.Exists(location.Path))
-        {
-            throw new HoldfastException(
-                ErrorKind.Invalid,
-                "sync.not-a-directory",
-                $"{Name} is not a directory.",
-                "A sync works on directories. Name the directory that contains the file."
-            );
-        }
+            throw FolderCheck.NotADirectory($"{Name} is not a directory.");
 
         if (location.Host is null && settings.Locking)
             _guard = await LockGuardProcess.StartAsync(settings.ForLockGuard(location.Path, warn), cancellationToken);
         _prepared = await OpenAsync(ssh, cancellationToken);
-        if (mustExist && !(await _prepared.DescribeAsync(cancellationToken)).Exists)
-        {
-            throw new HoldfastException(
-                ErrorKind.NotFound,
-                "sync.folder-not-found",
-                $"There is no directory {Name}.",
-                "Check the path, and that its file system is mounted."
-            );
-        }
+        check.Verify(location, await _prepared.DescribeAsync(cancellationToken));
     }
 
     /// <summary>Returns a connection, which the caller disposes.</summary>

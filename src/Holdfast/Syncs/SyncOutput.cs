@@ -45,8 +45,9 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
                 var count = _notable[action.Kind] = _notable.GetValueOrDefault(action.Kind) + 1;
                 isListed |= count <= ListedPerKind && !run.Json;
                 if (
-                    action is
-                    { Kind: SyncActionKind.Update or SyncActionKind.Delete, EntryKind: not EntryKind.Directory }
+                    action
+                    is { Kind: SyncActionKind.Update }
+                        or { Kind: SyncActionKind.Delete, EntryKind: not EntryKind.Directory }
                 )
                     _foldersWithVersions.Add(action.Endpoint);
             }
@@ -96,6 +97,7 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
             SyncState.Idle => "Watching for changes.",
             SyncState.Paused =>
                 $"Paused: {line.Reason} If this is intended, restart with {SyncRunOptions.AllowMassChange}.",
+            _ when line.Reason?.StartsWith("Waiting", StringComparison.Ordinal) == true => line.Reason,
             _ => $"Waiting: {line.Reason}",
         };
         _display.Line(() => run.Report.Result(line, SyncLines.Default.SyncStateLine, _ => run.Report.Line(text)));
@@ -149,7 +151,7 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
         var bar = total > 0 ? RunDisplay.Bar(Math.Clamp((double)status.BytesProcessed / total, 0, 1)) : "";
         var rate = SizeText.Format((long)(status.BytesProcessed / Elapsed.TotalSeconds));
         var left = status.Endpoints.Sum(endpoint => endpoint.Backlog);
-        return $"{bar}{SizeText.Format(status.BytesProcessed)}, {rate}/s, {left} changes left";
+        return $"{bar}{SizeText.Format(status.BytesProcessed)}, {rate}/s, {Phrases.Count((int)left, "change", "changes")} left";
     }
 
     private void WriteSummary(SyncSummaryLine summary)

@@ -1,6 +1,7 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Sync.Locking;
+using Holdfast.Sync.Model;
 using Holdfast.Sync.Remote;
 using Holdfast.Sync.Sessions;
 
@@ -32,9 +33,11 @@ internal static class SyncRunCommand
         await using var destination = new SyncFolder(request.Destination, request.Settings, request.Ssh, output.Warn);
         foreach (var folder in (SyncFolder[])[source, destination])
         {
+            var receives = folder == destination || request.Rule == SyncRule.MultiWay;
+            var check = new FolderCheck(MustExist: folder == source, MustBeWritable: receives && !request.DryRun);
             try
             {
-                await folder.PrepareAsync(mustExist: folder == source, cancellationToken);
+                await folder.PrepareAsync(check, cancellationToken);
             }
             catch (HoldfastException error) when (request.Watch && RemoteErrors.IsTransient(error))
             {
@@ -97,6 +100,9 @@ internal static class SyncRunCommand
             if (session.Status.Totals.Changes > 0)
                 output.Summary(session.Status, isFinished: false);
 
+            if (cancellationToken.IsCancellationRequested)
+                output.Warn("The sync was interrupted. Run the same command to resume it.");
+
             // Ctrl-C also ends ssh, and its error may arrive first.
             cancellationToken.ThrowIfCancellationRequested();
             if (error is not SyncHeldException held)
@@ -135,7 +141,7 @@ internal static class SyncRunCommand
         {
             // The flag confirms what the user could see when typing it, not what happens days later.
             var status = session.Status;
-            confirmFirstPlan &= status.State != SyncState.Idle && status.Totals.Changes == 0;
+            confirmFirstPlan &= status.State is not (SyncState.Idle or SyncState.Waiting) && status.Totals.Changes == 0;
             if (confirmFirstPlan && status.Hold is { } hold)
                 confirmFirstPlan = !session.Confirm(hold.Id);
             else if (!cancellationToken.IsCancellationRequested)

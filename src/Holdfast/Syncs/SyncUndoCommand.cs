@@ -102,7 +102,7 @@ internal sealed class SyncUndoCommand
 
         var location = SyncLocation.Parse(run.Get(_folder));
         await using var folder = new SyncFolder(location, new(), _shell.Read(run, location), run.Report.Warn);
-        await folder.PrepareAsync(mustExist: true, cancellationToken);
+        await folder.PrepareAsync(new(MustExist: true, MustBeWritable: false), cancellationToken);
         await using var endpoint = await folder.ConnectAsync(locks: null, cancellationToken);
         var matches = await selection.FindAsync(endpoint, cancellationToken);
         if (run.Get(_list) || selection.IsEmpty)
@@ -147,7 +147,7 @@ internal sealed class SyncUndoCommand
 
         if (versions.Count == 0)
         {
-            report.Line($"No kept versions were found in {folder}.");
+            report.Line($"No kept versions were found in {folder}. They are kept in the top directory of a sync.");
             return;
         }
 

@@ -47,7 +47,7 @@ internal sealed record VersionSelection
                 ErrorKind.NotFound,
                 "sync.version-not-found",
                 $"No kept version in {folder} matches {(unmatched is null ? "the selection" : $"'{unmatched}'")}.",
-                "Nothing was restored. List the kept versions with --list."
+                "Nothing was restored. Paths are relative to the top directory of the sync. Use --list to see them."
             );
         }
 

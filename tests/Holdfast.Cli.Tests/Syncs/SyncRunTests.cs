@@ -25,6 +25,8 @@ public sealed class SyncRunTests : IDisposable
     [InlineData("run A B -e *.tmp", 2, "usage.no-remote-folder")]
     [InlineData("run A/file B", 2, "sync.not-a-directory")]
     [InlineData("run A/missing B", 3, "sync.folder-not-found")]
+    [InlineData("run A B/inside", 3, "sync.folder-not-found")]
+    [InlineData("run A B/inside --dry-run", 3, "sync.folder-not-found")]
     [InlineData("run A A/inside", 2, "sync.overlapping-roots")]
     [InlineData("run A A/", 2, "sync.overlapping-roots")]
     [InlineData("run A host:b --rsh A/no-ssh", 3, "sync.ssh-missing")]
@@ -45,13 +47,49 @@ public sealed class SyncRunTests : IDisposable
         );
     }
 
+    // Root writes everywhere, so this needs a process without that capability.
     [Fact]
-    public async Task Only_the_last_component_of_the_destination_is_created()
-    {
-        var ran = await SyncAsync("run A B/inside");
+    public Task A_folder_without_permission_is_refused_before_anything_is_written() =>
+        ShellAsync(
+            """
+            as=(); ((EUID)) || as=(setpriv --bounding-set=-dac_override,-dac_read_search)
+            denied() {
+              local text=$1; shift
+              if "${as[@]}" holdfast sync run "$@" 2>error; then false; fi
+              cat error; grep -q "cannot $text.*sync.permission-denied" error
+            }
+            mkdir -m 555 b; mkdir -m 300 closed
+            denied 'write to b' a b
+            denied 'create b/new' a b/new
+            denied 'write to b' b a --two-way
+            denied 'read closed' a closed
+            "${as[@]}" holdfast sync run a b --dry-run
+            rmdir a b closed
+            """
+        );
 
-        Assert.Contains("[sync.root-unavailable]", ran.Error, StringComparison.Ordinal);
-        Assert.False(Directory.Exists(B));
+    [Fact]
+    public Task An_interrupted_run_says_so_and_the_next_one_finishes() =>
+        ShellAsync(
+            """
+            head -c 8M /dev/urandom >a/large; mkdir a/directory
+            holdfast sync run a b --bwlimit 8 2>errors &
+            until test -e b/directory; do kill -0 $!; sleep 0.1; done
+            kill $!; wait $! || test $? = 130
+            grep 'was interrupted' errors
+            holdfast sync run a b
+            cmp a/large b/large
+            """
+        );
+
+    [Fact]
+    public async Task A_file_that_a_directory_replaced_is_reported_as_kept()
+    {
+        await ShellAsync("mkdir a/name b; echo text >b/name");
+
+        var ran = await SyncAsync("run A B");
+
+        Assert.EndsWith($"holdfast sync undo {B} --last", ran.Lines[^1], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -120,7 +158,9 @@ public sealed class SyncRunTests : IDisposable
             holdfast sync run a b --delete --watch --allow-mass-change >log &
             until grep -q Watching log; do kill -0 $!; sleep 0.1; done
             test ! -e b/old1
-            rm a/new*
+
+            # Stopped, so that it sees the deletions together however slow rm is.
+            kill -STOP $!; rm a/new*; kill -CONT $!
             until grep -q '^Paused: .*--allow-mass-change' log; do kill -0 $!; sleep 0.1; done
             test -e b/new1
             """

@@ -69,8 +69,9 @@ public sealed class SyncSshTests
             fails 'sync.remote-too-old' run a server:b --remote-program 'holdfast unknown #'
             fails "printed 'Welcome'.*sync.unexpected-output" run a server:b --remote-program 'echo Welcome; holdfast'
             fails 'Permission denied.*sync.ssh-failed' run a no-such-user@server:b
-            fails 'Not a directory' run "server:$PWD/a/sub/numbers" b
-            test ! -e b
+            fails sync.not-a-directory run "server:$PWD/a/sub/numbers" b
+            fails 'create server:.*sync.folder-not-found' run a "server:$PWD/b/inside"
+            test ! -e b -a ! -e a/.holdfast
             """
         );
 
@@ -84,7 +85,7 @@ public sealed class SyncSshTests
             await test -e a/one
 
             kill $sshd $(cat /proc/$sshd/task/$sshd/children); wait $sshd || true
-            await grep -q '^Waiting: .*Connection refused' log
+            await grep -q '^Waiting for server:[^ ]*: .*Connection refused' log
             echo two >a/two
             start_sshd
             await grep -q '^create .*/b/two$' log
