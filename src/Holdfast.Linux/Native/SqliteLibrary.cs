@@ -9,6 +9,8 @@ public static class SqliteLibrary
 
     private static readonly Lazy<nint> Library = new(Bind);
 
+    internal static nint Handle => Library.Value;
+
     /// <summary>Makes SQLite usable in this process.</summary>
     /// <exception cref="HoldfastException"><c>store.sqlite-missing</c>.</exception>
     public static void Load() => _ = Library.Value;

@@ -96,6 +96,7 @@ internal static class Batch
     {
         if (replica.Options.KeepVersionsDays == 0)
             return;
+        Dictionary<SyncPath, List<EntryMetadata>> ancestors = [];
         var displacing = items
             .Where(item =>
                 item
@@ -123,7 +124,21 @@ internal static class Batch
                 item.Path,
                 item.Volume,
                 item.Operation.Kind == OperationKind.Delete,
-                index.Get(item.Path.Parent)?.Entry.Metadata ?? EntryMetadata.None
+                ancestors.GetValueOrDefault(item.Path.Parent)
+                    ?? (ancestors[item.Path.Parent] = [.. item.Path.Ancestors().Select(AccessOf)])
             );
+
+        // With an ACL, the group bits are its mask. A restore sets no ACL, and must not give them to the group.
+        EntryMetadata AccessOf(SyncPath directory)
+        {
+            const uint GroupBits = 0b000_111_000;
+            var metadata = index.Get(directory)?.OnDisk ?? new() { Mode = OwnDirectory.DirectoryMode };
+            return metadata.Attributes.Any(attribute => attribute.Name == MetadataReader.AccessAcl)
+                ? metadata with
+                {
+                    Mode = metadata.Mode & ~GroupBits,
+                }
+                : metadata;
+        }
     }
 }

@@ -127,7 +127,7 @@ internal sealed class ContentSender(Replica replica, CancellationToken cancellat
 
         var updated = row with { Entry = row.Entry with { Hash = reading.Hash }, IsRacy = reading.IsRacy };
         if (row.Entry.Hash is { } known && known != reading.Hash)
-            index.Append(row, updated, isChange: true);
+            index.Append(row, updated.AsChanged(), isChange: true);
         else if (row.Entry.Hash is null || row.IsRacy != reading.IsRacy)
             index.Put(row, updated);
         if (reading.IsRacy)

@@ -28,6 +28,9 @@ internal sealed class FileReplacer(Location target, StatIdentity expected, Locat
     /// <summary>Gets whether <c>aside</c> is a name in the tree, which a user may take at any time.</summary>
     public bool IsConflict { get; init; }
 
+    /// <summary>An unused name in the tree for a file that has lost its own.</summary>
+    public static Location RescueName(Descriptor directory) => new(directory, $"sync-rescued-{Guid.NewGuid():N}");
+
     /// <summary>Returns false if the target changed. The replacement then has its old name.</summary>
     /// <param name="isPrivate">
     /// Whether the replacement is outside the tree, so that a crash may leave it anywhere.
@@ -107,7 +110,7 @@ internal sealed class FileReplacer(Location target, StatIdentity expected, Locat
     }
 
     // Two edits arrived within one replacement. The one that lost its name stays visible beside the other.
-    private void Rescue() => aside.TryMoveTo(new(target.Directory, $"sync-rescued-{Guid.NewGuid():N}"));
+    private void Rescue() => aside.TryMoveTo(RescueName(target.Directory));
 
     private void RefuseIfOpenForWriting()
     {

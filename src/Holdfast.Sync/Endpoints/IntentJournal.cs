@@ -28,7 +28,7 @@ internal static class IntentJournal
                 {
                     if (
                         index.Get(parent) is { Kind: EntryKind.Directory } row
-                        && WritableDirectory.IsReadOnly(ModeOf(row))
+                        && WritableDirectory.IsReadOnly(row.OnDisk.Mode)
                     )
                         Write(writer, new(Step.Unlock, row));
                 }
@@ -52,11 +52,12 @@ internal static class IntentJournal
         using var reader = new BinaryReader(new MemoryStream(examiner.Index.GetValue(Key)));
         if (reader.BaseStream.Length == 0)
             return;
+        var recorder = new RowRecorder(replica, examiner.Index);
         while (reader.BaseStream.Position < reader.BaseStream.Length)
         {
             try
             {
-                Recover(replica, examiner.Index, Read(reader));
+                Recover(replica, examiner.Index, recorder, Read(reader));
             }
             catch (LinuxError)
             {
@@ -64,6 +65,7 @@ internal static class IntentJournal
             }
         }
 
+        recorder.Links.RefreshAll();
         foreach (var volume in examiner.Index.Mounts.Prepend(SyncPath.Root))
         {
             using var top = replica.Root.TryOpenDirectory(volume, toRead: true);
@@ -73,8 +75,6 @@ internal static class IntentJournal
 
         Clear(examiner.Index);
     }
-
-    private static uint ModeOf(IndexRow row) => (row.Observed ?? row.Entry.Metadata).Mode;
 
     private static Intent? Describe(FileIndex index, BatchItem item)
     {
@@ -107,13 +107,13 @@ internal static class IntentJournal
             row with
             {
                 Entry = item.Entry with { Hash = row.Entry.Hash },
-                Observed = row.Observed ?? row.Entry.Metadata,
+                Observed = row.OnDisk,
             };
     }
 
-    private static void Recover(Replica replica, FileIndex index, Intent intent)
+    private static void Recover(Replica replica, FileIndex index, RowRecorder recorder, Intent intent)
     {
-        var (row, recorder) = (intent.Row, new RowRecorder(replica, index));
+        var row = intent.Row;
         var current = index.Get(row.Path);
         if (intent.Step != Step.Unlock && (current?.Entry.Sequence ?? 0) != intent.Expected)
             return;
@@ -130,8 +130,8 @@ internal static class IntentJournal
         if (intent.Step == Step.Unlock)
         {
             using var directory = replica.Root.OpenDirectory(row.Path);
-            if (found.Mode == WritableDirectory.Unlocked(ModeOf(row)))
-                _ = MetadataApplier.SetMode(directory, ModeOf(row));
+            if (found.Mode == WritableDirectory.Unlocked(row.OnDisk.Mode))
+                _ = MetadataApplier.SetMode(directory, row.OnDisk.Mode);
             return;
         }
 

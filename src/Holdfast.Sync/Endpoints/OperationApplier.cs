@@ -13,12 +13,16 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
     private readonly TouchedPaths _touched = new(replica.Root);
     private readonly RowRecorder _recorder = new(replica, examiner.Index);
     private readonly Dictionary<SyncPath, Descriptor> _buckets = [];
+    private readonly List<SyncPath> _conflictCopies = [];
 
     public OperationResult Apply(BatchItem item)
     {
         var (operation, path) = (item.Operation, item.Path);
         if (replica.Filter.Excludes(path))
             return SyncProblems.Failed(SyncProblems.Excluded);
+        _recorder.Links.Refresh(path);
+        if (operation.Origin is { } reference)
+            _recorder.Links.Refresh(reference.Path);
         var (parentKind, row) = (examiner.ExamineParent(path.Parent), examiner.Examine(path));
         var kind = row?.Kind ?? EntryKind.Deleted;
         if (
@@ -49,7 +53,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
                 return Stale;
             var result = Change(item, kind == EntryKind.Deleted ? null : row, origin);
             if (operation.ConflictPath is { } conflict)
-                examiner.Examine(conflict);
+                _conflictCopies.Add(conflict);
             return result;
         }
         catch (LinuxError error)
@@ -58,8 +62,14 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
         }
     }
 
-    /// <summary>Makes the changes durable, which must precede the index's commit.</summary>
-    public void Finish() => _touched.Flush();
+    /// <summary>Records the side effects and makes the changes durable, which must precede the index's commit.</summary>
+    public void Finish()
+    {
+        _recorder.Links.RefreshAll();
+        foreach (var copy in _conflictCopies)
+            examiner.Examine(copy);
+        _touched.Flush();
+    }
 
     public void Dispose()
     {
@@ -118,7 +128,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
 
         var row = _recorder.Placed(target, staged.Row, operation.IsResolution);
         if (operation.Kind == OperationKind.HardLink)
-            _recorder.RefreshLinks(staged.Row);
+            _recorder.Links.Note(staged.Row);
         if (operation.Kind == OperationKind.Move)
             RemoveCopiedOrigin(item, origin!);
         return Applied(row, Keep(item, current) ?? staged.Warning);
@@ -127,13 +137,38 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
     private OperationResult Move(BatchItem item, Location target, IndexRow? current, IndexRow origin)
     {
         using var from = Open(origin.Path.Parent, item.Volume);
-        if (Place(item, from.Locate(origin.Path), target, current) is { } refusal)
+        var source = from.Locate(origin.Path);
+        var isRespelled =
+            current is null && origin.Path.Parent == item.Path.Parent && TryRespell(source, target, origin);
+        if (isRespelled)
+            examiner.Forget(item.Path.Parent);
+        else if (Place(item, source, target, current) is { } refusal)
             return refusal;
         _recorder.Tombstone(origin.Path, item.Operation.OriginVersion, isResolution: false);
         if (origin.Entry.Metadata != item.Entry.Metadata)
             _touched.AddMetadata(item);
         var (row, warning) = _recorder.Update(target, origin, item.Entry, item.Operation.IsResolution);
         return Applied(row, Keep(item, current) ?? warning);
+    }
+
+    // Where case is ignored, the new name already finds the file, so it takes a detour. The third name is in the tree,
+    // so that a crash cannot hide the file.
+    private static bool TryRespell(Location source, Location target, IndexRow origin)
+    {
+        var found = target.TryStat()?.Identity;
+        var detour = FileReplacer.RescueName(source.Directory);
+        if ((found?.Size, found?.Modified) != (origin.Stat.Size, origin.Stat.Modified) || !source.TryMoveTo(detour))
+            return false;
+        var isMoved = false;
+        try
+        {
+            return isMoved = detour.TryMoveTo(target);
+        }
+        finally
+        {
+            if (!isMoved)
+                detour.TryMoveTo(source);
+        }
     }
 
     // The content lives on at the new path, so no version is kept. An origin that changed meanwhile stays.
@@ -166,7 +201,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
         if (!new Location(from, origin.Path.Name).TryLinkTo(location))
             return stager.Copy(item, origin);
         var entry = item.Entry with { Hash = origin.Entry.Hash, LinkGroup = origin.FileId };
-        return new(location, origin with { Entry = entry, Observed = origin.Observed ?? origin.Entry.Metadata }, null);
+        return new(location, origin with { Entry = entry, Observed = origin.OnDisk }, null);
     }
 
     // Returns null on success.
@@ -210,7 +245,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
             return false;
         if (conflict is null && item.Slot is null)
             aside.Discard();
-        _recorder.RefreshLinks(current);
+        _recorder.Links.Note(current);
         return true;
     }
 

@@ -12,6 +12,7 @@ internal static class OwnDirectory
     public const uint DirectoryMode = 0b111_000_000;
     public const uint FileMode = 0b110_000_000;
 
+    /// <summary>Creates what is missing. The last directory must belong to this account.</summary>
     public static Descriptor Ensure(Descriptor parent, params ReadOnlySpan<string> names)
     {
         var location = new Location(parent, ByteText.Encode(names[0]));
@@ -19,12 +20,12 @@ internal static class OwnDirectory
         var directory = location.OpenDirectory();
         try
         {
+            if (names.Length == 1)
+                RequireOwner(directory);
+            if (VolumeStat.Of(directory).IsNative ? IsOwn(directory) : created)
+                MakePrivate(directory);
             if (created)
-            {
-                RemoveInheritance(directory);
                 FileSync.Flush(parent);
-            }
-
             return names.Length == 1 ? directory : Ensure(directory, names[1..]);
         }
         catch
@@ -37,6 +38,17 @@ internal static class OwnDirectory
             if (names.Length > 1)
                 directory.Dispose();
         }
+    }
+
+    /// <summary>Owners are trusted only on native file systems. Elsewhere the server or the mount decides them.</summary>
+    public static bool IsOwn(Descriptor file) =>
+        DiskStat.Of(file).Uid == LibC.geteuid() || !VolumeStat.Of(file).IsNative;
+
+    /// <summary>Refuses what another account could read, or could have forged.</summary>
+    public static void RequireOwner(Descriptor file)
+    {
+        if (!IsOwn(file))
+            throw new LinuxError(Errno.AccessDenied, "open", "a part of .holdfast belongs to another account");
     }
 
     /// <summary>Returns null if it is missing or a symlink.</summary>
@@ -58,11 +70,13 @@ internal static class OwnDirectory
         return DirectoryListing.Read(listing).Select(name => new Location(directory, ByteText.Encode(name)));
     }
 
-    // Files are staged here, and must inherit neither a default ACL nor a setgid group.
-    private static unsafe void RemoveInheritance(Descriptor directory)
+    // Files are staged here, and must inherit neither a default ACL nor a setgid group. A recursive chmod or setfacl
+    // of the tree reaches these directories too.
+    private static unsafe void MakePrivate(Descriptor directory)
     {
         fixed (byte* name = "system.posix_acl_default\0"u8)
             _ = LibC.fremovexattr(directory.Number, name);
-        _ = LibC.fchmod(directory.Number, DirectoryMode);
+        if (DiskStat.Of(directory).Mode != DirectoryMode)
+            _ = LibC.fchmod(directory.Number, DirectoryMode);
     }
 }

@@ -16,6 +16,7 @@ internal sealed partial class Replica : IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly ReplicaStorage _storage;
     private readonly HashSet<SyncPath> _newDirectories = [];
+    private readonly HashSet<(long FileId, StatIdentity Stat)> _checkedLinks = [];
     private readonly HashSet<string> _reported = [];
     private readonly Lazy<Task> _closed;
     private CancellationTokenSource _superseded = new();
@@ -195,6 +196,15 @@ internal sealed partial class Replica : IAsyncDisposable
             _newDirectories.Clear();
             return taken;
         }
+    }
+
+    /// <summary>Returns false, under the lock, if the file's other names were already examined in this state.</summary>
+    public bool TryBeginLinkCheck(IndexRow row)
+    {
+        const int MaxRemembered = 4096;
+        if (_checkedLinks.Count >= MaxRemembered)
+            _checkedLinks.Clear();
+        return _checkedLinks.Add((row.FileId, row.Stat));
     }
 
     /// <summary>Returns a warning the first time, and null after that.</summary>

@@ -35,7 +35,7 @@ internal sealed class ReplicaStorage : IDisposable
             }
             else
             {
-                Root = TreeRoot.Open(options, request.CreateRoot);
+                Root = TreeRoot.Open(options, request.CreateRoot, request.RootMetadata);
                 State = StateDirectory.Acquire(Root, request, options);
                 Epoch = State.ReadEpoch();
                 if (request.Epoch < Epoch)

@@ -26,6 +26,7 @@ internal static class RootDescriber
             var isDirectory = DiskStat.Of(directory).Kind == EntryKind.Directory;
             var exists = root == nearest;
             var self = new Location(directory, "."u8);
+            var canRead = exists && isDirectory && self.Allows(Location.Read | Location.Search);
             var mount = MountTable
                 .Read()
                 .Reverse()
@@ -43,7 +44,8 @@ internal static class RootDescriber
                 Lineage = [.. PathParts.SelfAndAncestors(nearest).Select(path => Identify(boot, path))],
                 Account = Account.NameOfUser(user) ?? user.ToString(CultureInfo.InvariantCulture),
                 Exists = exists,
-                CanRead = exists && isDirectory && self.Allows(Location.Read | Location.Search),
+                RootMetadata = canRead ? MetadataReader.Read(self, self.Stat()) : null,
+                CanRead = canRead,
                 CanWrite =
                     (exists || PathParts.Parent(root) == nearest)
                     && isDirectory

@@ -1,4 +1,3 @@
-using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Index;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Scanning;
@@ -11,6 +10,8 @@ namespace Holdfast.Sync.Endpoints;
 /// </summary>
 internal sealed class RowRecorder(Replica replica, FileIndex index)
 {
+    public LinkRefresher Links { get; } = new(replica.Root, index);
+
     public IndexRow Tombstone(SyncPath path, VersionVector version, bool isResolution) =>
         Append(new(SyncEntry.Missing(path) with { Version = version }), isResolution);
 
@@ -25,7 +26,7 @@ internal sealed class RowRecorder(Replica replica, FileIndex index)
         // A write in this clock tick would be invisible only if the file's mtime is already that recent.
         var isRacy =
             staged.Kind == EntryKind.File && (staged.IsRacy || RacyFiles.IsRacy(stat.Identity.Modified, replica.Time));
-        return Append(Describe(staged.Entry, stat, OnDisk(staged)) with { IsRacy = isRacy }, isResolution);
+        return Append(Describe(staged.Entry, stat, staged.OnDisk) with { IsRacy = isRacy }, isResolution);
     }
 
     /// <summary>Gives an existing file an entry's metadata, and records it under the entry's path.</summary>
@@ -38,7 +39,7 @@ internal sealed class RowRecorder(Replica replica, FileIndex index)
     {
         entry = entry with { Hash = before.Entry.Hash };
         if (before.Kind == EntryKind.File && (target.TryStat() is not { } found || !IsUntouched(target, found, before)))
-            return (Append(before with { Entry = entry, Observed = OnDisk(before) }, isResolution), null);
+            return (Append(before with { Entry = entry, Observed = before.OnDisk }, isResolution), null);
 
         var warning = MetadataApplier.Apply(target, before.Stat.Inode, entry.Metadata);
         var stat = target.Stat();
@@ -56,41 +57,15 @@ internal sealed class RowRecorder(Replica replica, FileIndex index)
             },
             isResolution
         );
-        RefreshLinks(before, observed);
+        Links.Note(before, observed);
         return (row, warning);
     }
-
-    /// <summary>
-    /// Updates the file's other names, whose ctime, and perhaps metadata, the endpoint has just changed.
-    /// </summary>
-    public void RefreshLinks(IndexRow before, EntryMetadata? observed = null)
-    {
-        if (before.Entry.LinkGroup == 0)
-            return;
-        foreach (var link in index.LinksOf(before.FileId).Where(link => link.Stat == before.Stat))
-        {
-            try
-            {
-                using var parent = replica.Root.OpenDirectory(link.Path.Parent);
-                var stat = new Location(parent, link.Path.Name).Stat();
-                var expected = link.Stat with { Modified = observed?.ModifiedNanoseconds ?? link.Stat.Modified };
-                if (stat.Identity.EqualsExceptCtime(expected))
-                    index.Put(link, Describe(link.Entry, stat, observed ?? OnDisk(link)) with { IsRacy = link.IsRacy });
-            }
-            catch (LinuxError)
-            {
-                // This is the name that was moved or removed, or the next scan finds out what happened to it.
-            }
-        }
-    }
-
-    private static EntryMetadata OnDisk(IndexRow row) => row.Observed ?? row.Entry.Metadata;
 
     // Some file systems that are not native renumber an inode when it is renamed.
     private static bool IsUntouched(Location target, DiskStat stat, IndexRow expected) =>
         stat.Kind == expected.Kind
         && (stat.Identity.Size, stat.Identity.Modified) == (expected.Stat.Size, expected.Stat.Modified)
-        && (stat.Mode, stat.Uid, stat.Gid) == (OnDisk(expected).Mode, OnDisk(expected).Uid, OnDisk(expected).Gid)
+        && (stat.Mode, stat.Uid, stat.Gid) == (expected.OnDisk.Mode, expected.OnDisk.Uid, expected.OnDisk.Gid)
         && (stat.Identity.Inode == expected.Stat.Inode || !VolumeStat.Of(target.Directory).IsNative);
 
     private IndexRow Describe(SyncEntry entry, DiskStat stat, EntryMetadata observed) =>

@@ -104,7 +104,8 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
     public void WriteEpoch(long epoch)
     {
         var next = new Location(directory, EpochName + ".new");
-        using (var file = next.Open(LibC.WriteOnly | LibC.Create | LibC.Truncate, OwnDirectory.FileMode))
+        next.Unlink();
+        using (var file = next.Open(LibC.WriteOnly | LibC.Create | LibC.Exclusive, OwnDirectory.FileMode))
         {
             file.Write(
                 Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{EpochFormat} {epoch}\n")),
@@ -178,8 +179,14 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
     private void Lock()
     {
         // Whoever can write the index decides which owners and modes this account sends to its peers.
-        if (VolumeStat.Of(directory).IsNative && DiskStat.Of(directory).Uid != LibC.geteuid())
-            throw new LinuxError(Errno.AccessDenied, "open", "its directory belongs to another account");
+        OwnDirectory.RequireOwner(directory);
+        foreach (var name in (ReadOnlySpan<string>)[FileIndex.FileName, FileIndex.LogName, EpochName])
+        {
+            using var file = OwnDirectory.TryOpen(directory, name, LibC.PathOnly);
+            if (file is not null)
+                OwnDirectory.RequireOwner(file);
+        }
+
         _lock = new Location(directory, LockName).Open(LibC.ReadWrite | LibC.Create, OwnDirectory.FileMode);
         _lockStat = DiskStat.Of(_lock);
 

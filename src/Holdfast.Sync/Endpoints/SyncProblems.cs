@@ -17,6 +17,13 @@ internal static class SyncProblems
                 + "or remove the directory to confirm that its files are deleted."
         );
 
+    public static SyncProblem MountedOver { get; } =
+        new(
+            "sync.mounted-over",
+            "A file system was mounted here and hides synced files. Unmount it, copy the missing files into it, "
+                + "or exclude the directory. To delete the files, unmount it, delete them and sync first."
+        );
+
     public static SyncProblem PathTooLong { get; } =
         new("sync.path-too-long", "It contains a name above 255 bytes or a path above 4095 bytes. Shorten it.");
 
@@ -34,6 +41,12 @@ internal static class SyncProblems
 
     public static SyncProblem VersionNotFound { get; } =
         new("sync.version-not-found", "The version has expired or was already restored. List the versions again.");
+
+    public static SyncProblem ForeignVersion { get; } =
+        new(
+            "sync.foreign-version",
+            "Another account kept this version. Restore it as the owner of its directory in .holdfast/versions."
+        );
 
     public static SyncProblem RestoreBlocked { get; } =
         new("sync.restore-blocked", "A directory has this name, or a parent is not a directory. Rename it and retry.");

@@ -31,21 +31,15 @@ internal sealed class TreeRoot : IDisposable
     public bool IsNative { get; }
 
     /// <summary>Returns null if the root is missing and is not to be created.</summary>
-    public static TreeRoot? TryOpen(EndpointOptions options, bool create = false)
+    /// <param name="metadata">What a created root gets. An existing one stays as it is.</param>
+    public static TreeRoot? TryOpen(EndpointOptions options, bool create = false, EntryMetadata? metadata = null)
     {
         var path = BytePaths.Absolute(options.Root);
         try
         {
-            if (OpenPath(path, options) is { } directory)
+            if (RootPath.TryOpen(path, options) is { } directory)
                 return new(path, directory);
-            if (!create)
-                return null;
-
-            using var parent = OpenPath(PathParts.Parent(path), options, LibC.PathOnly)
-                ?? throw Unavailable(path, "its parent directory does not exist");
-            var location = new Location(parent, ByteText.Encode(System.IO.Path.GetFileName(path)));
-            location.TryCreateDirectory(0b111_111_111);
-            return new(path, location.OpenDirectory());
+            return create ? Create(path, options, metadata) : null;
         }
         catch (LinuxError error)
         {
@@ -54,8 +48,8 @@ internal sealed class TreeRoot : IDisposable
         }
     }
 
-    public static TreeRoot Open(EndpointOptions options, bool create = false) =>
-        TryOpen(options, create) ?? throw Unavailable(options.Root, "it does not exist");
+    public static TreeRoot Open(EndpointOptions options, bool create = false, EntryMetadata? metadata = null) =>
+        TryOpen(options, create, metadata) ?? throw Unavailable(options.Root, "it does not exist");
 
     /// <summary>Throws unless the path still leads to the directory that was opened.</summary>
     public void Verify()
@@ -102,22 +96,23 @@ internal sealed class TreeRoot : IDisposable
     private static HoldfastException Unavailable(string path, string cause) =>
         SyncErrors.RootUnavailable(ByteText.ToPrintable(path), cause);
 
-    private static Descriptor? OpenPath(string path, EndpointOptions options, int flags = 0)
+    private static TreeRoot Create(string path, EndpointOptions options, EntryMetadata? metadata)
     {
-        if (options.NoSymlinksInRoot)
+        using var parent = RootPath.TryOpen(PathParts.Parent(path), options, LibC.PathOnly)
+            ?? throw Unavailable(path, "its parent directory does not exist");
+        var location = new Location(parent, ByteText.Encode(System.IO.Path.GetFileName(path)));
+        if (location.TryCreateDirectory(OwnDirectory.DirectoryMode) && metadata is not null)
         {
-            // With the final dot, a symlink as the last component is reported like any other.
-            using var top = Descriptor.OpenAt(LibC.AtCurrentDirectory, "/\0"u8, LibC.PathOnly, 0);
-            return Descriptor.TryOpenBeneath(top, LinuxPath.Of($".{path}/."), LibC.Directory | flags);
+            // The account must be able to create .holdfast.
+            var stat = location.Stat();
+            var mode = WritableDirectory.IsReadOnly(metadata.Mode)
+                ? WritableDirectory.Unlocked(metadata.Mode)
+                : metadata.Mode;
+            metadata = metadata with { Mode = mode, ModifiedNanoseconds = stat.Identity.Modified };
+            if (MetadataApplier.Apply(location, stat.Identity.Inode, metadata) is { } lost)
+                options.OnWarning?.Invoke(lost with { Message = $"{ByteText.ToPrintable(path)}: {lost.Message}" });
         }
 
-        try
-        {
-            return Descriptor.OpenAt(LibC.AtCurrentDirectory, LinuxPath.Of(path).Terminated, LibC.Directory | flags, 0);
-        }
-        catch (LinuxError error) when (error.Number == Errno.NoSuchFile)
-        {
-            return null;
-        }
+        return new(path, location.OpenDirectory());
     }
 }

@@ -14,7 +14,7 @@ internal sealed class Database : IDisposable
     {
         SqliteLibrary.Load();
         const int Flags = raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE | raw.SQLITE_OPEN_NOMUTEX;
-        var result = raw.sqlite3_open_v2(path, out _connection, Flags, null);
+        var result = raw.sqlite3_open_v2(path, out _connection, Flags, SqliteLiteralVfs.Name);
         if (result == raw.SQLITE_OK)
             return;
         var failure = Failure(result);

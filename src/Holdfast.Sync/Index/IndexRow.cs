@@ -26,6 +26,8 @@ internal sealed record IndexRow(SyncEntry Entry)
 
     public SyncPath Path => Entry.Path;
 
+    public EntryMetadata OnDisk => Observed ?? Entry.Metadata;
+
     public EntryKind Kind => Unknown is null ? Entry.Kind : EntryKind.Unknown;
 
     public static IndexRow Of(SyncEntry entry, in DiskStat stat, EntryMetadata observed, long fileId) =>
@@ -35,6 +37,15 @@ internal sealed record IndexRow(SyncEntry Entry)
             FileId = fileId,
             Observed = observed == entry.Metadata ? null : observed,
         };
+
+    /// <summary>The row to record for a local change.</summary>
+    public IndexRow AsChanged() =>
+        Observed is not null && Entry.Kind == EntryKind.File
+            ? this with
+            {
+                Entry = Entry with { Metadata = MetadataReader.WithoutUnstoredPrivileges(Entry.Metadata, Observed) },
+            }
+            : this;
 
     /// <summary>The entry as sessions see it.</summary>
     public SyncEntry ToEntry() => Unknown is null ? Entry : AsUnknown(Unknown);

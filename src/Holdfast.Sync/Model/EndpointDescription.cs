@@ -25,6 +25,9 @@ public sealed record EndpointDescription
 
     public required bool Exists { get; init; }
 
+    /// <summary>Gets the root's owner, mode and attributes, if it can be read.</summary>
+    public EntryMetadata? RootMetadata { get; init; }
+
     public required bool CanRead { get; init; }
 
     /// <summary>Gets whether the account can write in the root, or create it if it is missing.</summary>

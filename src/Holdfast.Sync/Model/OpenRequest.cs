@@ -18,6 +18,9 @@ public sealed record OpenRequest
     /// <summary>Gets whether a missing root is created. Its parent must exist. A dry run treats it as empty.</summary>
     public bool CreateRoot { get; init; }
 
+    /// <summary>Gets the owner, mode and attributes of a root that is created. Without them, it is private.</summary>
+    public EntryMetadata? RootMetadata { get; init; }
+
     /// <summary>Gets whether nothing may be written in the tree, not even the index or the epoch.</summary>
     public bool DryRun { get; init; }
 

@@ -51,6 +51,7 @@ internal static class WireDecoder
             Epoch = NotNegative(opening.Epoch),
             Writable = opening.Writable,
             CreateRoot = opening.CreateRoot,
+            RootMetadata = Decode(opening.RootMetadata),
             DryRun = opening.DryRun,
             Watch = opening.Watch,
         };
@@ -65,6 +66,7 @@ internal static class WireDecoder
             Lineage = List(description.Lineage, Name),
             Account = Name(description.Account),
             Exists = description.Exists,
+            RootMetadata = Decode(description.RootMetadata),
             CanRead = description.CanRead,
             CanWrite = description.CanWrite,
             CanSetOwner = description.CanSetOwner,
@@ -106,6 +108,20 @@ internal static class WireDecoder
             LinkTarget = entry.LinkTarget.IsEmpty ? default : entry.LinkTarget.Memory,
             LinkGroup = entry.LinkGroup,
             Problem = Decode(entry.Problem),
+        };
+    }
+
+    private static EntryMetadata? Decode(Wire.RootMetadata? root)
+    {
+        if (root is null)
+            return null;
+        Require(root.Mode <= MaxMode, "a mode is invalid");
+        return new()
+        {
+            Mode = root.Mode,
+            Uid = root.Uid,
+            Gid = root.Gid,
+            Attributes = List(root.Xattrs, Decode),
         };
     }
 

@@ -35,8 +35,8 @@ internal static class WireEncoder
             LinkGroup = entry.LinkGroup,
             Problem = Encode(entry.Problem),
         };
-        foreach (var (name, value) in entry.Metadata.Attributes)
-            wire.Xattrs.Add(new Wire.Xattr { Name = EncodeText(name), Value = Encode(value.AsMemory()) });
+        foreach (var attribute in entry.Metadata.Attributes)
+            wire.Xattrs.Add(Encode(attribute));
         return wire;
     }
 
@@ -85,6 +85,7 @@ internal static class WireEncoder
             Epoch = request.Epoch,
             Writable = request.Writable,
             CreateRoot = request.CreateRoot,
+            RootMetadata = Encode(request.RootMetadata),
             DryRun = request.DryRun,
             Watch = request.Watch,
         };
@@ -99,6 +100,7 @@ internal static class WireEncoder
             Lineage = { description.Lineage },
             Account = description.Account,
             Exists = description.Exists,
+            RootMetadata = Encode(description.RootMetadata),
             CanRead = description.CanRead,
             CanWrite = description.CanWrite,
             CanSetOwner = description.CanSetOwner,
@@ -123,6 +125,20 @@ internal static class WireEncoder
             WasDeleted = version.WasDeleted,
             Run = version.Run,
         };
+
+    private static Wire.Xattr Encode(ExtendedAttribute attribute) =>
+        new() { Name = EncodeText(attribute.Name), Value = Encode(attribute.Value.AsMemory()) };
+
+    private static Wire.RootMetadata? Encode(EntryMetadata? root) =>
+        root is null
+            ? null
+            : new()
+            {
+                Mode = root.Mode,
+                Uid = root.Uid,
+                Gid = root.Gid,
+                Xattrs = { root.Attributes.Select(Encode) },
+            };
 
     private static Wire.Result Encode(OperationResult result) =>
         new()

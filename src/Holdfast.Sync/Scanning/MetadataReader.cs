@@ -7,6 +7,8 @@ namespace Holdfast.Sync.Scanning;
 
 internal static class MetadataReader
 {
+    public const string AccessAcl = "system.posix_acl_access";
+
     public static EntryMetadata Read(Location location, in DiskStat stat)
     {
         if (stat.Kind is not (EntryKind.File or EntryKind.Directory))
@@ -37,10 +39,10 @@ internal static class MetadataReader
     /// <summary>Leaves out what a machine's policy or a file system generates by itself.</summary>
     public static bool IsSynced(ExtendedAttribute attribute) =>
         attribute.Name is not ("security.selinux" or "security.ima" or "security.evm")
+        && !attribute.Name.StartsWith("trusted.SGI_ACL_", StringComparison.Ordinal) // XFS's own copy of the ACLs
         && (!attribute.Name.StartsWith("system.", StringComparison.Ordinal) || IsAcl(attribute));
 
-    public static bool IsAcl(ExtendedAttribute attribute) =>
-        attribute.Name is "system.posix_acl_access" or "system.posix_acl_default";
+    public static bool IsAcl(ExtendedAttribute attribute) => attribute.Name is AccessAcl or "system.posix_acl_default";
 
     /// <summary>
     /// Applies to the recorded metadata only what changed on disk, so that an owner, an attribute or a precision that
@@ -60,6 +62,26 @@ internal static class MetadataReader
                 now.ModifiedNanoseconds == before.ModifiedNanoseconds ? recorded : now
             ).ModifiedNanoseconds,
             Attributes = Sorted(recorded.Attributes.Where(old => !replaced.Contains(old.Name)).Concat(changed)),
+        };
+    }
+
+    /// <summary>
+    /// Removes setuid, setgid and capabilities that the file does not have on disk. Here, nothing kept users from
+    /// editing it, and their content must not gain those privileges at a peer.
+    /// </summary>
+    public static EntryMetadata WithoutUnstoredPrivileges(EntryMetadata recorded, EntryMetadata onDisk)
+    {
+        const uint SetUid = (uint)UnixFileMode.SetUser;
+        const uint SetGid = (uint)UnixFileMode.SetGroup;
+        var stored =
+            onDisk.Mode & ((onDisk.Uid == recorded.Uid ? SetUid : 0) | (onDisk.Gid == recorded.Gid ? SetGid : 0));
+        return recorded with
+        {
+            Mode = recorded.Mode & (~(SetUid | SetGid) | stored),
+            Attributes =
+            [
+                .. recorded.Attributes.Where(own => own.Name != "security.capability" || Contains(onDisk, own)),
+            ],
         };
     }
 

@@ -136,15 +136,26 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
     {
         if (directory.Entry.Kind != EntryKind.Directory)
             return;
-        for (
-            var after = directory.Path;
-            index.Page(directory.Path, after, 0, 1024) is [.., var last] page;
-            after = last.Path
-        )
+        foreach (var row in LiveRowsBeneath(directory.Path))
+            Delete(row);
+    }
+
+    private IEnumerable<IndexRow> LiveRowsBeneath(SyncPath directory)
+    {
+        for (var after = directory; index.Page(directory, after, 0, 1024) is [.., var last] page; after = last.Path)
         {
             foreach (var row in page.Where(row => row.Kind != EntryKind.Deleted))
-                Delete(row);
+                yield return row;
         }
+    }
+
+    // What is not synced cannot be deleted, and counts as present.
+    private bool Exists(IndexRow row)
+    {
+        if (!row.Entry.Exists || replica.Filter.Excludes(row.Path))
+            return true;
+        using var parent = replica.Root.TryOpenDirectory(row.Path.Parent);
+        return parent is not null && new Location(parent, row.Path.Name).TryStat() is not null;
     }
 
     private IndexRow RecordPresent(SyncPath path, IndexRow? old, Location location, DiskStat stat, Sighting sighting)
@@ -155,6 +166,8 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
             return MarkUnknown(path, SyncProblems.Unmounted);
         if (isDirectory && !location.Allows(Location.Read | Location.Search))
             throw LinuxError.Last("open");
+        if (isMount && old is { IsMount: false, Entry.Kind: EntryKind.Directory } && !LiveRowsBeneath(path).All(Exists))
+            return MarkUnknown(path, SyncProblems.MountedOver);
         if (old?.Unknown is not null && stat.Kind == EntryKind.File)
             location.OpenToRead().Dispose();
 
@@ -171,8 +184,16 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
         if (old?.Kind != row.Kind)
             _parents.Remove(path);
 
-        row = isChange || old!.Unknown is not null ? index.Append(old, row, isChange) : index.Put(old, row);
-        if (stat.Kind == EntryKind.File && stat.Links > 1 && sighting != Sighting.Listed)
+        row =
+            isChange || old!.Unknown is not null
+                ? index.Append(old, isChange ? row.AsChanged() : row, isChange)
+                : index.Put(old, row);
+        if (
+            row.Entry.LinkGroup != 0
+            && sighting != Sighting.Listed
+            && old?.Stat != row.Stat
+            && replica.TryBeginLinkCheck(row)
+        )
         {
             // A watcher reports only the name through which the file was changed or linked.
             foreach (var link in index.LinksOf(row.FileId).Where(link => link.Stat != row.Stat))

@@ -59,6 +59,11 @@ internal sealed class Scanner(Replica replica, CancellationToken cancellationTok
             {
                 if (!found.Path.IsRoot)
                     Nominate(new(found.Path, Sighting.Listed, found.Problem));
+                else if (
+                    replica.Once(found.Problem with { Message = $"{replica.Root.Name}: {found.Problem.Message}" }) is
+                    { } warning
+                )
+                    replica.Options.OnWarning?.Invoke(warning);
                 continue;
             }
 

@@ -13,6 +13,7 @@ internal readonly record struct VolumeStat(uint Type, long TotalBytes, long Free
     private const uint Zfs = 0x2FC12FC1;
     private const uint F2fs = 0xF2F52010;
     private const uint Overlay = 0x794C7630;
+    private const uint Proc = 0x9FA0;
 
     /// <summary>
     /// Gets whether it is a local POSIX file system: inode numbers are stable, leases reveal writers, and syncfs makes
@@ -22,6 +23,8 @@ internal readonly record struct VolumeStat(uint Type, long TotalBytes, long Free
 
     /// <summary>Gets whether different names are different files, unless a directory has the casefold flag.</summary>
     public bool IsCaseSensitive => IsNative && Type != Zfs;
+
+    public bool IsProc => Type == Proc;
 
     public static unsafe VolumeStat Of(Descriptor file)
     {

@@ -117,6 +117,7 @@ internal sealed class RouteRunner(SessionContext context, Route route)
             Epoch = options.Epoch,
             Writable = options.Rule == SyncRule.MultiWay || side == Side.Right,
             CreateRoot = options.CreateRoots && ends[side].Slot.Index > 0,
+            RootMetadata = ends[side].Description.Exists ? null : ends.Left.Description.RootMetadata,
             DryRun = context.Mode == SessionMode.Preview,
             Watch = context.Mode == SessionMode.Watch,
         };

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Linux.Native;
+using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Deltas;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Index;
@@ -10,8 +11,13 @@ namespace Holdfast.Sync.Versions;
 
 /// <summary>Where a kept file came from.</summary>
 /// <param name="Volume">The mount point in whose <c>.holdfast</c> the file is, or the root.</param>
-/// <param name="Parent">The owner and mode of its directory, in case a restore must create it.</param>
-internal sealed record VersionRecord(SyncPath Path, SyncPath Volume, bool WasDeleted, EntryMetadata Parent)
+/// <param name="Ancestors">The owners and modes of its directories, nearest first, in case a restore must create them.</param>
+internal sealed record VersionRecord(
+    SyncPath Path,
+    SyncPath Volume,
+    bool WasDeleted,
+    IReadOnlyList<EntryMetadata> Ancestors
+)
 {
     public DateTimeOffset KeptAt { get; init; }
 }
@@ -47,9 +53,13 @@ internal static class VersionManifest
             RowCodec.WriteBytes(writer, record.Path.Bytes);
             RowCodec.WriteBytes(writer, record.Volume.Bytes);
             writer.Write(record.WasDeleted);
-            writer.Write(record.Parent.Mode);
-            writer.Write(record.Parent.Uid);
-            writer.Write(record.Parent.Gid);
+            foreach (var directory in record.Ancestors)
+            {
+                writer.Write((ushort)directory.Mode);
+                writer.Write(directory.Uid);
+                writer.Write(directory.Gid);
+            }
+
             writer.Write(keptAt.UtcTicks);
         }
 
@@ -57,19 +67,15 @@ internal static class VersionManifest
     }
 
     /// <summary>Reads the records up to the end, or up to one that a crash cut off before its file was moved.</summary>
-    public static List<VersionRecord> Read(TreeRoot root, string bucket)
+    public static List<VersionRecord> Read(Descriptor bucket, string rootName)
     {
         List<VersionRecord> records = [];
-        using var file = OwnDirectory.TryOpen(
-            root.Directory,
-            $"{VersionStore.PathOf(SyncPath.Root)}/{bucket}/{FileName}",
-            LibC.NonBlocking
-        );
+        using var file = OwnDirectory.TryOpen(bucket, FileName, LibC.NonBlocking);
         var bytes = new byte[file is null ? 0 : Math.Min(DiskStat.Of(file).Identity.Size, MaxLength)];
         if (bytes.Length == 0 || !FileExtents.TryRead(file!, bytes, 0))
             return records;
         if (bytes[0] > Format)
-            throw EndpointErrors.NewerFormat($"The version store in {root.Name}", bytes[0], Format);
+            throw EndpointErrors.NewerFormat($"The version store in {rootName}", bytes[0], Format);
 
         using var reader = new BinaryReader(new MemoryStream(bytes, 1, bytes.Length - 1));
         try
@@ -84,19 +90,20 @@ internal static class VersionManifest
         }
     }
 
-    private static VersionRecord ReadRecord(BinaryReader reader) =>
-        new(
-            SyncPath.Create(RowCodec.ReadBytes(reader)),
-            SyncPath.Create(RowCodec.ReadBytes(reader)),
-            reader.ReadBoolean(),
-            new()
-            {
-                Mode = reader.ReadUInt32(),
-                Uid = reader.ReadUInt32(),
-                Gid = reader.ReadUInt32(),
-            }
-        )
+    private static VersionRecord ReadRecord(BinaryReader reader)
+    {
+        var (path, volume) = (SyncPath.Create(RowCodec.ReadBytes(reader)), SyncPath.Create(RowCodec.ReadBytes(reader)));
+        return new(path, volume, reader.ReadBoolean(), [.. path.Ancestors().Select(_ => ReadDirectory(reader))])
         {
             KeptAt = new(reader.ReadInt64(), TimeSpan.Zero),
+        };
+    }
+
+    private static EntryMetadata ReadDirectory(BinaryReader reader) =>
+        new()
+        {
+            Mode = reader.ReadUInt16(),
+            Uid = reader.ReadUInt32(),
+            Gid = reader.ReadUInt32(),
         };
 }

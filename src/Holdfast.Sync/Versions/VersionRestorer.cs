@@ -9,7 +9,7 @@ namespace Holdfast.Sync.Versions;
 /// <summary>Renames kept versions back. To a sync, that is a change like any user's.</summary>
 internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options)
 {
-    private readonly Dictionary<string, List<VersionRecord>> _manifests = [];
+    private readonly Dictionary<(string Bucket, ulong Inode), List<VersionRecord>> _manifests = [];
     private readonly TouchedPaths _touched = new(root);
 
     // What a restore replaces is kept even where the sync keeps nothing.
@@ -30,12 +30,16 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options)
     {
         try
         {
-            if (Find(id) is not var (slot, record))
+            if (ParseId(id) is not { } slot)
                 return SyncProblems.Failed(SyncProblems.VersionNotFound);
-            using var bucket = OwnDirectory.TryOpen(
-                root.Directory,
-                $"{VersionStore.PathOf(record.Volume)}/{slot.Bucket}"
-            );
+            using var home = TryOpenBucket(SyncPath.Root, slot);
+            if (home is null || Find(home, slot) is not { } record)
+                return SyncProblems.Failed(SyncProblems.VersionNotFound);
+            using var bucket = TryOpenBucket(record.Volume, slot);
+
+            // Whoever writes a manifest chooses which file is replaced, and the owners of new directories.
+            if (!OwnDirectory.IsOwn(home) || !OwnDirectory.IsOwn(bucket ?? home))
+                return SyncProblems.Failed(SyncProblems.ForeignVersion);
             var kept = new Location(bucket!, slot.FileName);
             return bucket is not null && kept.TryStat()?.Kind is EntryKind.File or EntryKind.Symlink
                 ? Restore(kept, record)
@@ -47,23 +51,29 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options)
         }
     }
 
-    private (VersionSlot Slot, VersionRecord Record)? Find(string id)
+    private static VersionSlot? ParseId(string id) =>
+        id.Split('.') is [var bucket, var digits]
+        && VersionStore.ParseBucket(bucket) is not null
+        && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? new(bucket, number)
+            : null;
+
+    private Descriptor? TryOpenBucket(SyncPath volume, VersionSlot slot) =>
+        OwnDirectory.TryOpen(root.Directory, $"{VersionStore.PathOf(volume)}/{slot.Bucket}");
+
+    private VersionRecord? Find(Descriptor bucket, VersionSlot slot)
     {
-        if (
-            id.Split('.') is not [var bucket, var digits]
-            || VersionStore.ParseBucket(bucket) is null
-            || !int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        )
-            return null;
-        if (!_manifests.TryGetValue(bucket, out var records))
-            _manifests[bucket] = records = VersionManifest.Read(root, bucket);
-        return number < records.Count && !records[number].Path.IsRoot ? (new(bucket, number), records[number]) : null;
+        // By inode and not by name, which another directory can take between two calls.
+        var key = (slot.Bucket, DiskStat.Of(bucket).Identity.Inode);
+        if (!_manifests.TryGetValue(key, out var records))
+            _manifests[key] = records = VersionManifest.Read(bucket, root.Name);
+        return records.ElementAtOrDefault(slot.Number) is { Path.IsRoot: false } record ? record : null;
     }
 
     private OperationResult Restore(Location kept, VersionRecord record)
     {
-        foreach (var directory in record.Path.Ancestors().Reverse())
-            EnsureDirectory(directory, record);
+        foreach (var (directory, metadata) in record.Path.Ancestors().Zip(record.Ancestors).Reverse())
+            EnsureDirectory(directory, metadata, record.Volume);
         using var parent = new WritableDirectory(root, record.Path.Parent);
         _touched.AddDirectory(record.Path.Parent, record.Volume, parent.Stat);
         var target = parent.Locate(record.Path);
@@ -78,7 +88,7 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options)
         return new(replacer.Replace(kept, isPrivate: true) ? OperationOutcome.Applied : OperationOutcome.Stale);
     }
 
-    private void EnsureDirectory(SyncPath path, VersionRecord record)
+    private void EnsureDirectory(SyncPath path, EntryMetadata metadata, SyncPath volume)
     {
         using var existing = root.TryOpenDirectory(path);
         if (existing is not null)
@@ -87,12 +97,12 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options)
         var location = parent.Locate(path);
         if (!location.TryCreateDirectory(OwnDirectory.DirectoryMode))
             return;
-        _touched.AddDirectory(path.Parent, record.Volume, parent.Stat);
+        _touched.AddDirectory(path.Parent, volume, parent.Stat);
         var stat = location.Stat();
         MetadataApplier.Apply(
             location,
             stat.Identity.Inode,
-            record.Parent with
+            metadata with
             {
                 ModifiedNanoseconds = stat.Identity.Modified,
             }

@@ -44,7 +44,10 @@ internal static class VersionStore
             cancellationToken.ThrowIfCancellationRequested();
             if (ParseBucket(bucket) is not { } parsed || parsed.End < query.Since)
                 continue;
-            var selected = VersionManifest.Read(root, bucket).Index().Where(pair => IsSelected(pair.Item, query));
+            using var home = OwnDirectory.TryOpen(store!, bucket);
+            if (home is null)
+                continue;
+            var selected = VersionManifest.Read(home, root.Name).Index().Where(pair => IsSelected(pair.Item, query));
             foreach (var volume in selected.GroupBy(pair => pair.Item.Volume))
             {
                 using var directory = OwnDirectory.TryOpen(root.Directory, $"{PathOf(volume.Key)}/{bucket}");

@@ -24,7 +24,7 @@ public sealed class EndpointGuardTests : IDisposable
     {
         foreach (var path in "../x /x a/../../x a\0b .holdfast/sync a/.HOLDFAST/x".Split(' '))
             Assert.Throws<HoldfastException>(() => SyncPath.Parse(path));
-        _sync.C.Write("secret", "inside");
+        _sync.C.WriteRandom("secret", 64 << 10, 1);
         await B.ShellAsync("mkdir dir; cp ../c/secret dir; echo other > other");
         await using var endpoint = await B.Connect().ScanAsync();
         var (secret, other) = (await endpoint.GetAsync("dir/secret"), await endpoint.GetAsync("other"));
@@ -62,6 +62,7 @@ public sealed class EndpointGuardTests : IDisposable
         );
 
         Assert.Equal(0, blocks.Sum());
+        Assert.True((await endpoint.SignAsync([secret with { Size = 1 << 20 }], default))[0].IsEmpty);
         Assert.All(results, result => Assert.Equal(OperationOutcome.Stale, result.Outcome));
         Assert.Equal((before, null), (await _sync.C.DumpAsync(), B.Read("stolen")));
         await RefusedAsync("sync.invalid-data", () =>
@@ -96,6 +97,21 @@ public sealed class EndpointGuardTests : IDisposable
         await RefusedAsync(SyncErrors.StaleEpochCode, () => B.Connect().ScanAsync(Request with { Epoch = 1 }));
         Assert.Empty(B.List());
         Assert.Empty(B.Partials());
+    }
+
+    [Fact]
+    public async Task A_batch_that_was_staged_before_a_newer_epoch_is_refused_at_its_renames()
+    {
+        await using var replica = Replica.Open(new() { Root = B.Root }, Request, watch: false);
+        var folder = new SyncEntry { Path = SyncPath.Parse("folder"), Kind = EntryKind.Directory };
+        replica.Admit(2);
+
+        var refusal = Assert.Throws<HoldfastException>(() =>
+            Batch.Run(replica, 1, [Operation(OperationKind.CreateDirectory, folder)], null, default)
+        );
+
+        Assert.Equal(SyncErrors.StaleEpochCode, refusal.Code);
+        Assert.Empty(B.List());
     }
 
     [Fact]

@@ -165,6 +165,11 @@ public sealed class FileCaseTests : IDisposable
                     "echo $(cat Readme) $(stat -c %u:%g Readme) $(getfattr --only-values -n user.tag Readme)"
                 )
             );
+
+            await A.ShellAsync("rm README; mv folder/large folder/LARGE");
+            var renamed = await _sync.SyncAsync(SyncRule.MultiWay);
+            Assert.Equal(A.List(), B.List());
+            Assert.InRange(renamed.BytesTransferred, 0, 64 << 10);
         }
         finally
         {
@@ -263,6 +268,47 @@ public sealed class FileCaseTests : IDisposable
         Assert.Contains(status.Failures, failure => failure.Code == "sync.unmounted");
         Assert.Empty(before.Except(A.List()));
         Assert.Empty(Directory.GetFileSystemEntries(B["disk"]));
+    }
+
+    [RootFact]
+    public async Task A_mount_that_hides_files_deletes_none_and_is_accepted_once_it_has_them()
+    {
+        A.Write("disk/folder/file", "hidden");
+        await _sync.SyncAsync(SyncRule.Mirror);
+        using var disk = new TestMount(A["disk"]);
+        Directory.CreateDirectory(A["disk/folder"]);
+
+        var status = await SyncFixture.RunAsync(
+            _sync.Options(SyncRule.Mirror) with
+            {
+                Brake = new() { Enabled = false },
+            }
+        );
+        Assert.Contains(status.Failures, failure => failure.Code == "sync.mounted-over");
+        Assert.Equal("hidden", B.Read("disk/folder/file"));
+
+        A.Write("disk/folder/file", "on the new disk");
+        A.Write("disk/new", "new");
+        await _sync.SyncAsync(SyncRule.Mirror);
+        Assert.Equal(A.List(), B.List());
+    }
+
+    [Fact]
+    public async Task Many_names_of_one_file_are_linked_changed_and_deleted_without_an_echo()
+    {
+        const string Names = "find [0-9]* -samefile 0/0 -printf '%p %m\\n' | sort; find [0-9]* | wc -l";
+        await A.ShellAsync(
+            "mkdir 0; echo x > 0/0; for i in {1..39}; do ln 0/0 0/$i; done; for i in {1..29}; do cp -al 0 $i; done"
+        );
+
+        foreach (var change in "true;chmod 600 0/0;rm -r 1?".Split(';'))
+        {
+            await A.ShellAsync(change);
+            await _sync.SyncAsync(SyncRule.MultiWay);
+
+            Assert.Equal(await A.ShellAsync(Names), await B.ShellAsync(Names));
+            Assert.Equal(0, (await _sync.SyncAsync(SyncRule.MultiWay)).Totals.Changes);
+        }
     }
 
     [RootFact]
