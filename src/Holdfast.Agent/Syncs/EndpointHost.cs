@@ -67,6 +67,7 @@ internal sealed class EndpointHost(SyncContext node, string id) : WorkerHost(nod
                 Epoch = report.Epoch is >= 0 and < long.MaxValue / 2 ? report.Epoch : 0,
                 Problem = report.Problem is null ? null : SessionRecords.Shorten(report.Problem),
                 Detection = report.Detection is null ? null : SessionRecords.Shorten(report.Detection),
+                LockProblem = report.LockProblem is null ? null : SessionRecords.Shorten(report.LockProblem),
             };
         }
 

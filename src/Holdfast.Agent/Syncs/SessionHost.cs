@@ -90,7 +90,13 @@ internal sealed class SessionHost(SyncContext node, string id) : WorkerHost(node
             [
                 .. from endpoint in sync.Spec.Endpoints
                 let at = sync.Locate(endpoint)
-                select new SessionPeer(endpoint.Name, at.Node?.Value, at.Worker?.Fingerprint, at.Reason),
+                select new SessionPeer(
+                    endpoint.Name,
+                    at.Node?.Value,
+                    at.Worker?.Fingerprint,
+                    at.Reason,
+                    at.Worker?.LockProblem
+                ),
             ],
             NodeSettingsRules.Bandwidth(
                 limit is null ? null : JobReading.BytesOf(limit),

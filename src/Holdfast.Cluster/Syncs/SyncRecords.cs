@@ -43,7 +43,8 @@ public sealed record EndpointRecord(
     string? Fingerprint = null,
     long Epoch = 0,
     string? Problem = null,
-    string? Detection = null
+    string? Detection = null,
+    string? LockProblem = null
 );
 
 /// <summary>A test or preview in progress, which has workers of its own: key <c>sync-trials/{id}</c>.</summary>

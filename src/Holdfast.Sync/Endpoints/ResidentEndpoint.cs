@@ -54,7 +54,9 @@ public sealed class ResidentEndpoint(EndpointOptions options, string syncId) : I
             var mountPoint = RootDescriber.Describe(options).MountPoint;
             if (_mountPoint is not null && !PathParts.IsIn(mountPoint, _mountPoint))
                 throw SyncErrors.RootUnavailable(options.Root, $"nothing is mounted on {_mountPoint}");
-            var replica = _replica = Replica.Open(options, request, watch: true);
+
+            // The connection refuses a stale epoch. The index opens first, so that the stored epoch can be reported.
+            var replica = _replica = Replica.Open(options, request with { Epoch = long.MaxValue }, watch: true);
             _mountPoint = mountPoint;
             return replica;
         }

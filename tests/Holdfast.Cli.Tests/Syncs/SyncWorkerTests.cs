@@ -14,9 +14,15 @@ public sealed class SyncWorkerTests : IAsyncLifetime
     private readonly List<SyncWorkerUnderTest> _workers = [];
     private readonly Dictionary<string, SyncWorkerUnderTest> _endpoints = [];
     private NeededDisk[] _disksOfCopy = [];
+    private bool _isLocking;
 
     private SyncSpec Spec =>
-        new() { Mode = SyncMode.Mirror, Endpoints = [new("source", In("source")), new("copy", In("copy"))] };
+        new()
+        {
+            Mode = SyncMode.Mirror,
+            Locking = _isLocking,
+            Endpoints = [new("source", In("source")), new("copy", In("copy"))],
+        };
 
     public Task InitializeAsync()
     {
@@ -41,13 +47,20 @@ public sealed class SyncWorkerTests : IAsyncLifetime
     {
         Assert.True((await RunAsync(epoch: 7)).Completed);
         await File.WriteAllTextAsync(In("source/file"), "two");
+        foreach (var name in _endpoints.Keys.ToList())
+        {
+            // As in a rebuilt cluster, the workers know the epoch only from their trees.
+            _workers.Remove(_endpoints[name]);
+            await _endpoints[name].DisposeAsync();
+            _endpoints[name] = Start(SyncAgentLink.EndpointWorker);
+        }
 
         var (stale, config) = await StartSessionAsync(epoch: 6);
 
         await stale.SessionAsync(report =>
             report.Reason?.Contains("[sync.stale-epoch]", StringComparison.Ordinal) == true
         );
-        await _endpoints["copy"].EndpointAsync(report => report.Epoch == 7);
+        await await Task.WhenAny(_endpoints.Values.Select(worker => worker.EndpointAsync(report => report.Epoch == 7)));
         Assert.Equal("one", await File.ReadAllTextAsync(In("copy/file")));
         await stale.ConfigureAsync(config with { Epoch = 8 });
         Assert.Equal("1 change applied", (await stale.ResultAsync()).Reason);
@@ -114,6 +127,20 @@ public sealed class SyncWorkerTests : IAsyncLifetime
 
         await session.SessionAsync(report => report.Reason?.Contains("symlink", StringComparison.Ordinal) == true);
         Assert.Empty(Directory.GetFileSystemEntries(In("private")));
+    }
+
+    [Fact]
+    public async Task Locking_waits_for_its_directory_and_the_status_names_what_prevents_it()
+    {
+        (_isLocking, var endpoint) = (true, _endpoints["copy"]);
+        await endpoint.ConfigureAsync(new EndpointConfig("docs", "copy", "a", In("absent"), Spec, false, [], null));
+        var session = Start(SyncSpec.JobKind);
+        SessionPeer[] peers = [new("source", "a", null, null, "No fanotify."), new("copy", "b", null, null)];
+        await session.ConfigureAsync(new SessionConfig("docs", Spec, "127.0.0.1", Epoch: 1, peers));
+
+        await endpoint.EndpointAsync(report => report.Problem?.Contains("not exist", StringComparison.Ordinal) == true);
+        var warning = Assert.Single((await session.SessionAsync(report => report.Failures.Count > 0)).Failures);
+        Assert.Equal(("sync.locking-unavailable", "No fanotify."), (warning.Code, warning.Message));
     }
 
     [Fact]

@@ -25,6 +25,10 @@ public sealed class SyncTests(ThreePatientNodes lab) : IAsyncLifetime
             $"mkdir -p {x}/old {y} {z}; echo from-x >{x}/plan; echo from-y >{y}/plan; echo x >{x}/skip.tmp; "
                 + $"for i in $(seq 20); do echo $i >{x}/old/$i; done"
         );
+
+        // An earlier cluster left a higher epoch, which this one must overtake.
+        var state = $"{z}/.holdfast/sync/offices";
+        await c.ShellAsync($"umask 077; mkdir -p {state}; echo 1 {1L << 50} >{state}/epoch");
         await sync.ApplyAsync(
             $$"""
             rule: multi-way

@@ -28,7 +28,13 @@ public sealed record SessionConfig(
 /// The only certificate to admit as this endpoint, or null. When it changes, the old connection must be closed.
 /// </param>
 /// <param name="WaitReason">Why there is no fingerprint, or the problem that its worker reports.</param>
-public sealed record SessionPeer(string Name, string? Node, string? Fingerprint, string? WaitReason);
+public sealed record SessionPeer(
+    string Name,
+    string? Node,
+    string? Fingerprint,
+    string? WaitReason,
+    string? LockProblem = null
+);
 
 /// <summary>The whole configuration of an endpoint's worker. Only <paramref name="Session"/> changes.</summary>
 /// <param name="IsTrial">Whether it serves a test or preview, and must refuse everything but a dry run.</param>
@@ -52,9 +58,11 @@ public sealed record SessionAddress(string Host, int Port, string Fingerprint);
 /// <param name="Epoch">The highest that the tree has stored, if known. The agents raise the session's above it.</param>
 /// <param name="Problem">Why it cannot reach the session or use its directory.</param>
 /// <param name="Detection">How it detects changes: fanotify, inotify or polling.</param>
+/// <param name="LockProblem">Why it syncs without the configured locking.</param>
 public sealed record EndpointReport(
     string Fingerprint,
     long Epoch = 0,
     string? Problem = null,
-    string? Detection = null
+    string? Detection = null,
+    string? LockProblem = null
 );

@@ -5,6 +5,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Locking;
+using Holdfast.Sync.Model;
 using Holdfast.Sync.Remote;
 using SyncOperation = Holdfast.Agent.Syncs.Protocol.SyncOperation;
 
@@ -172,6 +173,15 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
     {
         if (!Config.Spec.Locking || Config.IsTrial)
             return null;
+
+        // A guard starts only once, so it waits for its directory.
+        await using (var tree = new LocalEndpoint(Options()))
+        {
+            if (!(await tree.DescribeAsync(stop)).Exists)
+                throw SyncErrors.RootUnavailable(Config.Path, "it does not exist");
+        }
+
+        _report = _report with { LockProblem = null };
         try
         {
             var options = new LockGuardOptions(Config.Path)
@@ -185,6 +195,7 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
         catch (HoldfastException error)
         {
             Log($"warning: {error.Message} {error.Hint} [{error.Code}]");
+            _report = _report with { LockProblem = $"{error.Message} {error.Hint}" };
             return null;
         }
     }
@@ -216,7 +227,8 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
         _report = new(
             tls.Fingerprint,
             Math.Max(endpoint.StoredEpoch, _report.Epoch),
-            Detection: endpoint.Detection is { } method ? Phrases.Word(method) : null
+            Detection: endpoint.Detection is { } method ? Phrases.Word(method) : null,
+            LockProblem: _report.LockProblem
         );
         agent.Link.Report(_report);
     }

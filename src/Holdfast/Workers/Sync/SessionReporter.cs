@@ -31,23 +31,27 @@ internal sealed class SessionReporter(string fingerprint, int port, TimeProvider
             Reason = absent is null ? status.WaitReason : $"endpoint {absent.Name}: {absent.Reason}",
             Endpoints = endpoints,
             FailedPaths = status.FailedPaths,
-            Failures = [.. status.Failures.Select(SessionMapping.InfoOf), .. LockWarnings(status, locks)],
+            Failures = [.. status.Failures.Select(SessionMapping.InfoOf), .. LockWarnings(status, config, locks)],
             Held = SessionMapping.HeldOf(status.Hold),
             Released = isSettled ? config.Held?.Id : null,
         };
     }
 
-    private IEnumerable<SyncFailureInfo> LockWarnings(SyncStatus status, LockCoordinator? locks) =>
-        status
-            .Endpoints.Where(endpoint => status.State == SyncState.Idle && locks?.IsEnforcing(endpoint.Name) == false)
-            .Select(endpoint => new SyncFailureInfo(
-                ".",
-                endpoint.Name,
-                LockErrors.NotEnabled().Code,
-                $"{LockErrors.NotEnabled().Message} {LockErrors.NotEnabled().Hint}",
-                _started,
-                IsWarning: true
-            ));
+    private IEnumerable<SyncFailureInfo> LockWarnings(
+        SyncStatus status,
+        SessionConfig config,
+        LockCoordinator? locks
+    ) =>
+        from peer in config.Peers
+        where peer.LockProblem is not null || (status.State == SyncState.Idle && locks?.IsEnforcing(peer.Name) == false)
+        select new SyncFailureInfo(
+            ".",
+            peer.Name,
+            peer.LockProblem is null ? LockErrors.NotEnabled().Code : "sync.locking-unavailable",
+            peer.LockProblem ?? $"{LockErrors.NotEnabled().Message} {LockErrors.NotEnabled().Hint}",
+            _started,
+            IsWarning: true
+        );
 
     private SessionReport WithCounts(SyncStatus status) =>
         Base with
