@@ -35,5 +35,7 @@ internal sealed class DeletionDelay(SessionContext context)
         return deletions;
     }
 
-    private static bool IsDeletion(PlanItem item) => item.Phase is Phase.Delete or Phase.ReplaceDirectory;
+    // A later plan would not know that the symlink was renamed.
+    private static bool IsDeletion(PlanItem item) =>
+        item is { Phase: Phase.Delete or Phase.ReplaceDirectory, IsRenamedSymlink: false };
 }

@@ -89,6 +89,9 @@ internal sealed class PlanItem(Comparison comparison, Veto veto)
     /// <summary>Gets or sets the deletion of a file with the same content, which this item performs as a rename.</summary>
     public PlanItem? MovedFrom { get; set; }
 
+    /// <summary>Gets or sets whether it deletes a symlink that the plan creates under another name.</summary>
+    public bool IsRenamedSymlink { get; set; }
+
     /// <summary>Gets the length of the content that has to arrive.</summary>
     public long Bytes => Verdict == Verdict.Put ? Size : 0;
 

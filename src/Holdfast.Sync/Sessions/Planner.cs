@@ -6,10 +6,10 @@ namespace Holdfast.Sync.Sessions;
 /// <summary>Makes the plan of one pass from the changed and the pending paths. It changes no file.</summary>
 internal sealed class Planner(SessionContext context, Pair<Connection> ends, PendingPaths pending)
 {
-    private const int MaxCached = 32_768;
+    private const int MaxCached = 2048;
 
     private readonly PathComparer _comparer = new(context.Options.Rule, ends);
-    private readonly Dictionary<SyncPath, PlanItem> _items = [];
+    private readonly List<PlanItem> _items = [];
     private readonly Dictionary<SyncPath, Veto> _parents = [];
 
     /// <returns>The items in path order.</returns>
@@ -34,14 +34,18 @@ internal sealed class Planner(SessionContext context, Pair<Connection> ends, Pen
         // Only now is it known which directories keep some contents. This also finds a directory that an earlier pass
         // could not create or delete.
         var parents = _parents.Select(parent => new Candidate(parent.Key, Veto: parent.Value)).ToList();
+        _items.RemoveAll(item => _parents.ContainsKey(item.Path));
         foreach (var batch in parents.Chunk(ISyncEndpoint.MaxBatch))
             await ExamineAsync(batch, cancellationToken);
 
-        var plan = _items.Values.ToList();
-        plan.Sort((a, b) => a.Path.CompareTo(b.Path));
+        _items.Sort((a, b) => a.Path.CompareTo(b.Path));
         foreach (var target in Sides.Both)
-            await RenameMatcher.MatchAsync(plan, target, ends, pending, cancellationToken);
-        return plan;
+        {
+            await RenameMatcher.MatchFilesAsync(_items, target, ends, pending, cancellationToken);
+            await RenameMatcher.MatchSymlinksAsync(_items, target, ends, cancellationToken);
+        }
+
+        return _items;
     }
 
     private async Task ExamineAsync(IReadOnlyList<Candidate> candidates, CancellationToken cancellationToken)
@@ -70,7 +74,6 @@ internal sealed class Planner(SessionContext context, Pair<Connection> ends, Pen
     private void Add(Candidate candidate, Comparison comparison)
     {
         var (path, decision) = (candidate.Path, comparison.Decision);
-        _items.Remove(path);
         switch (decision.Verdict)
         {
             case Verdict.None:
@@ -90,7 +93,7 @@ internal sealed class Planner(SessionContext context, Pair<Connection> ends, Pen
 
         // In a mesh, other links keep changing the target, so the entries are read again in any case.
         var isCached = _items.Count < MaxCached && !context.IsMesh;
-        _items[path] = new(comparison, candidate.Veto) { Cached = isCached ? comparison : null };
+        _items.Add(new(comparison, candidate.Veto) { Cached = isCached ? comparison : null });
         if (decision.Verdict == Verdict.Delete)
             AddParents(path, Veto.None);
         else if (decision.Verdict == Verdict.Put && !comparison.Current.Exists)

@@ -10,7 +10,7 @@ namespace Holdfast.Sync.Sessions;
 /// </summary>
 internal static class RenameMatcher
 {
-    public static async Task MatchAsync(
+    public static async Task MatchFilesAsync(
         List<PlanItem> plan,
         Side target,
         Pair<Connection> ends,
@@ -67,6 +67,44 @@ internal static class RenameMatcher
                     if (item.Cached is { } cached)
                         item.Cached = cached with { Entries = cached.Entries.With(side, entry) };
                     visit(item, (hash, entry.LinkGroup != 0));
+                }
+            }
+        }
+    }
+
+    /// <summary>A renamed symlink is created and deleted as usual, but its deletion is no loss.</summary>
+    public static async Task MatchSymlinksAsync(
+        List<PlanItem> plan,
+        Side target,
+        Pair<Connection> ends,
+        CancellationToken cancellationToken
+    )
+    {
+        var symlinks = plan.Where(item => item.Target == target && item.Kind == EntryKind.Symlink);
+        if (!symlinks.Any(item => item.Phase == Phase.Delete) || !symlinks.Any(item => item.Phase == Phase.Create))
+            return;
+
+        var unmatched = new Dictionary<ulong, int>();
+        await ForEachAsync(Phase.Create, target.Other(), (_, key) =>
+            unmatched[key] = unmatched.GetValueOrDefault(key) + 1
+        );
+        await ForEachAsync(Phase.Delete, target, (item, key) =>
+        {
+            if (unmatched.GetValueOrDefault(key) == 0)
+                return;
+            unmatched[key]--;
+            (item.Loss, item.IsRenamedSymlink) = (Loss.None, true);
+        });
+
+        async Task ForEachAsync(Phase phase, Side side, Action<PlanItem, ulong> visit)
+        {
+            foreach (var batch in symlinks.Where(item => item.Phase == phase).Chunk(ISyncEndpoint.MaxBatch))
+            {
+                var entries = await ends[side].LookupAsync(batch.Select(item => item.Path), cancellationToken);
+                foreach (var (item, entry) in batch.Zip(entries))
+                {
+                    if (entry.Kind == EntryKind.Symlink && entry.Sequence == item.Sequences[side])
+                        visit(item, Digest.Of(entry.LinkTarget.Span));
                 }
             }
         }
