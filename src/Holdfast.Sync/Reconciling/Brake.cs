@@ -16,6 +16,9 @@ internal enum Loss : byte
 /// <summary>Numbers of files that one endpoint loses.</summary>
 internal readonly record struct Losses(long Deleted, long Emptied, long Overwritten)
 {
+    /// <summary>Gets numbers beyond every limit. With them as the recent losses, any further loss is held.</summary>
+    public static Losses OverLimit => new(int.MaxValue, 0, int.MaxValue);
+
     public long Total => Deleted + Emptied + Overwritten;
 
     public Losses Add(Loss loss) =>

@@ -4,16 +4,29 @@ using Holdfast.Sync.Reconciling;
 namespace Holdfast.Sync.Sessions;
 
 /// <summary>Applies the <see cref="Brake"/> to a link's plans, before anything in them is executed.</summary>
-internal sealed class BrakeCheck(SessionContext context, Route route, Pair<Connection> ends, Pair<RootChange> roots)
+internal sealed class BrakeCheck(
+    SessionContext context,
+    Route route,
+    Pair<Connection> ends,
+    CursorStore cursors,
+    PendingPaths pending
+)
 {
     private const int MaxExamples = 20;
 
     // Fixed when the link opens: a file that lands in an empty mount point must not release the hold.
     private Pair<bool> _looksUnmounted = new(
-        LooksUnmounted(context.Options.Rule, Side.Left, ends, roots),
-        LooksUnmounted(context.Options.Rule, Side.Right, ends, roots)
+        LooksUnmounted(context.Options.Rule, Side.Left, ends, cursors.Roots),
+        LooksUnmounted(context.Options.Rule, Side.Right, ends, cursors.Roots)
     );
-    private Pair<RootChange> _roots = roots;
+    private Pair<RootChange> _roots = cursors.Roots;
+
+    // The recent losses that a plan was held with. Unlike the window, they do not expire.
+    private Pair<Losses> _heldWith = cursors.Losses;
+    private int _decisions = route.Decisions;
+
+    /// <summary>Gets the losses that another link has to count if it takes over from this one.</summary>
+    public Pair<Losses> Carried { get; private set; }
 
     /// <summary>Registers or releases the link's hold, and returns whether the plan is held.</summary>
     public async Task<bool> HoldsAsync(List<PlanItem> plan, int generation, CancellationToken cancellationToken)
@@ -29,12 +42,16 @@ internal sealed class BrakeCheck(SessionContext context, Route route, Pair<Conne
                 ends.Right.UpdateStateAsync(cancellationToken)
             );
 
-        if (Sides.Both.Any(target => Holds(plan, target, generation)))
-            return true;
+        if (route.Decisions is var decisions && decisions != _decisions)
+            (_decisions, _heldWith) = (decisions, default);
+        var isHeld =
+            Sides.Both.Any(target => Holds(plan, target, generation)) || !context.Holds.TryRelease(route, generation);
+        if (!isHeld)
+            (_roots, _looksUnmounted, _heldWith) = (default, default, default);
 
-        (_roots, _looksUnmounted) = (default, default);
-        context.Holds.Release(route);
-        return false;
+        // Saving a cursor would make a replaced root the known one.
+        Carried = _roots == default ? new(Carry(plan, Side.Left), Carry(plan, Side.Right)) : default;
+        return isHeld;
     }
 
     private static bool LooksUnmounted(SyncRule rule, Side side, Pair<Connection> ends, Pair<RootChange> roots)
@@ -50,6 +67,13 @@ internal sealed class BrakeCheck(SessionContext context, Route route, Pair<Conne
             );
     }
 
+    // If a rejection is interrupted, the rest of the rejected changes may be too few for any limit.
+    private Losses Carry(List<PlanItem> plan, Side side) =>
+        plan.Exists(item => item.Veto.HasFlag(Veto.Rejected) && item.Target != side && item.Verdict != Verdict.Skip)
+        || (Carried[side] == Losses.OverLimit && pending.HasTransfers)
+            ? Losses.OverLimit
+            : _heldWith[side];
+
     private bool Holds(List<PlanItem> plan, Side target, int generation)
     {
         var (source, destination) = (ends[target.Other()], ends[target]);
@@ -60,7 +84,7 @@ internal sealed class BrakeCheck(SessionContext context, Route route, Pair<Conne
         var replacement = _roots[target.Other()] == RootChange.None ? 0 : Digest.Of($"root {source.Info.Replica}");
         var isSuspect =
             _looksUnmounted[target.Other()] || (context.Options.Rule == SyncRule.Mirror && planned.Deleted > 0);
-        var recent = destination.Slot.Losses.Read(mayExpire: context.Holds.HoldOf(route) is null);
+        var recent = _heldWith[target].Total > 0 ? _heldWith[target] : destination.Slot.Losses.Read();
         var reason =
             replacement != 0 && isSuspect && !context.Holds.IsConfirmed(replacement)
                 ? HoldReason.ReplacedRoot
@@ -68,6 +92,7 @@ internal sealed class BrakeCheck(SessionContext context, Route route, Pair<Conne
         if (reason is null)
             return false;
 
+        _heldWith = _heldWith.With(target, recent);
         var changes = items.Select(item => item.Fingerprint).ToHashSet();
         if (reason == HoldReason.ReplacedRoot)
             changes.Add(replacement);
@@ -79,6 +104,8 @@ internal sealed class BrakeCheck(SessionContext context, Route route, Pair<Conne
             Destination = destination.Name,
             Deletions = planned.Deleted + planned.Emptied,
             Overwrites = planned.Overwritten,
+            EarlierLosses = recent == Losses.OverLimit ? 0 : recent.Total,
+            FollowsRejection = recent == Losses.OverLimit,
             Files = destination.State.Files,
             Examples =
             [
@@ -86,7 +113,8 @@ internal sealed class BrakeCheck(SessionContext context, Route route, Pair<Conne
             ],
             Since = context.Options.Time.GetUtcNow(),
         };
-        context.Holds.Hold(route, hold, changes, generation);
+        var deletions = items.Where(item => item.Verdict == Verdict.Delete).Select(item => item.Fingerprint);
+        context.Holds.Hold(route, hold, changes, deletions, generation);
         return true;
     }
 }

@@ -1,4 +1,5 @@
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Reconciling;
 
 namespace Holdfast.Sync.Sessions;
 
@@ -22,6 +23,11 @@ internal sealed record Cursor(
 )
 {
     private const byte Format = 1;
+
+    /// <summary>Gets the earlier losses at this endpoint that count against the next plan, so that a hold lasts.</summary>
+    public Losses OwnLosses { get; init; }
+
+    public Losses PeerLosses { get; init; }
 
     /// <summary>Returns null for anything unreadable, which only costs a full comparison.</summary>
     public static Cursor? Decode(ReadOnlyMemory<byte> bytes)
@@ -55,7 +61,11 @@ internal sealed record Cursor(
                 pending.Add(path);
             }
 
-            return cursor;
+            return cursor with
+            {
+                OwnLosses = ReadLosses(reader),
+                PeerLosses = ReadLosses(reader),
+            };
         }
         catch (Exception exception) when (exception is IOException or FormatException)
         {
@@ -83,6 +93,18 @@ internal sealed record Cursor(
             writer.Write(path.Bytes);
         }
 
+        Write(writer, OwnLosses);
+        Write(writer, PeerLosses);
         return stream.ToArray();
+    }
+
+    private static Losses ReadLosses(BinaryReader reader) =>
+        new(reader.ReadUInt32(), reader.ReadUInt32(), reader.ReadUInt32());
+
+    private static void Write(BinaryWriter writer, Losses losses)
+    {
+        writer.Write(uint.CreateSaturating(losses.Deleted));
+        writer.Write(uint.CreateSaturating(losses.Emptied));
+        writer.Write(uint.CreateSaturating(losses.Overwritten));
     }
 }

@@ -37,6 +37,8 @@ internal sealed class CursorStore
             _generation = Math.Max(_generation, loaded[side]?.Generation ?? 0);
         }
 
+        if (Matching(Side.Left) is { } stored)
+            Losses = new(stored.OwnLosses, stored.PeerLosses);
         if (
             Matching(Side.Left) is { } left
             && left.Settings == _settings
@@ -50,6 +52,9 @@ internal sealed class CursorStore
     public Pair<long> Position { get; private set; }
 
     public IReadOnlyList<SyncPath> Pending { get; private set; } = [];
+
+    /// <summary>Gets the stored <see cref="BrakeCheck.Carried"/>. It also counts under other settings.</summary>
+    public Pair<Losses> Losses { get; private set; }
 
     public Pair<RootChange> Roots => new(ChangeOf(Side.Left), ChangeOf(Side.Right));
 
@@ -76,13 +81,14 @@ internal sealed class CursorStore
     public async Task SaveAsync(
         Pair<long> position,
         IReadOnlyList<SyncPath> pending,
+        Pair<Losses> losses,
         CancellationToken cancellationToken
     )
     {
         // With too many pending paths to list, the old position stands for them.
         if (pending.Sum(path => 2L + path.Bytes.Length) > MaxPendingBytes)
             (position, pending) = (Position, Pending);
-        if (_isStored && position == Position && pending.ToHashSet().SetEquals(Pending))
+        if (_isStored && position == Position && losses == Losses && pending.ToHashSet().SetEquals(Pending))
             return;
 
         // Each write claims only what the other side already has, so a crash in between never looks like a rollback.
@@ -90,7 +96,7 @@ internal sealed class CursorStore
         await WriteAsync(Side.Left, 0);
         await WriteAsync(Side.Right, generation);
         await WriteAsync(Side.Left, generation);
-        (Position, Pending, _isStored) = (position, pending, true);
+        (Position, Pending, Losses, _isStored) = (position, pending, losses, true);
 
         Task WriteAsync(Side side, long peerGeneration)
         {
@@ -105,7 +111,11 @@ internal sealed class CursorStore
                 position[side],
                 position[side.Other()],
                 pending
-            );
+            )
+            {
+                OwnLosses = losses[side],
+                PeerLosses = losses[side.Other()],
+            };
             return own.Endpoint.WriteCursorAsync(KeyOf(_context, peer), cursor.Encode(), cancellationToken);
         }
     }

@@ -9,6 +9,9 @@ internal sealed class EndpointSlot(SessionContext context, SessionEndpoint endpo
 {
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(50);
 
+    // A connection that fails sooner does not restart the backoff, because each new one may cost a full scan.
+    private static readonly TimeSpan StableTime = TimeSpan.FromSeconds(5);
+
     private readonly Signal _reconnect = new(context.Options.Time);
     private volatile Connection? _current;
     private volatile Exception? _failure;
@@ -32,6 +35,8 @@ internal sealed class EndpointSlot(SessionContext context, SessionEndpoint endpo
 
     public LossWindow Losses { get; } = new(context);
 
+    public FailedPaths FailedPaths { get; } = new();
+
     /// <summary>Gets the paths that are being written, each with its link, so that only one link sends a file.</summary>
     public ConcurrentDictionary<SyncPath, object> Claims { get; } = new();
 
@@ -52,9 +57,10 @@ internal sealed class EndpointSlot(SessionContext context, SessionEndpoint endpo
                 validate(connection);
                 (_current, Description) = (connection, description);
                 context.Changed.Set();
+                var start = context.Now;
                 failure = await connection.RunAsync();
                 if (connection.IsScanned)
-                    (failures, DownSince) = (0, context.Now);
+                    (failures, DownSince) = (context.Now - start > StableTime ? 0 : failures, context.Now);
                 (_failure, _current) = (failure, null);
             }
             catch (Exception exception)

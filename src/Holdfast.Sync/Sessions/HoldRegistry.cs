@@ -4,14 +4,14 @@ namespace Holdfast.Sync.Sessions;
 
 /// <summary>
 /// The held plans of all links, and the operator's decisions. A decision covers the fingerprints of the changes that
-/// were shown, each a path with both its versions, so it never extends to a later change.
+/// were shown, each a path with both its versions, so a confirmation never extends to a later change.
 /// </summary>
 internal sealed class HoldRegistry(SessionContext context)
 {
     private const int MaxDecisions = 16;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<Route, (SyncHold Hold, HashSet<ulong> Changes)> _holds = [];
+    private readonly Dictionary<Route, HeldPlan> _holds = [];
     private volatile (HashSet<ulong> Changes, bool IsConfirmed)[] _decisions = [];
     private int _generation;
 
@@ -28,11 +28,12 @@ internal sealed class HoldRegistry(SessionContext context)
     public SyncHold? HoldOf(Route route)
     {
         lock (_gate)
-            return _holds.GetValueOrDefault(route).Hold;
+            return _holds.GetValueOrDefault(route)?.Hold;
     }
 
+    /// <param name="deletions">The changes that are deletions.</param>
     /// <param name="generation">The generation before the plan was made. A plan that missed a decision is not shown.</param>
-    public void Hold(Route route, SyncHold hold, HashSet<ulong> changes, int generation)
+    public void Hold(Route route, SyncHold hold, HashSet<ulong> changes, IEnumerable<ulong> deletions, int generation)
     {
         lock (_gate)
         {
@@ -44,18 +45,31 @@ internal sealed class HoldRegistry(SessionContext context)
                 var common = changes.Count(shown.Changes.Contains);
                 var different = changes.Count + shown.Changes.Count - 2 * common;
                 if (shown.Hold.Reason == hold.Reason && different * 10 <= shown.Changes.Count)
+                {
+                    _holds[route] = shown with
+                    {
+                        LaterDeletions = [.. deletions.Where(d => !shown.Changes.Contains(d))],
+                    };
                     return;
+                }
+
                 hold = hold with { Since = shown.Hold.Since };
             }
 
-            _holds[route] = (hold, changes);
+            _holds[route] = new(hold, changes, []);
         }
     }
 
-    public void Release(Route route)
+    /// <summary>Returns false if the plan missed a decision, which may have rejected it.</summary>
+    public bool TryRelease(Route route, int generation)
     {
         lock (_gate)
+        {
+            if (generation != _generation)
+                return false;
             _holds.Remove(route);
+            return true;
+        }
     }
 
     public bool Decide(string id, bool confirm)
@@ -68,12 +82,16 @@ internal sealed class HoldRegistry(SessionContext context)
             if (!confirm && matches[0].Value.Hold.Reason == Reconciling.HoldReason.ReplacedRoot)
                 return false;
 
-            _decisions = [(matches[0].Value.Changes, confirm), .. _decisions.Take(MaxDecisions - 1)];
+            var changes = matches[0].Value.Changes;
+            if (!confirm)
+                changes.UnionWith(matches.SelectMany(held => held.Value.LaterDeletions));
+            _decisions = [(changes, confirm), .. _decisions.Take(MaxDecisions - 1)];
             foreach (var (route, _) in matches)
             {
                 _holds.Remove(route);
                 route.Slots.Left.Losses.Clear();
                 route.Slots.Right.Losses.Clear();
+                route.CountDecision();
             }
 
             _generation++;
@@ -93,4 +111,7 @@ internal sealed class HoldRegistry(SessionContext context)
 
         return null;
     }
+
+    /// <param name="LaterDeletions">Those that joined the plan after it was shown. A rejection covers them too.</param>
+    private sealed record HeldPlan(SyncHold Hold, HashSet<ulong> Changes, List<ulong> LaterDeletions);
 }

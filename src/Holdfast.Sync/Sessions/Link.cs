@@ -13,6 +13,7 @@ internal sealed class Link : IDisposable
     private const int MaxPassesPerRun = 20;
 
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LagInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
@@ -45,7 +46,7 @@ internal sealed class Link : IDisposable
         _pending = new(context, route, cursors.Pending);
         _outcomes = new(context, route, _pending);
         _executor = new(context, route, ends, _pending, _outcomes, tasks);
-        _brake = new(context, route, ends, cursors.Roots);
+        _brake = new(context, route, ends, cursors, _pending);
         _deletions = new(context);
     }
 
@@ -75,6 +76,7 @@ internal sealed class Link : IDisposable
     /// <returns>Whether it changed anything.</returns>
     public async Task<bool> RunAsync()
     {
+        NoteUnplanned(_position);
         await PassAsync();
         while (true)
         {
@@ -86,6 +88,7 @@ internal sealed class Link : IDisposable
                     _ends.Right.UpdateStateAsync(_tasks.Token)
                 );
             _position = _outcomes.SkipEchoes(_position);
+            NoteUnplanned(_held?.Sequences ?? _position);
 
             var due = NextPass();
             var isDone = _held is null ? due is null : !_context.IsResident;
@@ -99,7 +102,7 @@ internal sealed class Link : IDisposable
                 continue;
             }
 
-            _route.IsIdle = !hasTransfers && !_pending.HasNext && _deletions.Due is null;
+            _route.IsIdle = _held is null && !hasTransfers && !_pending.HasNext && _deletions.Due is null;
             var wake = Earliest(due, _isUnsaved && _held is null && _saveDue > _context.Now ? _saveDue : null);
             await _context.Changed.WaitAsync(changed, wake - _context.Now, _tasks.Token);
         }
@@ -122,13 +125,13 @@ internal sealed class Link : IDisposable
             return generation != _context.Holds.Generation ? TimeSpan.Zero
                 : Sequences != sequences ? notBefore
                 : null;
-        if (Sequences != _position)
-            return TimeSpan.Zero;
 
         if (IsWatching && _route.FailureCount > 0)
             _retryDue ??= _context.Now + _context.RetryDelay(++_retries);
         else
             (_retries, _retryDue) = (0, null);
+        if (Sequences != _position)
+            return TimeSpan.Zero;
         return Earliest(Earliest(_pending.HasNext ? _nextDue : null, _deletions.Due), _retryDue);
     }
 
@@ -148,7 +151,14 @@ internal sealed class Link : IDisposable
 
         _route.IsIdle = false;
         var plan = await new Planner(_context, _ends, _pending).PlanAsync(_position, sequences, paths, _tasks.Token);
-        if (await _brake.HoldsAsync(plan, generation, _tasks.Token))
+        var isHeld = await _brake.HoldsAsync(plan, generation, _tasks.Token);
+        if (_brake.Carried != default)
+        {
+            await _saving;
+            await _cursors.SaveAsync(_cursors.Position, _cursors.Pending, _brake.Carried, _tasks.Token);
+        }
+
+        if (isHeld)
         {
             // The position stays, so the same changes are planned again. A large plan is made less often.
             foreach (var path in paths)
@@ -165,13 +175,29 @@ internal sealed class Link : IDisposable
         _route.SetWaiting(postponed);
         if (isRetry)
             _retryDue = null;
-        if (!IsWatching && plan.Count > 0 && sequences != _position && !_pending.HasTransfers)
+
+        // In a mesh, the other links' work causes empty plans.
+        if (!IsWatching && (plan.Count > 0 || !_context.IsMesh) && sequences != _position && !_pending.HasTransfers)
             _passes++;
 
-        await _executor.ExecuteAsync(plan);
+        var executing = _executor.ExecuteAsync(plan);
+        while (!executing.IsCompleted)
+        {
+            await _context.Changed.WaitAsync(executing, LagInterval, CancellationToken.None);
+            NoteUnplanned(sequences = _outcomes.SkipEchoes(sequences));
+        }
+
+        await executing;
         (_position, _held, _isUnsaved, _route.Error) = (sequences, null, true, null);
         _fruitlessPasses = _outcomes.Applied > applied || !_pending.HasNext ? 0 : _fruitlessPasses + 1;
         _nextDue = _context.Now + SessionContext.Backoff(_fruitlessPasses - 1, FirstPause, LongestPause);
+    }
+
+    private void NoteUnplanned(Pair<long> planned)
+    {
+        var sequences = Sequences;
+        _route.SetUnplanned(Side.Right, sequences.Left > planned.Left);
+        _route.SetUnplanned(Side.Left, sequences.Right > planned.Right && _context.Options.Rule == SyncRule.MultiWay);
     }
 
     // A cursor that lags only costs a second look, so no change waits for it.
@@ -192,6 +218,6 @@ internal sealed class Link : IDisposable
             .. _deletions.Paths,
             .. _route.Failures().Select(failure => failure.Path),
         ];
-        return _cursors.SaveAsync(_position, paths, _tasks.Token);
+        return _cursors.SaveAsync(_position, paths, _brake.Carried, _tasks.Token);
     }
 }

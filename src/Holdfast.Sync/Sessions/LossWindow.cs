@@ -7,39 +7,55 @@ internal sealed class LossWindow(SessionContext context)
 {
     private readonly Lock _gate = new();
     private Losses _losses;
+    private long _youngDeletions;
     private TimeSpan _start;
 
-    /// <param name="mayExpire">False while a plan is held: time alone must not release it.</param>
-    public Losses Read(bool mayExpire)
+    public Losses Read()
     {
         lock (_gate)
         {
-            if (mayExpire && context.Now - _start > context.Options.Brake.Window)
-                _losses = default;
+            if (context.Now - _start > context.Options.Brake.Window)
+                Clear();
             return _losses;
         }
     }
 
-    public void Add(Loss loss)
+    /// <param name="isYoung">Whether the lost file was modified within the window.</param>
+    public void Add(Loss loss, bool isYoung)
     {
+        // A file that is still being written is overwritten many times, and loses nothing.
+        if (isYoung && loss != Loss.Deleted)
+            return;
         lock (_gate)
         {
             if (_losses.Total == 0)
                 _start = context.Now;
             _losses = _losses.Add(loss);
+            _youngDeletions += isYoung ? 1 : 0;
         }
     }
 
-    /// <summary>A new file offsets a deletion, so that short-lived files never add up.</summary>
+    /// <summary>
+    /// A new file cancels the deletion of a young one, so that short-lived files never add up. With the deletion of an
+    /// old one, it counts as an overwrite: ransomware gives the files that it encrypts new names.
+    /// </summary>
     public void AddCreation()
     {
         lock (_gate)
-            _losses = _losses with { Deleted = Math.Max(0, _losses.Deleted - 1) };
+        {
+            if (_losses.Deleted == 0)
+                return;
+            _losses = _losses with { Deleted = _losses.Deleted - 1 };
+            if (_youngDeletions > 0)
+                _youngDeletions--;
+            else
+                _losses = _losses.Add(Loss.Overwritten);
+        }
     }
 
     public void Clear()
     {
         lock (_gate)
-            _losses = default;
+            (_losses, _youngDeletions) = (default, 0);
     }
 }

@@ -55,6 +55,12 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
             return false;
         }
 
+        if (item is { Verdict: Verdict.Put, Kind: EntryKind.File } && pending.LeaveIfSentTooOften(item.Path))
+        {
+            EndUnapplied(item, null);
+            return false;
+        }
+
         if (EndIfParentIsMissing(item))
             return false;
         if (!context.IsMesh || route.Slots[item.Target].Claims.TryAdd(item.Path, this))
@@ -159,12 +165,10 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
             item.MovedFrom = null;
         }
 
-        // A file that is still being written is overwritten many times, and loses nothing.
         var modified = DateTimeOffset.UnixEpoch.AddTicks(
             step.Current.Metadata.ModifiedNanoseconds / TimeSpan.NanosecondsPerTick
         );
-        if (item.Loss == Loss.Deleted || context.Options.Time.GetUtcNow() - modified > context.Options.Brake.Window)
-            slot.Losses.Add(item.Loss);
+        slot.Losses.Add(item.Loss, context.Options.Time.GetUtcNow() - modified <= context.Options.Brake.Window);
         if (item is { Phase: Phase.Create, MovedFrom: null })
             slot.Losses.AddCreation();
 

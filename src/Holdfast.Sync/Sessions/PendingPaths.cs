@@ -13,6 +13,8 @@ internal sealed class PendingPaths(SessionContext context, Route route, IEnumera
     private readonly Dictionary<SyncPath, int> _attempts = [];
     private readonly HashSet<SyncPath> _transferring = [];
     private readonly HashSet<SyncPath> _skipped = [];
+    private readonly Dictionary<SyncPath, int> _transfers = [];
+    private readonly HashSet<SyncPath> _nextRun = [];
     private HashSet<SyncPath> _next = [.. stored];
 
     /// <summary>Gets whether paths wait for the next pass.</summary>
@@ -50,7 +52,7 @@ internal sealed class PendingPaths(SessionContext context, Route route, IEnumera
     public List<SyncPath> Snapshot()
     {
         lock (_gate)
-            return [.. _next, .. _transferring];
+            return [.. _next, .. _transferring, .. _nextRun];
     }
 
     /// <summary>Leaves a path to the next pass, because it depends on other work.</summary>
@@ -98,7 +100,26 @@ internal sealed class PendingPaths(SessionContext context, Route route, IEnumera
     public void BeginTransfer(SyncPath path)
     {
         lock (_gate)
+        {
             _transferring.Add(path);
+            if (context.Mode != SessionMode.Watch)
+                _transfers[path] = _transfers.GetValueOrDefault(path) + 1;
+        }
+    }
+
+    /// <summary>
+    /// Leaves a large file that keeps changing to the next run, because two such files could take turns for ever. If
+    /// none of its transfers succeeded, it is already among the failures.
+    /// </summary>
+    public bool LeaveIfSentTooOften(SyncPath path)
+    {
+        lock (_gate)
+        {
+            if (_transfers.GetValueOrDefault(path) < MaxAttempts)
+                return false;
+            _nextRun.Add(path);
+            return true;
+        }
     }
 
     /// <summary>Whether a pass must skip the path. It is then examined when its transfer has ended.</summary>

@@ -20,12 +20,17 @@ internal sealed class Route(SessionContext context, Pair<EndpointSlot> slots)
     private Pair<Backlog> _active;
     private Pair<Backlog> _waiting;
     private Pair<TimeSpan?> _behindSince;
+    private Pair<TimeSpan?> _unplannedSince;
     private Pair<long> _failed;
     private Pair<long> _noSpace;
+    private int _decisions;
 
     public Pair<EndpointSlot> Slots => slots;
 
     public bool IsIdle { get; set; }
+
+    /// <summary>Gets how many of its held plans have been confirmed or rejected.</summary>
+    public int Decisions => Volatile.Read(ref _decisions);
 
     /// <summary>Gets or sets why the link failed although both endpoints answer.</summary>
     public string? Error { get; set; }
@@ -51,6 +56,8 @@ internal sealed class Route(SessionContext context, Pair<EndpointSlot> slots)
         }
     }
 
+    public void CountDecision() => Interlocked.Increment(ref _decisions);
+
     public void Fail(SyncPath path, Side side, SyncProblem problem)
     {
         var failure = new SyncFailure(
@@ -68,8 +75,10 @@ internal sealed class Route(SessionContext context, Pair<EndpointSlot> slots)
             )
                 return;
             if (known is not null)
-                Count(known, -1);
+                Forget(known);
             Count(_failures[path] = failure, 1);
+            if (!slots[side].FailedPaths.Add(failure))
+                return;
         }
 
         context.Options.OnFailure?.Invoke(failure);
@@ -80,7 +89,7 @@ internal sealed class Route(SessionContext context, Pair<EndpointSlot> slots)
         lock (_gate)
         {
             if (_failures.Remove(path, out var failure))
-                Count(failure, -1);
+                Forget(failure);
         }
     }
 
@@ -100,7 +109,14 @@ internal sealed class Route(SessionContext context, Pair<EndpointSlot> slots)
         }
     }
 
-    /// <summary>Sets the changes that are held or postponed.</summary>
+    /// <summary>Notes whether changes for the target may be waiting for a plan. The lag counts from the first.</summary>
+    public void SetUnplanned(Side target, bool any)
+    {
+        lock (_gate)
+            _unplannedSince = _unplannedSince.With(target, any ? _unplannedSince[target] ?? context.Now : null);
+    }
+
+    /// <summary>Sets the changes that a new plan holds or postpones. Add its active ones first.</summary>
     public void SetWaiting(IEnumerable<PlanItem> items)
     {
         var waiting = new Pair<Backlog>(Of(Side.Left), Of(Side.Right));
@@ -109,6 +125,7 @@ internal sealed class Route(SessionContext context, Pair<EndpointSlot> slots)
             _waiting = waiting;
             foreach (var side in Sides.Both)
                 UpdateLag(side);
+            _unplannedSince = default;
         }
 
         Backlog Of(Side side) => Backlog.Of(items.Where(item => item.Target == side));
@@ -121,23 +138,36 @@ internal sealed class Route(SessionContext context, Pair<EndpointSlot> slots)
             (_waiting, _active) = (new(_waiting.Left + _active.Left, _waiting.Right + _active.Right), default);
     }
 
+    /// <summary>The backlog leaves out the failed paths, which other routes may share.</summary>
     public (Backlog Backlog, TimeSpan? Since) BacklogOf(Side side)
     {
         lock (_gate)
-            return (Total(side), _behindSince[side]);
+            return (_active[side] + _waiting[side], _behindSince[side] ?? _unplannedSince[side]);
     }
 
-    private Backlog Total(Side side) => _active[side] + _waiting[side] + new Backlog(_failed[side], 0);
+    private Side SideOf(SyncFailure failure) => failure.Endpoint == slots.Left.Name ? Side.Left : Side.Right;
+
+    private void Forget(SyncFailure failure)
+    {
+        Count(failure, -1);
+        slots[SideOf(failure)].FailedPaths.Remove(failure.Path);
+    }
 
     private void Count(SyncFailure failure, int change)
     {
-        var side = failure.Endpoint == slots.Left.Name ? Side.Left : Side.Right;
+        var side = SideOf(failure);
         _failed = _failed.With(side, _failed[side] + change);
         if (failure.Code == SessionProblems.NoSpace.Code)
             _noSpace = _noSpace.With(side, _noSpace[side] + change);
         UpdateLag(side);
     }
 
-    private void UpdateLag(Side side) =>
-        _behindSince = _behindSince.With(side, Total(side).Items == 0 ? null : _behindSince[side] ?? context.Now);
+    private void UpdateLag(Side side)
+    {
+        var isBehind = _active[side].Items + _waiting[side].Items + _failed[side] > 0;
+        _behindSince = _behindSince.With(
+            side,
+            isBehind ? _behindSince[side] ?? _unplannedSince[side] ?? context.Now : null
+        );
+    }
 }

@@ -12,6 +12,7 @@ internal sealed class RouteRunner(SessionContext context, Route route)
         for (var failures = 0; ; )
         {
             var ends = await AcquireAsync(cancellationToken);
+            var start = context.Now;
             using (
                 var lost = CancellationTokenSource.CreateLinkedTokenSource(
                     cancellationToken,
@@ -30,7 +31,8 @@ internal sealed class RouteRunner(SessionContext context, Route route)
                 }
                 catch (Exception exception) when (context.IsResident && !SessionContext.IsFatal(exception))
                 {
-                    failures = route.Error is null ? 0 : failures;
+                    // A completed pass proves nothing: the error may come from a transfer in the background.
+                    failures = context.Now - start > context.LongestRetryDelay ? 0 : failures;
                     await BlameAsync(ends, exception, lost.Token);
                 }
                 finally

@@ -47,6 +47,8 @@ internal sealed class SessionContext
     /// <summary>Gets whether several links write to one endpoint.</summary>
     public bool IsMesh => Options.Rule == SyncRule.MultiWay && Options.Endpoints.Count > 2;
 
+    public TimeSpan LongestRetryDelay => Options.RetryDelay * 60;
+
     public long? BandwidthLimit
     {
         get;
@@ -69,7 +71,7 @@ internal sealed class SessionContext
             ? TimeSpan.Zero
             : TimeSpan.FromTicks(Math.Min(longest.Ticks, first.Ticks << Math.Min(failures - 1, 16)));
 
-    public TimeSpan RetryDelay(int failures) => Backoff(failures, Options.RetryDelay, Options.RetryDelay * 60);
+    public TimeSpan RetryDelay(int failures) => Backoff(failures, Options.RetryDelay, LongestRetryDelay);
 
     /// <summary>Counts bytes that cross the network, and waits until the bandwidth limit allows them.</summary>
     public Task ThrottleAsync(long bytes, CancellationToken cancellationToken)

@@ -29,7 +29,7 @@ internal static class StatusBuilder
             BytesTransferred = context.Log.BytesTransferred,
             BytesProcessed = context.Log.BytesProcessed,
             Conflicts = conflicts,
-            FailedPaths = routes.Sum(route => (long)route.FailureCount),
+            FailedPaths = slots.Sum(slot => (long)slot.FailedPaths.Count),
             Failures = [.. failures.Concat(warnings).Take(SyncStatus.MaxListed)],
         };
     }
@@ -57,7 +57,7 @@ internal static class StatusBuilder
             WaitReason = slot.WaitReason,
             Description = slot.Description,
             Files = connection?.State.Files ?? 0,
-            Backlog = backlogs.Sum(backlog => backlog.Backlog.Items),
+            Backlog = backlogs.Sum(backlog => backlog.Backlog.Items) + slot.FailedPaths.Count,
             BacklogBytes = backlogs.Sum(backlog => backlog.Backlog.Bytes),
             Lag = context.Now - since ?? TimeSpan.Zero,
         };

@@ -22,6 +22,12 @@ public sealed record SyncHold
 
     public required long Overwrites { get; init; }
 
+    /// <summary>Gets how many files the destination lost shortly before. They count against the limits too.</summary>
+    public long EarlierLosses { get; init; }
+
+    /// <summary>Gets whether it is held because a rejection was interrupted.</summary>
+    public bool FollowsRejection { get; init; }
+
     /// <summary>Gets how many files the destination has.</summary>
     public required long Files { get; init; }
 
@@ -39,9 +45,16 @@ public sealed record SyncHold
             HoldReason.ReplacedRoot =>
                 $"{Source} is not the folder that was last synced with {Destination}; its disk may be unmounted or replaced."
                     + (Deletions > 0 ? $" The sync would delete {Deletions} of {Files} files in {Destination}." : ""),
-            _ when Overwrites == 0 => $"The sync would delete or empty {Deletions} of {Files} files in {Destination}.",
-            _ => $"The sync would overwrite {Overwrites} and delete {Deletions} of {Files} files in {Destination}.",
+            _ when Overwrites == 0 =>
+                $"The sync would delete or empty {Deletions} of {Files} files in {Destination}.{History}",
+            _ =>
+                $"The sync would overwrite {Overwrites} and delete {Deletions} of {Files} files in {Destination}.{History}",
         };
+
+    private string History =>
+        FollowsRejection ? " It was interrupted while it undid rejected changes."
+        : EarlierLosses > 0 ? $" It deleted or overwrote {EarlierLosses} there shortly before."
+        : "";
 }
 
 /// <summary>The brake stopped a one-off run. The command adds the flag that confirms the plan.</summary>

@@ -100,6 +100,133 @@ public sealed class BrakeTests
     }
 
     [Fact]
+    public void A_hold_from_slow_deletions_outlasts_its_session_until_it_is_decided()
+    {
+        using var sync = Synced(SyncRule.Mirror, files: 20);
+        var session = sync.Watch();
+        for (var i = 0; i < 11; i++)
+        {
+            SimulatedSync.Delete(sync.A, "d", i, 1);
+            sync.Wait(3);
+        }
+
+        var shown = session.Status.Hold!;
+        sync.StopWatching();
+        Assert.Throws<SyncHeldException>(sync.RunOnce);
+        session = sync.Watch();
+
+        Assert.Equal((shown.Id, 10), (session.Status.Hold?.Id, sync.B.State.Files));
+        Assert.Equal(
+            "The sync would delete or empty 1 of 10 files in b. It deleted or overwrote 10 there shortly before.",
+            session.Status.WaitReason
+        );
+        SimulatedSync.Delete(sync.A, "d", 11, 1);
+        Assert.True(session.Confirm(shown.Id));
+        sync.Wait(10);
+        sync.StopWatching();
+        SimulatedSync.Delete(sync.A, "d", 12, 1);
+        Assert.Equal(1, sync.RunOnce().Totals.Deleted);
+    }
+
+    [Fact]
+    public void Files_that_are_slowly_replaced_under_new_names_add_up()
+    {
+        using var sync = Synced(SyncRule.Mirror, files: 120);
+        var session = sync.Watch();
+        for (var i = 0; i < 110; i++)
+        {
+            sync.Write(sync.A, "encrypted", i, 1);
+            SimulatedSync.Delete(sync.A, "d", i, 1);
+            sync.Wait(3);
+        }
+
+        Assert.Equal((HoldReason.MassOverwrite, 99), (session.Status.Hold?.Reason, session.Status.Totals.Deleted));
+    }
+
+    [Fact]
+    public void A_rejection_covers_the_deletions_that_joined_the_plan_after_it_was_shown()
+    {
+        using var sync = Synced(SyncRule.MultiWay, files: 100);
+        var (session, before) = (sync.Watch(), sync.B.List());
+        SimulatedSync.Delete(sync.A, "d", 0, 60);
+        sync.Wait(5);
+        var shown = session.Status.Hold!;
+        SimulatedSync.Delete(sync.A, "d", 60, 5);
+        sync.Wait(5);
+
+        Assert.True(session.Reject(shown.Id));
+        sync.Wait(10);
+
+        Assert.Equal(before, sync.A.List());
+        Assert.Equal(before, sync.B.List());
+    }
+
+    [Fact]
+    public void The_rest_of_an_interrupted_rejection_is_held_again()
+    {
+        // The symlinks return at once, and the file takes 100 seconds.
+        using var sync = Synced(SyncRule.MultiWay, files: 5);
+        for (var i = 5; i < 20; i++)
+            sync.A.Put(SyncPath.Parse($"d/{i}"), sync.NewNode(0, EntryKind.Symlink));
+        sync.Write(sync.A, "large", 0, 1, size: 100_000_000);
+        var (session, before) = (sync.Watch(), sync.A.List());
+        SimulatedSync.Delete(sync.A, "d", 5, 15);
+        SimulatedSync.Delete(sync.A, "large", 0, 1);
+        sync.Wait(5);
+        session.BandwidthLimit = 1000;
+        Assert.True(session.Reject(session.Status.Hold!.Id));
+        sync.Wait(20);
+        Assert.Equal(20, sync.A.State.Files);
+
+        session = sync.Watch();
+
+        Assert.Equal(before, sync.B.List());
+        Assert.True(session.Reject(session.Status.Hold!.Id));
+        sync.Wait(10);
+        Assert.Equal(before, sync.A.List());
+        sync.StopWatching();
+        SimulatedSync.Delete(sync.A, "d", 0, 1);
+        Assert.Equal(1, sync.RunOnce().Totals.Deleted);
+    }
+
+    [Fact]
+    public void A_plan_that_missed_a_decision_is_not_released()
+    {
+        var context = new SessionContext(new() { Rule = SyncRule.Mirror, Endpoints = [] });
+        var slot = new EndpointSlot(context, new("a", _ => throw new NotSupportedException()), 0);
+        var route = new Route(context, new(slot, slot));
+        using var sync = Synced(SyncRule.Mirror, files: 1);
+        SimulatedSync.Delete(sync.A, "d", 0, 1);
+        var hold = Assert.Throws<SyncHeldException>(sync.RunOnce).Hold;
+        context.Holds.Hold(route, hold, [1], [], generation: 0);
+
+        Assert.True(context.Holds.Decide(hold.Id, confirm: false));
+
+        Assert.False(context.Holds.TryRelease(route, generation: 0));
+        Assert.True(context.Holds.TryRelease(route, context.Holds.Generation));
+    }
+
+    [Fact]
+    public void Renamed_symlinks_are_no_mass_deletion_but_deleted_ones_are()
+    {
+        using var sync = Synced(SyncRule.Mirror, files: 1);
+        for (var i = 1; i <= 20; i++)
+            sync.A.Put(SyncPath.Parse($"d/{i}"), sync.NewNode(0, EntryKind.Symlink));
+        var session = sync.Watch();
+
+        foreach (var (path, node) in sync.A.Remove(SyncPath.Parse("d")))
+            sync.A.Disk[SyncPath.Parse($"e{path.ToText()[1..]}")] = node;
+        sync.A.Scan();
+        sync.Wait(5);
+        Assert.Equal(sync.A.List(), sync.B.List());
+
+        sync.A.Put(SyncPath.Parse("other"), sync.NewNode(0, EntryKind.Symlink));
+        SimulatedSync.Delete(sync.A, "e", 1, 20);
+        sync.Wait(5);
+        Assert.Equal(20, session.Status.Hold?.Deletions);
+    }
+
+    [Fact]
     public void A_confirmation_covers_what_was_shown_at_every_destination_and_nothing_later()
     {
         using var sync = Synced(SyncRule.Mirror, files: 100, endpoints: 3);

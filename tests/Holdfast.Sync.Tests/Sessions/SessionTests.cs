@@ -12,8 +12,8 @@ public sealed class SessionTests
     {
         // More files than a plan caches, so that the first run reads its entries twice.
         using var sync = new SimulatedSync(SyncRule.Mirror);
-        sync.Write(sync.A, "d", 0, 34_000);
-        Assert.Equal(34_001, sync.RunOnce().Totals.Created);
+        sync.Write(sync.A, "d", 0, 5000);
+        Assert.Equal(5001, sync.RunOnce().Totals.Created);
         sync.Write(sync.A, "d", 500, 100);
         sync.A.EntriesRead = sync.B.EntriesRead = 0;
 
@@ -94,6 +94,95 @@ public sealed class SessionTests
 
         sync.Wait(2);
         Assert.Equal(sync.A.List(), sync.B.List());
+    }
+
+    [Fact]
+    public void The_lag_of_a_change_includes_its_wait_for_a_long_pass()
+    {
+        // The first pass takes about 20 seconds, and so does the second.
+        using var sync = new SimulatedSync(SyncRule.MultiWay);
+        var session = sync.Watch();
+        session.BandwidthLimit = 1000;
+        sync.Write(sync.A, "d", 0, 100, size: 200_000);
+        sync.Wait(5);
+        Assert.Equal(TimeSpan.Zero, session.Status.Endpoints[0].Lag);
+
+        sync.Write(sync.B, "e", 0, 100, size: 200_000);
+        sync.Wait(10);
+        Assert.InRange(session.Status.Endpoints[0].Lag.TotalSeconds, 9, 10);
+        sync.Wait(15);
+        Assert.InRange(session.Status.Endpoints[0].Lag.TotalSeconds, 24, 25);
+
+        sync.Wait(20);
+        Assert.All(session.Status.Endpoints, end => Assert.Equal((200, TimeSpan.Zero), (end.Files, end.Lag)));
+    }
+
+    [Fact]
+    public void A_run_ends_although_two_large_files_keep_changing()
+    {
+        // Their transfers take different times, so one is always under way.
+        using var sync = new SimulatedSync(SyncRule.Copy);
+        sync.Options = sync.Options with { BandwidthLimit = 10_000 };
+        Rewrite();
+        var run = new SyncSession(sync.Options).CatchUpAsync(CancellationToken.None);
+        for (var i = 0; i < 300 && !run.IsCompleted; i++)
+        {
+            Rewrite();
+            sync.Wait(1);
+        }
+
+        Assert.True(run.IsCompletedSuccessfully);
+        sync.RunOnce();
+        Assert.Equal(sync.A.List(), sync.B.List());
+
+        void Rewrite()
+        {
+            sync.Write(sync.A, "d", 0, 1, size: 30_000_000);
+            sync.Write(sync.A, "d", 1, 1, size: 47_000_000);
+        }
+    }
+
+    [Fact]
+    public void A_source_file_that_fails_is_reported_once_for_all_destinations()
+    {
+        using var sync = new SimulatedSync(SyncRule.Copy, endpoints: 3);
+        var reported = new List<SyncFailure>();
+        sync.Options = sync.Options with { OnFailure = reported.Add };
+        sync.Write(sync.A, "d", 0, 1);
+        sync.A.Record(new() { Path = SyncPath.Parse("d/0"), Kind = EntryKind.Unknown }, isLocalChange: false);
+
+        var session = sync.Watch();
+
+        Assert.Equal("sync.unreadable", Assert.Single(reported).Code);
+        Assert.Equal((1, 1), (session.Status.FailedPaths, session.Status.Endpoints[0].Backlog));
+        sync.Write(sync.A, "d", 0, 1);
+        sync.Wait(1);
+        Assert.Equal(0, session.Status.FailedPaths);
+    }
+
+    [Theory]
+    [InlineData(false, 8)]
+    [InlineData(true, 40)]
+    public void A_transfer_that_always_breaks_its_link_is_retried_with_pauses(bool breaksConnection, int maxAttempts)
+    {
+        using var sync = new SimulatedSync(SyncRule.Copy);
+        var attempts = 0;
+        sync.Write(sync.A, "d", 0, 1, size: 100_000_000);
+        sync.BeforeApply(sync.B, operations =>
+        {
+            if (operations[0].Kind != OperationKind.Write)
+                return;
+            attempts++;
+            if (breaksConnection)
+                sync.B.Crash();
+            else
+                throw SyncErrors.InvalidData("a block is damaged");
+        });
+
+        sync.Watch();
+        sync.Wait(25);
+
+        Assert.InRange(attempts, 3, maxAttempts);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Sessions;
+using Holdfast.Sync.Tests.Support;
 
 namespace Holdfast.Sync.Tests.Simulation;
 
@@ -7,6 +8,7 @@ namespace Holdfast.Sync.Tests.Simulation;
 internal sealed class SimulatedSync : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
+    private CancellationTokenSource? _watching;
     private int _lastContent;
 
     public SimulatedSync(SyncRule rule, int endpoints = 2, int seed = 1)
@@ -55,19 +57,46 @@ internal sealed class SimulatedSync : IDisposable
 
     public SyncStatus RunOnce() => Scheduler.Run(new SyncSession(Options).RunAsync(_stop.Token));
 
-    /// <summary>Starts a session that watches, and lets it settle.</summary>
+    /// <summary>Starts a session that watches, in place of the previous one, and lets it settle.</summary>
     public SyncSession Watch()
     {
+        StopWatching();
         var session = new SyncSession(Options);
-        _ = session.WatchAsync(_stop.Token);
+        _watching = new();
+        _ = session.WatchAsync(_watching.Token);
         Wait(5);
         return session;
+    }
+
+    public void StopWatching()
+    {
+        if (_watching is null)
+            return;
+        _watching.Cancel();
+        Wait(0.05);
+        _watching.Dispose();
+        _watching = null;
+    }
+
+    /// <summary>Runs an action before each batch that a session applies to the tree.</summary>
+    public void BeforeApply(MemoryTree tree, Action<IReadOnlyList<SyncOperation>> action)
+    {
+        var intercepted = new SessionEndpoint(tree.Name, _ =>
+            Task.FromResult<ISyncEndpoint>(
+                new InterceptedEndpoint(new MemoryEndpoint(tree, Scheduler.Random)) { BeforeApply = action }
+            )
+        );
+        Options = Options with
+        {
+            Endpoints = [.. Options.Endpoints.Select(end => end.Name == tree.Name ? intercepted : end)],
+        };
     }
 
     public void Wait(double seconds) => Scheduler.RunFor(TimeSpan.FromSeconds(seconds));
 
     public void Dispose()
     {
+        StopWatching();
         _stop.Cancel();
         Wait(1);
         _stop.Dispose();
