@@ -33,7 +33,7 @@ public static unsafe class SqliteLiteralVfs
     }
 
     [UnmanagedCallersOnly]
-    private static int CopyPath(Vfs* vfs, byte* path, int capacity, byte* result)
+    private static int CopyPath(Vfs* _, byte* path, int capacity, byte* result)
     {
         var length = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(path).Length + 1;
         return new Span<byte>(path, length).TryCopyTo(new(result, capacity)) ? 0 : CannotOpen;

@@ -48,7 +48,10 @@ internal static class Batch
     {
         var volume = index.VolumeOf(operation.Entry.Path);
         if (operation.Origin is not { } reference)
-            return new(operation, volume, null, crossesVolumes: false);
+            return new(operation, volume, null, crossesVolumes: false)
+            {
+                AppendBase = FindAppendBase(replica, index, operation),
+            };
 
         var origin = index.Get(reference.Path);
         var fits =
@@ -61,6 +64,17 @@ internal static class Batch
             Result = fits ? null : new(OperationOutcome.Stale),
         };
     }
+
+    // A full version at every append to a log would fill the disk. The first is kept, so that the run can be undone.
+    private static SyncEntry? FindAppendBase(Replica replica, FileIndex index, SyncOperation operation) =>
+        operation is { Kind: OperationKind.Write, ConflictPath: null }
+        && replica.Keeper.IsGrowing(operation.Entry.Path)
+        && index.Get(operation.Entry.Path) is { Kind: EntryKind.File, Entry.Hash: not null } row
+        && row.Entry.Sequence == operation.ExpectedSequence
+        && row.Entry.Size < operation.Entry.Size
+        && (!row.IsRacy || row.Entry.Size <= PathExaminer.MaxVerifiedSize)
+            ? row.Entry
+            : null;
 
     private static void Apply(Replica replica, PathExaminer examiner, Stager stager, List<BatchItem> items)
     {
@@ -102,6 +116,7 @@ internal static class Batch
                 item
                     is {
                         Result: null,
+                        IsAppend: false,
                         Operation: { ExpectedSequence: > 0, ConflictPath: null, Kind: not OperationKind.SetMetadata }
                     }
             )

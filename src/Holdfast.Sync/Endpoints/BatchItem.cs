@@ -25,6 +25,12 @@ internal sealed class BatchItem(SyncOperation operation, SyncPath volume, IndexR
 
     public bool NeedsCopy => operation.Kind == OperationKind.Copy || crossesVolumes;
 
+    /// <summary>Gets the entry to be replaced, if the write may only append to it.</summary>
+    public SyncEntry? AppendBase { get; init; }
+
+    /// <summary>Gets or sets whether the staged file begins with the one it replaces, which is not kept.</summary>
+    public bool IsAppend { get; set; }
+
     public StagedFile? Staged { get; set; }
 
     /// <summary>Gets or sets the place in the version store for what the operation displaces.</summary>

@@ -25,7 +25,7 @@ internal sealed class LinkRefresher(TreeRoot root, FileIndex index)
         change.Observed = observed ?? change.Observed;
     }
 
-    /// <summary>Updates one name. This must precede its examination, which would take the change for a user's.</summary>
+    /// <summary>Updates one name before an examination can take the change for a user's.</summary>
     public void Refresh(SyncPath path)
     {
         if (_changes.Count > 0 && index.Get(path) is { Kind: EntryKind.File } row)

@@ -13,6 +13,8 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
     // Above this many changes, reading the whole index in order needs less memory than sorting their paths.
     private const int MaxSortedChanges = 50_000;
 
+    private readonly string _restoreRun = VersionKeeper.NewRun();
+
     public Task<EndpointDescription> DescribeAsync(CancellationToken cancellationToken) =>
         RunUnopenedAsync(() => RootDescriber.Describe(_options), cancellationToken);
 
@@ -176,7 +178,7 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
                 if (_options.DryRunOnly || _connection?.Request.DryRun == true)
                     throw EndpointErrors.ReadOnly(root.Name);
                 _connection?.Replica.ThrowIfUnusable(FencingEpoch);
-                return new VersionRestorer(root, _options).Restore(Limited(ids));
+                return new VersionRestorer(root, _options, _restoreRun).Restore(Limited(ids));
             },
             cancellationToken
         );

@@ -251,7 +251,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
 
     private SyncProblem? Keep(BatchItem item, IndexRow? displaced) =>
         displaced is not null && _buckets.TryGetValue(item.Volume, out var bucket) && item.Slot is not null
-            ? replica.Keeper.Account(displaced.Entry, bucket)
+            ? replica.Keeper.Account(displaced.Entry, item.Entry, bucket)
             : null;
 
     private Descriptor BucketOf(SyncPath volume, string bucket) =>

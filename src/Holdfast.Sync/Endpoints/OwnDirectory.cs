@@ -40,7 +40,7 @@ internal static class OwnDirectory
         }
     }
 
-    /// <summary>Owners are trusted only on native file systems. Elsewhere the server or the mount decides them.</summary>
+    /// <summary>Always true off native file systems, where the server or the mount decides the owner.</summary>
     public static bool IsOwn(Descriptor file) =>
         DiskStat.Of(file).Uid == LibC.geteuid() || !VolumeStat.Of(file).IsNative;
 

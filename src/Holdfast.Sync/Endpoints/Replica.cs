@@ -29,7 +29,7 @@ internal sealed partial class Replica : IAsyncDisposable
         (Options, SyncId, Filter) = (options, request.SyncId, new(options.Excludes, options.ExcludesIgnoringCase));
         _storage = new(options, request);
         (_epoch, _published, _closed) = (_storage.Epoch, new(_storage.Index.State), new(() => Task.Run(CloseAsync)));
-        Keeper = new(Root, options.KeepVersionsDays, Time);
+        Keeper = new(Root, options.KeepVersionsDays, Time, VersionKeeper.NewRun());
     }
 
     public EndpointOptions Options { get; }

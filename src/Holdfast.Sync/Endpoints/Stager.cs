@@ -197,8 +197,12 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
                 if ((hash = fill(file)) is null || (item.Entry.Hash ?? hash) != hash)
                     return null;
 
-                // A file server sets the mtime when cached data reaches it.
+                // On a network mount, an undetected writer may have the old file open, so it is always kept.
                 var isNative = AreaOf(item.Volume).IsNative;
+                if (isNative && item.AppendBase is { } old)
+                    item.IsAppend = ContentDigest.Of(file, old.Size, cancellationToken) == old.Hash;
+
+                // A file server sets the mtime when cached data reaches it.
                 if (!isNative)
                     FileSync.Flush(file);
                 warning = MetadataApplier.ApplyToNew(file, item.Entry.Metadata);

@@ -12,19 +12,24 @@ namespace Holdfast.Sync.Versions;
 /// Hands out places for displaced files. It fills buckets of its own, a new one at least every hour, so that processes
 /// that share a tree need no lock.
 /// </summary>
-internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time)
+/// <param name="run">From <see cref="NewRun"/>. The versions of one run can be restored together.</param>
+internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, string run)
 {
     private const int MaxRecords = 16384;
     private const long LargeFile = 16 << 20;
     private const int ManyVersions = 10;
 
     private readonly Dictionary<SyncPath, int> _largeVersions = [];
-    private readonly string _run = RandomNumberGenerator.GetHexString(VersionSlot.RunLength, lowercase: true);
-    private int _buckets;
+    private readonly HashSet<SyncPath> _growing = [];
     private string? _bucket;
     private int _records;
     private long _length;
     private long _unchecked;
+
+    public static string NewRun() => RandomNumberGenerator.GetHexString(VersionSlot.RunLength, lowercase: true);
+
+    /// <summary>Whether a version of the path was kept because a longer file replaced it.</summary>
+    public bool IsGrowing(SyncPath path) => _growing.Contains(path);
 
     /// <summary>Durably records where the files come from, before any of them is moved.</summary>
     public List<VersionSlot> Reserve(List<VersionRecord> records)
@@ -38,11 +43,7 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time)
         );
         var bucket = _bucket;
         if (bucket?.StartsWith(prefix, StringComparison.Ordinal) != true || _records >= MaxRecords || !IsIntact(bucket))
-            (bucket, _records, _length) = (
-                prefix + _run + (_buckets++).ToString("x", CultureInfo.InvariantCulture),
-                0,
-                0
-            );
+            (bucket, _records, _length) = (prefix + run + RandomNumberGenerator.GetHexString(8, lowercase: true), 0, 0);
 
         // After a failed write, nothing more is appended to this manifest.
         _bucket = null;
@@ -72,8 +73,12 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time)
     }
 
     /// <summary>Counts a file that was kept, and warns if kept versions threaten to fill the disk.</summary>
-    public SyncProblem? Account(SyncEntry kept, Descriptor bucket)
+    public SyncProblem? Account(SyncEntry kept, SyncEntry replacement, Descriptor bucket)
     {
+        if (_growing.Count >= MaxRecords)
+            _growing.Clear();
+        if (replacement.Size > kept.Size)
+            _growing.Add(kept.Path);
         if (
             kept.Size >= LargeFile
             && (_largeVersions[kept.Path] = _largeVersions.GetValueOrDefault(kept.Path) + 1) == ManyVersions

@@ -11,7 +11,7 @@ namespace Holdfast.Sync.Versions;
 
 /// <summary>Where a kept file came from.</summary>
 /// <param name="Volume">The mount point in whose <c>.holdfast</c> the file is, or the root.</param>
-/// <param name="Ancestors">The owners and modes of its directories, nearest first, in case a restore must create them.</param>
+/// <param name="Ancestors">The owners and modes of its directories, nearest first, for a restore.</param>
 internal sealed record VersionRecord(
     SyncPath Path,
     SyncPath Volume,

@@ -7,7 +7,7 @@ using Holdfast.Sync.Scanning;
 namespace Holdfast.Sync.Versions;
 
 /// <summary>Renames kept versions back. To a sync, that is a change like any user's.</summary>
-internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options)
+internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, string run)
 {
     private readonly Dictionary<(string Bucket, ulong Inode), List<VersionRecord>> _manifests = [];
     private readonly TouchedPaths _touched = new(root);
@@ -16,7 +16,8 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options)
     private readonly VersionKeeper _keeper = new(
         root,
         options.KeepVersionsDays > 0 ? options.KeepVersionsDays : EndpointOptions.DefaultKeepVersionsDays,
-        options.Time
+        options.Time,
+        run
     );
 
     public List<OperationResult> Restore(IReadOnlyList<string> ids)

@@ -16,7 +16,7 @@ internal static class VersionStore
     public static string PathOf(SyncPath volume) =>
         $"{(volume.IsRoot ? "." : volume.ToText())}/{OwnDirectory.Top}/{Name}";
 
-    /// <summary>Reads a bucket's name, such as <c>2026122605-30d-1f2e3d4c0</c>.</summary>
+    /// <summary>Reads a bucket's name, such as <c>2026122605-30d-1f2e3d4c5b6a7988</c>.</summary>
     public static (DateTimeOffset End, int Days)? ParseBucket(string name) =>
         name.Split('-') is [var start, [.. var digits, 'd'], var random]
         && random.Length > VersionSlot.RunLength

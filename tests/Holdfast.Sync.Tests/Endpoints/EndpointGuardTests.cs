@@ -149,6 +149,7 @@ public sealed class EndpointGuardTests : IDisposable
         await using var target = await B.Connect().ScanAsync();
 
         var sourceChanged = await source.SendAsync(target, "file", _ => File.AppendAllText(A["file"], "x"));
+        await source.RefreshAsync(null, default);
         var targetChanged = await source.SendAsync(target, "file", _ => B.Write("file", "edited"));
         using (var writer = new StreamWriter(B["file"], append: true))
         {

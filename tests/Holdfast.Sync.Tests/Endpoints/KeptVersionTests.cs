@@ -35,6 +35,28 @@ public sealed class KeptVersionTests
     }
 
     [Fact]
+    public async Task Only_the_first_append_keeps_a_version_and_all_restores_of_a_connection_are_one_run()
+    {
+        using var sync = new SyncFixture();
+        sync.B.Write("log", "1");
+        await using var source = await sync.A.Connect().ScanAsync();
+        await using var target = await sync.B.Connect().ScanAsync();
+
+        foreach (var text in "12 123 1234 x2345".Split(' '))
+        {
+            sync.A.Write("log", text);
+            await source.RefreshAsync(null, default);
+            Assert.Equal(OperationOutcome.Applied, (await source.SendAsync(target, "log")).Outcome);
+        }
+
+        var versions = await sync.B.VersionsAsync();
+        Assert.Equal([4, 1], versions.Select(version => version.Size));
+        foreach (var version in versions)
+            await target.RestoreVersionsAsync([version.Id], default);
+        Assert.Equal(2, Assert.Single((await sync.B.VersionsAsync()).CountBy(version => version.Run)).Value);
+    }
+
+    [Fact]
     public async Task Versions_expire_after_their_own_retention_and_zero_days_keeps_none()
     {
         using var sync = new SyncFixture();

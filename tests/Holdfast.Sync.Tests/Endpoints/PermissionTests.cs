@@ -44,7 +44,10 @@ public sealed class PermissionTests : IDisposable
     public async Task Undo_opens_up_no_directory_that_it_creates()
     {
         await A.ShellAsync(
-            "mkdir -p closed/acl/open; echo x > closed/acl/open/file; chmod 700 closed closed/acl; chmod 755 closed/acl/open; setfacl -m u:77:rwx closed/acl; touch x y z"
+            """
+            mkdir -p closed/acl/open; echo x > closed/acl/open/file; touch x y z
+            chmod 700 closed closed/acl; chmod 755 closed/acl/open; setfacl -m u:77:rwx closed/acl
+            """
         );
         await _sync.SyncAsync(SyncRule.Mirror);
         A.Delete("closed");
