@@ -62,7 +62,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
         }
     }
 
-    /// <summary>Records the side effects and makes the changes durable, which must precede the index's commit.</summary>
+    /// <summary>Records side effects and makes the changes durable. It must precede the index's commit.</summary>
     public void Finish()
     {
         _recorder.Links.RefreshAll();
