@@ -24,7 +24,7 @@ internal sealed record Cursor(
 {
     private const byte Format = 1;
 
-    /// <summary>Gets the earlier losses at this endpoint that count against the next plan, so that a hold lasts.</summary>
+    /// <summary>Gets the earlier losses here that count against the next plan, so that a hold lasts.</summary>
     public Losses OwnLosses { get; init; }
 
     public Losses PeerLosses { get; init; }

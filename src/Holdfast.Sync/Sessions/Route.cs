@@ -109,7 +109,7 @@ internal sealed class Route(SessionContext context, Pair<EndpointSlot> slots)
         }
     }
 
-    /// <summary>Notes whether changes for the target may be waiting for a plan. The lag counts from the first.</summary>
+    /// <summary>Notes whether changes for the target wait for a plan. The lag counts from the first.</summary>
     public void SetUnplanned(Side target, bool any)
     {
         lock (_gate)

@@ -45,10 +45,10 @@ public sealed record SyncHold
             HoldReason.ReplacedRoot =>
                 $"{Source} is not the folder that was last synced with {Destination}; its disk may be unmounted or replaced."
                     + (Deletions > 0 ? $" The sync would delete {Deletions} of {Files} files in {Destination}." : ""),
-            _ when Overwrites == 0 =>
-                $"The sync would delete or empty {Deletions} of {Files} files in {Destination}.{History}",
-            _ =>
-                $"The sync would overwrite {Overwrites} and delete {Deletions} of {Files} files in {Destination}.{History}",
+            _ when Overwrites == 0 => $"The sync would delete or empty {Deletions} of {Files} files in {Destination}."
+                + History,
+            _ => $"The sync would overwrite {Overwrites} and delete {Deletions} of {Files} files in {Destination}."
+                + History,
         };
 
     private string History =>

@@ -75,7 +75,7 @@ public sealed record EndpointStatus
 
     public long BacklogBytes { get; init; }
 
-    /// <summary>Gets for how long changes have waited for it, or it has been disconnected; zero when it is up to date.</summary>
+    /// <summary>Gets for how long it has been behind or disconnected; zero when it is up to date.</summary>
     public TimeSpan Lag { get; init; }
 }
 
