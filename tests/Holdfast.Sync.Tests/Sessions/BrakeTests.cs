@@ -210,6 +210,7 @@ public sealed class BrakeTests
     public void Renamed_symlinks_are_no_mass_deletion_but_deleted_ones_are()
     {
         using var sync = Synced(SyncRule.Mirror, files: 1);
+        sync.Options = sync.Options with { Brake = new() { MaxDeletions = 10 } };
         for (var i = 1; i <= 20; i++)
             sync.A.Put(SyncPath.Parse($"d/{i}"), sync.NewNode(0, EntryKind.Symlink));
         var session = sync.Watch();
