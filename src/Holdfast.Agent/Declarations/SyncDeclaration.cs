@@ -49,7 +49,7 @@ internal static class SyncDeclaration
             var problem = name is null
                 ? "is missing; a sync needs a name."
                 : DeclarationErrors.InvalidName("sync", name);
-            reading.Report("name", problem, root);
+            reading.Report("name", problem, name is null ? root : root["name"]);
             return null;
         }
 

@@ -57,8 +57,27 @@ internal sealed class SyncRelations(ClusterView view, IReadOnlyDictionary<RoleNa
         }
     }
 
+    public IEnumerable<string> Warnings(RoleSpec sync) => OffDisk(sync).Concat(SharedWithMirror(sync));
+
+    private IEnumerable<string> SharedWithMirror(RoleSpec sync) =>
+        from endpoint in Written(sync)
+        from other in roles.Values
+        where other.Name != sync.Name && !other.Deleting
+        from shared in Written(other)
+        where
+            (shared.Node, shared.Role) == (endpoint.Node, endpoint.Role)
+            && (IsMirroredBy(sync, endpoint, shared) || IsMirroredBy(other, shared, endpoint))
+        select $"{PathOf(sync, endpoint)}: sync {other.Name} writes to {shared.Path} too. "
+            + "A mirror deletes whatever its source lacks, so use separate directories or exclude the other's files.";
+
+    private static bool IsMirroredBy(RoleSpec sync, SyncEndpointSpec destination, SyncEndpointSpec other) =>
+        sync.Sync!.Mode == SyncMode.Mirror && RoleDisks.Overlap(destination.Path, other.Path);
+
+    private static IEnumerable<SyncEndpointSpec> Written(RoleSpec role) =>
+        role.Sync?.Endpoints.Skip(role.Sync.Mode == SyncMode.MultiWay ? 0 : 1) ?? [];
+
     /// <summary>Names the endpoints that follow a role but are not on one of its disks.</summary>
-    public IEnumerable<string> Warnings(RoleSpec sync) =>
+    private IEnumerable<string> OffDisk(RoleSpec sync) =>
         from endpoint in sync.Sync?.Endpoints ?? []
         where
             endpoint.Role is { } name

@@ -74,7 +74,11 @@ internal static class SyncDescriptions
         {
             SessionPhase.Scanning => (SyncCondition.Scanning, "scanning for changes", null),
             SessionPhase.Syncing => (SyncCondition.Syncing, "transferring changes", null),
-            _ when report.FailedPaths > 0 => (SyncCondition.Idle, $"paths that fail: {report.FailedPaths}", null),
+            _ when report.FailedPaths > 0 => (
+                SyncCondition.Idle,
+                $"{report.FailedPaths} {(report.FailedPaths == 1 ? "path" : "paths")} cannot be synced",
+                null
+            ),
             _ => (SyncCondition.Idle, "up to date", null),
         };
     }

@@ -138,6 +138,11 @@ public sealed class SyncDeclarationTests
 
             var created = await declaring.ApplyAsync(Valid, dryRun: false, default);
             Assert.Equal((true, null), (Assert.Single(created.Changes).IsSync, created.Warnings));
+            var mirror = Valid
+                .Replace("name: docs", "name: m\nsource: x", StringComparison.Ordinal)
+                .Replace("multi-way", "mirror", StringComparison.Ordinal);
+            var shared = Assert.Single((await declaring.ApplyAsync(mirror, dryRun: true, default)).Warnings!);
+            Assert.StartsWith("syncs.m.endpoints.y: sync docs writes to /mnt/f/docs", shared, StringComparison.Ordinal);
             await RefusedAsync(
                 () => ApplyAsync("{ kind: Job, name: docs, run: command, command: a }"),
                 "already a sync"

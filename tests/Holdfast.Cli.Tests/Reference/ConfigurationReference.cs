@@ -189,7 +189,7 @@ internal static class ConfigurationReference
         {Header}
         | `node` | A member or client machine. | this or `role` |
         | `role` | A role, whose current owner has the directory. | this or `node` |
-        | `path` | An absolute path. | required |
+        | `path` | An absolute path without symlinks. | required |
         | `user` | The account that reads and writes this endpoint. | the sync's `user` |
 
         ### Brake

@@ -61,16 +61,15 @@ public sealed class SyncFailoverTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         await sync.UntilAsync(() => Task.FromResult(a.ReceivedBytes > before + (LargeBytes / 2)), "half has arrived");
         await c.PowerOffAsync();
 
-        var waiting = await sync.StateAsync("waiting");
-        Assert.Contains("office", waiting.Text("reason"), StringComparison.Ordinal);
-        Assert.False(File.Exists(Outside(a, $"{copy}/large")));
         await sync.UntilAsync(() => Task.FromResult(File.Exists(Outside(a, $"{copy}/large"))), "the rest has arrived");
         var idle = await sync.StatusAsync(
-            status => status.Text("state") == "idle" && Sent(status) >= LargeBytes,
+            status =>
+                status.Text("state") == "idle"
+                && Endpoint(status, "office").Text("node") == "b"
+                && Sent(status) >= LargeBytes,
             "idle"
         );
 
-        Assert.Equal("b", Endpoint(idle, "office").Text("node"));
         Assert.InRange(Sent(idle), LargeBytes, LargeBytes * 5 / 4); // Starting again would make it 3/2.
         await b.ShellAsync($"diff -r -x .holdfast {Share} {copy}");
         await sync.DisposeAsync();

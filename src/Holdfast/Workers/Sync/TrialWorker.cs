@@ -49,7 +49,7 @@ internal sealed class TrialWorker(AgentConnection agent, TimeProvider time)
 
     private async Task<SyncPreview> PreviewAsync(int limit, CancellationToken cancellationToken)
     {
-        var session = new SyncSession(SessionMapping.OptionsOf(agent.Session.Value, ConnectAsync, time));
+        var session = new SyncSession(SessionMapping.OptionsOf(agent.Session.Value, ConnectToExistingAsync, time));
         var (actions, totals, hold, failures) = await session.PreviewAsync(limit, cancellationToken);
         Dictionary<SyncActionKind, long> counts = new()
         {
@@ -79,12 +79,29 @@ internal sealed class TrialWorker(AgentConnection agent, TimeProvider time)
         );
     }
 
+    // The endpoint's own error has only the path, which all endpoints may have in common.
+    private async Task<ISyncEndpoint> ConnectToExistingAsync(string name, CancellationToken cancellationToken)
+    {
+        var endpoint = await ConnectAsync(name, cancellationToken);
+        try
+        {
+            var found = await endpoint.DescribeAsync(cancellationToken);
+            var cause = $"{found.Root} does not exist on {found.HostName}";
+            return found.Exists ? endpoint : throw Unreachable(name, cause, "Create it, or mount its file system.");
+        }
+        catch
+        {
+            await endpoint.DisposeAsync();
+            throw;
+        }
+    }
+
     private async Task<ISyncEndpoint> ConnectAsync(string name, CancellationToken cancellationToken)
     {
         var config = agent.Session.Value;
         var peer = config.Peers.Single(peer => peer.Name == name);
         if (peer.Fingerprint is null)
-            throw Unreachable(name, peer.WaitReason ?? "its worker has not started", "See 'holdfast cluster status'.");
+            throw Unreachable(name, peer.WaitReason ?? "its worker has not started", "Check its node, role and user.");
 
         using var timeout = new CancellationTokenSource(ConnectTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
