@@ -150,8 +150,8 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
         var total = status.BytesProcessed + status.Endpoints.Sum(endpoint => endpoint.BacklogBytes);
         var bar = total > 0 ? RunDisplay.Bar(Math.Clamp((double)status.BytesProcessed / total, 0, 1)) : "";
         var rate = SizeText.Format((long)(status.BytesProcessed / Elapsed.TotalSeconds));
-        var left = status.Endpoints.Sum(endpoint => endpoint.Backlog);
-        return $"{bar}{SizeText.Format(status.BytesProcessed)}, {rate}/s, {Phrases.Count((int)left, "change", "changes")} left";
+        var left = Phrases.Count((int)status.Endpoints.Sum(endpoint => endpoint.Backlog), "change", "changes");
+        return $"{bar}{SizeText.Format(status.BytesProcessed)}, {rate}/s, {left} left";
     }
 
     private void WriteSummary(SyncSummaryLine summary)
