@@ -28,7 +28,10 @@ internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<Al
             return [Held(sync), Conflict(sync)];
 
         var (held, waiting, files) = (Held(sync), Waiting(sync), FileErrors(sync));
-        var failed = (held ?? waiting ?? files) is null && !IsMonitor(sync) ? FailedRun(sync) : null;
+
+        // Every run waits for its endpoints at first, which must not close the alert of the previous run.
+        var isWaiting = waiting is not null && FindOpen(sync, AlertTrigger.SyncFailed) is null;
+        var failed = (held ?? files) is null && !isWaiting && !IsMonitor(sync) ? FailedRun(sync) : null;
         return [held, waiting, files, failed, held is null ? Lag(sync) : null, Conflict(sync)];
     }
 
@@ -37,6 +40,11 @@ internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<Al
         endpoint is { Kind: "client", Node: { } node } && !upNodes.Contains(node);
 
     private static bool IsMonitor(SyncInfo sync) => sync.Schedule == "monitor";
+
+    private AlertSignal? FindOpen(SyncInfo sync, AlertTrigger trigger) =>
+        open.FirstOrDefault(signal => signal.Trigger == trigger && signal.Subject == SubjectOf(sync));
+
+    private static string SubjectOf(SyncInfo sync) => $"sync:{sync.Name}";
 
     private static AlertSignal? Held(SyncInfo sync) =>
         sync.Held is not { } held
@@ -52,7 +60,7 @@ internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<Al
 
     private AlertSignal? Waiting(SyncInfo sync)
     {
-        var hint = $"It resumes by itself. To find the cause, run 'holdfast sync test {sync.Name}'.";
+        var hint = $"Find the cause with 'holdfast sync test {sync.Name}'. The sync resumes once it is fixed.";
         var missing = sync.Endpoints.Where(one => (!one.Available || one.Reason is not null) && !IsAway(one)).ToList();
         if (missing.Count > 0)
         {
@@ -67,23 +75,36 @@ internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<Al
         // A monitor that keeps failing is restarted each time, so both states must give the same signal.
         if (IsMonitor(sync) && sync.State == SyncCondition.Failed)
             return Signal(sync, AlertTrigger.SyncWaiting, "is waiting", sync.Reason, hint);
-        return sync.State == SyncCondition.Waiting && (sync.Node is null || !sync.Endpoints.Any(IsAway))
+
+        // A run with failing files waits for its retry.
+        var isExplained = sync.Endpoints.Any(IsAway) || (!IsMonitor(sync) && FileErrors(sync) is not null);
+        return sync.State == SyncCondition.Waiting && (sync.Node is null || !isExplained)
             ? Signal(sync, AlertTrigger.SyncWaiting, "is waiting", sync.Reason, hint)
             : null;
     }
 
-    private static AlertSignal? FileErrors(SyncInfo sync) =>
-        sync.FailedPaths == 0
-            ? null
-            : Signal(
-                sync,
-                AlertTrigger.SyncFileErrors,
-                sync.FailedPaths == 1 ? "cannot sync 1 file" : $"cannot sync {sync.FailedPaths} files",
-                sync.Failures.FirstOrDefault(one => !one.IsWarning) is { } first
-                    ? $"{first.Path} at {first.Endpoint}: {first.Message}"
-                    : sync.Reason,
-                $"Fix the causes that 'holdfast sync show {sync.Name}' lists. The files are retried."
-            );
+    private AlertSignal? FileErrors(SyncInfo sync)
+    {
+        if (sync.FailedPaths == 0)
+        {
+            // Each run counts from zero. Restarting the alert's delay with it would hide the errors of frequent runs.
+            var isRunning = sync.State is SyncCondition.Waiting or SyncCondition.Scanning or SyncCondition.Syncing;
+            return isRunning && !IsMonitor(sync) && sync.LastRun?.State != JobState.Completed
+                ? FindOpen(sync, AlertTrigger.SyncFileErrors)
+                : null;
+        }
+
+        var retry = IsMonitor(sync) ? "The files are retried." : "The next run retries the files.";
+        return Signal(
+            sync,
+            AlertTrigger.SyncFileErrors,
+            sync.FailedPaths == 1 ? "cannot sync 1 file" : $"cannot sync {sync.FailedPaths} files",
+            sync.Failures.FirstOrDefault(one => !one.IsWarning) is { } first
+                ? $"{first.Path} at {first.Endpoint}: {first.Message}"
+                : sync.Reason,
+            $"Fix the causes that 'holdfast sync show {sync.Name}' lists. {retry}"
+        );
+    }
 
     private AlertSignal? FailedRun(SyncInfo sync)
     {
@@ -91,8 +112,7 @@ internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<Al
         var signal = Signal(sync, AlertTrigger.SyncFailed, "failed", sync.LastRun?.Reason ?? sync.Reason, hint);
 
         // The start of the next run does not close the alert; only its success does.
-        var isOpen = open.Any(other => (other.Trigger, other.Subject) == (signal.Trigger, signal.Subject));
-        var isRetrying = isOpen && sync.LastRun?.State == JobState.Failed;
+        var isRetrying = FindOpen(sync, signal.Trigger) is not null && sync.LastRun?.State == JobState.Failed;
         if (sync.State == SyncCondition.Failed || isRetrying)
             return signal;
         return sync.LastRun is { State: JobState.Missed } && !sync.Endpoints.Any(IsAway)
@@ -111,11 +131,12 @@ internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<Al
             return null;
 
         var lag = TimeSpan.FromSeconds(Math.Floor(slowest.LagSeconds));
+        var backlog = slowest.Backlog == 1 ? "1 change" : $"{slowest.Backlog} changes";
         return Signal(
             sync,
             AlertTrigger.SyncLag,
             $"is behind at {slowest.Name}",
-            $"{slowest.Name} has been behind for {Durations.Format(lag)}. Its backlog is {slowest.Backlog}.",
+            $"{slowest.Name} has been behind for {Durations.Format(lag)}, with a backlog of {backlog}.",
             $"Check the network and the bandwidth limit. 'holdfast sync show {sync.Name}' shows the backlog."
         ) with
         {
@@ -148,7 +169,7 @@ internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<Al
         new()
         {
             Trigger = trigger,
-            Subject = $"sync:{sync.Name}",
+            Subject = SubjectOf(sync),
             Sentence = $"Sync {sync.Name} {what}.",
             Because = cause,
             Hint = hint,

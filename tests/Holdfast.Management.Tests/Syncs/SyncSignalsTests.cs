@@ -50,6 +50,8 @@ public sealed class SyncSignalsTests
         LastRun = Run(JobState.Failed),
     };
 
+    private static readonly SyncInfo Retrying = Failed with { State = SyncCondition.Waiting };
+
     private readonly AlertWorld _world = new() { Settings = new(DefaultAlertRules.All, ["admins"], []) };
 
     private IEnumerable<Alert> Open => _world.State.Alerts.Values.Where(alert => alert.Status == AlertStatus.Open);
@@ -70,6 +72,8 @@ public sealed class SyncSignalsTests
             (Monitor with { Endpoints = [Branch, Behind] }, "sync-lag", "behind for 1h"),
             (Monitor with { FailedPaths = 3, Failures = full, Endpoints = [Behind] }, "sync-file-errors", "is full"),
             (Failed with { FailedPaths = 3, Failures = full }, "sync-file-errors", "a.txt at branch"),
+            (Retrying with { FailedPaths = 3, Failures = full }, "sync-file-errors", "a.txt at branch"),
+            (Retrying, "sync-waiting", "A reason."),
             (Failed, "sync-failed", "Its result."),
             (Failed with { State = SyncCondition.Idle, LastRun = Run(JobState.Missed) }, "sync-failed", "Its result."),
         ];
@@ -135,10 +139,27 @@ public sealed class SyncSignalsTests
     public void A_failed_run_stays_reported_until_a_run_succeeds()
     {
         Observe(Failed, minutes: 1);
+        Observe(Retrying, minutes: 1);
         Observe(Failed with { State = SyncCondition.Syncing }, minutes: 1);
-        Assert.Single(Open);
+        Assert.Equal("sync-failed", Assert.Single(Open).Rule);
 
         Observe(Failed with { State = SyncCondition.Idle, LastRun = Run(JobState.Completed) }, minutes: 1);
+        Assert.Empty(Open);
+    }
+
+    [Fact]
+    public void Files_that_fail_in_frequent_runs_are_reported_until_a_run_succeeds()
+    {
+        for (var run = 0; run < 2; run++)
+        {
+            Observe(Failed with { FailedPaths = 1 }, minutes: 1);
+            Observe(Retrying, minutes: 1);
+            Observe(Failed with { State = SyncCondition.Scanning }, minutes: 1);
+        }
+
+        Assert.Equal("sync-file-errors", Assert.Single(Open).Rule);
+
+        Observe(Failed with { State = SyncCondition.Scanning, LastRun = Run(JobState.Completed) }, minutes: 1);
         Assert.Empty(Open);
     }
 
@@ -178,7 +199,7 @@ public sealed class SyncSignalsTests
     {
         var signals = new SyncSignals(
             new HashSet<string> { "a", "b" },
-            [.. Open.Select(one => one.Signal)],
+            [.. _world.State.Alerts.Values.Where(one => one.Holds).Select(one => one.Signal)],
             _world.Now
         );
         _world.See([.. signals.Of([sync])]);
