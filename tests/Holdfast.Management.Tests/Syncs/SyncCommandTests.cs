@@ -28,6 +28,7 @@ public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
         await WaitForStateAsync("idle");
         Assert.Contains("All checks passed.", await SyncAsync("test", "projects"));
         Assert.Matches("projects +mirror +idle", await SyncAsync("list"));
+        Assert.Contains("does not lock files", await SyncAsync("locks", "projects"));
 
         await HoldAsync(folders);
         await ConfirmWithApprovalAsync(folders);
@@ -35,7 +36,9 @@ public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
         await SyncAsync("pause", "projects");
         await SyncFolders.WaitForPauseAsync(Api, "projects");
         Assert.Matches(@"deleted +8 B +reports/7\.txt", await SyncAsync("undo", "--sync", "projects", "branch"));
-        Assert.Contains("Restored 30 files", await SyncAsync("undo", "--sync", "projects", "branch", "reports"));
+        var restored = await SyncAsync("undo", "--sync", "projects", "branch", "reports");
+        Assert.Contains("Restored 30 files", restored);
+        Assert.Contains("copy them to hq", restored);
         Assert.Equal("report 7", await File.ReadAllTextAsync(folders.Branch("reports/7.txt")));
 
         await RunAsync(0, "delete", "-f", file);
@@ -60,8 +63,10 @@ public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
     {
         folders.RemoveReports();
 
-        var alerts = await Api.WaitForAsync("alerts?subject=sync:projects", page => Items(page).Length > 0);
-        Assert.Equal("sync-held", Assert.Single(Items(alerts)).Text("rule"));
+        // The list may still have a pending alert from the time when the sync was starting.
+        await Api.WaitForAsync("alerts?subject=sync:projects", page =>
+            Items(page) is [var alert] && alert.Text("rule") == "sync-held"
+        );
         var metrics = await Api.Http.GetStringAsync("metrics");
         Assert.Contains("holdfast_sync_held{sync=\"projects\"} 1\n", metrics);
         Assert.Contains("# TYPE holdfast_sync_saved_bytes_total counter\n", metrics);
@@ -85,7 +90,8 @@ public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
         var undo = new Dictionary<string, object> { ["endpoint"] = "branch", ["since"] = DateTimeOffset.UnixEpoch };
         Assert.True((await Api.PostAsync("syncs/projects/undo", undo)).TryGetProperty("approval", out _));
         undo["dryRun"] = true;
-        Assert.True((await Api.PostAsync("syncs/projects/undo", undo)).GetProperty("dryRun").GetBoolean());
+        var dryRun = await Api.RefusedAsync(HttpMethod.Post, "syncs/projects/undo", undo);
+        Assert.Equal(HttpStatusCode.NotFound, dryRun.Status); // It ran without approval, and no version is kept yet.
         var approval = (await Api.PostAsync("syncs/projects/confirm", decision)).GetProperty("approval");
         await WaitForStateAsync("held");
         Assert.Equal(SyncFolders.Reports, Directory.GetFiles(folders.Branch("reports")).Length);

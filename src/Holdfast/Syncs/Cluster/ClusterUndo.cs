@@ -44,6 +44,7 @@ internal sealed class ClusterUndo
     {
         var report = _run.Report;
         var request = _request with { DryRun = dryRun };
+        var sync = (await _run.Agent.CallAsync(SyncApi.Get.At(_sync), cancellationToken)).Sync;
         var result = await _run.Agent.CallAsync(SyncApi.Undo.At(_sync), request, cancellationToken);
         report.Result(result, _ =>
         {
@@ -52,6 +53,14 @@ internal sealed class ClusterUndo
             report.Line(dryRun ? $"Dry run: {files} would be restored." : $"Restored {files} at {request.Endpoint}.");
             foreach (var failure in result.Failures)
                 report.Warn(SyncTables.Describe(failure));
+            var source = sync.Endpoints.FirstOrDefault(endpoint => endpoint.IsSource)?.Name;
+            if (result.Total > 0 && source is not null && source != request.Endpoint)
+            {
+                report.Warn(
+                    $"Sync {_sync} is one-way, so it can overwrite or delete restored files again. "
+                        + $"To keep them, pause it, restore them and copy them to {source}."
+                );
+            }
         });
         if (result.Failures.Any(failure => !failure.IsWarning))
         {

@@ -41,12 +41,15 @@ internal static class SyncFileCommands
             limit,
         };
         return verb.Does(
-            (run, cancellationToken) =>
-                run.ShowAsync(
-                    SyncApi.ListLocks.At(run.Get(name)).With("limit", run.Get(limit)),
-                    list => Write(run.Report, list),
+            async (run, cancellationToken) =>
+            {
+                var sync = (await run.Agent.CallAsync(SyncApi.Get.At(run.Get(name)), cancellationToken)).Sync;
+                await run.ShowAsync(
+                    SyncApi.ListLocks.At(sync.Name).With("limit", run.Get(limit)),
+                    list => Write(run.Report, list, sync),
                     cancellationToken
-                )
+                );
+            }
         );
     }
 
@@ -86,11 +89,20 @@ internal static class SyncFileCommands
         SyncTables.Write(report, ["TIME", "PATH", "COPY FROM", "CONFLICT COPY"], rows, list.Total, "No conflicts.");
     }
 
-    private static void Write(Report report, SyncLockList list)
+    private static void Write(Report report, SyncLockList list, SyncInfo sync)
     {
         var rows = list.Locks.Select<SyncLockInfo, string[]>(one =>
             [Phrases.Instant(one.Since), one.Endpoint, Phrases.OrNothing(one.Holder), one.Path]
         );
         SyncTables.Write(report, ["SINCE", "ENDPOINT", "HOLDER", "PATH"], rows, list.Total, "No locked files.");
+
+        // An empty list must not suggest that no file is open.
+        if (!sync.Locking)
+            report.Warn($"Sync {sync.Name} does not lock files. To turn that on, set 'locking: true'.");
+        foreach (var failure in sync.Failures.Where(IsAboutLocking))
+            report.Warn(SyncTables.Describe(failure));
+
+        static bool IsAboutLocking(SyncFailureInfo failure) =>
+            failure.Code.StartsWith("sync.locking-", StringComparison.Ordinal);
     }
 }

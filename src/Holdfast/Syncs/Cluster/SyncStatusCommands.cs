@@ -117,7 +117,7 @@ internal static class SyncStatusCommands
                 endpoint.IsSource ? $"{endpoint.Name} (source)" : endpoint.Name,
                 Phrases.OrNothing(endpoint.Node) + (endpoint.Role is { } role ? $" (role {role})" : ""),
                 StateOf(endpoint),
-                Number(endpoint.Files),
+                FilesOf(endpoint),
                 Lag(endpoint.LagSeconds),
                 Backlog(endpoint.Backlog, endpoint.BacklogBytes),
                 endpoint.Path,
@@ -135,6 +135,10 @@ internal static class SyncStatusCommands
             { Available: true, Reason: null } => "ready",
             _ => "unavailable",
         };
+
+    // Only a session counts the files, and a zero without one would look like data loss.
+    private static string FilesOf(SyncEndpointInfo endpoint) =>
+        endpoint is { Connected: false, Files: 0 } ? Phrases.Nothing : Number(endpoint.Files);
 
     private static string Lag(double seconds) => seconds > 0 ? Phrases.Milliseconds(seconds * 1000) : Phrases.Nothing;
 

@@ -37,6 +37,9 @@ internal static class SyncTables
             report.Line($"  and {rest} more");
     }
 
-    public static string Describe(SyncFailureInfo failure) =>
-        NameText.ForPeople($"{failure.Path} at {failure.Endpoint}: {failure.Message} [{failure.Code}]");
+    public static string Describe(SyncFailureInfo failure)
+    {
+        var subject = failure.Path == "." ? $"Endpoint {failure.Endpoint}" : $"{failure.Path} at {failure.Endpoint}";
+        return NameText.ForPeople($"{subject}: {failure.Message} [{failure.Code}]");
+    }
 }

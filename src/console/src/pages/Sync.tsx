@@ -17,7 +17,17 @@ import { go } from '../parts/router';
 import { FailureList, FileName } from '../parts/sync/FileList';
 import { SyncActions, touches } from '../parts/sync/SyncActions';
 import { SyncBrake } from '../parts/sync/SyncBrake';
-import { backlogOf, direction, endpointState, lagOf, number, ruleName, stateTones } from '../parts/sync/syncText';
+import {
+  backlogOf,
+  direction,
+  endpointState,
+  filesOf,
+  lagOf,
+  number,
+  printable,
+  ruleName,
+  stateTones,
+} from '../parts/sync/syncText';
 import { SyncTabs } from '../parts/sync/SyncTabs';
 import { When } from '../parts/When';
 
@@ -74,7 +84,7 @@ const endpointColumns: Column<SyncEndpointInfo>[] = [
     ),
     look: 'wide',
   },
-  { title: 'Files', cell: (row) => number(row.files), look: 'right' },
+  { title: 'Files', cell: filesOf, look: 'right' },
   { title: 'Lag', cell: lagOf, look: 'right' },
   { title: 'Backlog', cell: backlogOf, look: 'right' },
 ];
@@ -102,7 +112,7 @@ export function Sync({ sync: name }: { sync: string }) {
         <DataTable label="Endpoints" columns={endpointColumns} rows={sync.endpoints} rowKey={(row) => row.name} />
       </Panel>
       {sync.failures.length > 0 && (
-        <Panel title="Files that are not synced" flush>
+        <Panel title={sync.failedPaths > 0 ? 'Failures and warnings' : 'Warnings'} flush>
           <FailureList failures={sync.failures} total={sync.failedPaths} />
         </Panel>
       )}
@@ -146,7 +156,7 @@ function Summary({ sync }: { sync: SyncInfo }) {
       <Panel title="Status">
         <Facts
           of={[
-            ['Details', sync.reason],
+            ['Details', printable(sync.reason)],
             ['Since', <When key="since" at={sync.since} />],
             ['Rule', `${ruleName(sync.rule)}: ${direction(sync)}`],
             [

@@ -10,7 +10,7 @@ import { PlusIcon } from '../parts/icons';
 import { PageFrame } from '../parts/PageFrame';
 import { go, Link } from '../parts/router';
 import { SyncActions } from '../parts/sync/SyncActions';
-import { backlogOf, direction, lagOf, number, ruleName, stateTones } from '../parts/sync/syncText';
+import { backlogOf, direction, lagOf, number, printable, ruleName, stateTones } from '../parts/sync/syncText';
 
 const columns: Column<SyncInfo>[] = [
   {
@@ -36,7 +36,7 @@ const columns: Column<SyncInfo>[] = [
     look: 'wide',
     cell: (row) => (
       <>
-        {row.reason}
+        {printable(row.reason)}
         {row.failedPaths > 0 && (
           <Text size="xs" c="var(--bad)">
             {count(row.failedPaths, 'file')} cannot be synced.

@@ -35,6 +35,9 @@ export function direction({ endpoints }: SyncInfo): string {
 
 export const number = (value: number) => value.toLocaleString('en');
 
+/** Only a session counts the files, and a zero without one would look like data loss. */
+export const filesOf = ({ connected, files }: SyncEndpointInfo) => (connected || files > 0 ? number(files) : '–');
+
 export const lagOf = ({ lagSeconds }: { lagSeconds: number }) => (lagSeconds > 0 ? duration(lagSeconds) : '–');
 
 export const backlogOf = ({ backlog, backlogBytes }: { backlog: number; backlogBytes: number }) =>
