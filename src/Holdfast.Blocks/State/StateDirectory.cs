@@ -18,7 +18,7 @@ public sealed class StateDirectory : IDisposable
     private const UnixFileMode OwnerDirectory = OwnerFile | UnixFileMode.UserExecute;
 
     private readonly SafeFileHandle _handle;
-    private readonly bool _wasCreated;
+    private bool _wasCreated;
 
     private StateDirectory(string path, SafeFileHandle handle, bool wasCreated) =>
         (Path, _handle, _wasCreated) = (path, handle, wasCreated);
@@ -87,7 +87,10 @@ public sealed class StateDirectory : IDisposable
         }
 
         if (_wasCreated && !Directory.EnumerateFileSystemEntries(Path).Any())
+        {
             Directory.Delete(Path);
+            _wasCreated = false;
+        }
     }
 
     public void Dispose() => _handle.Dispose();

@@ -34,11 +34,19 @@ internal sealed partial class RecoverySession
     }
 
     /// <summary>Removes the pin and the state of a recovery that has no changes and is not being served.</summary>
+    /// <remarks>It can be repeated, and only warns, so that it never hides why a recovery failed to start.</remarks>
     public async Task DiscardAsync()
     {
         if (_pin is not null && State.Record is not null && !IsDiscarding)
             await FinishedRestore.TryUnpinAsync(_run, Record.Id, UnpinAsync);
-        State.Delete();
+        try
+        {
+            State.Delete();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            _run.Report.Warn($"The state directory {State.Path} was not removed: {error.Message}");
+        }
     }
 
     private async Task StopAsync()

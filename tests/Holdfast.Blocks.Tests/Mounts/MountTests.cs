@@ -141,6 +141,19 @@ public sealed class MountTests
     }
 
     [RootFact]
+    public async Task A_mount_that_fails_to_start_reports_the_cause_and_leaves_no_pin()
+    {
+        using var workspace = await Workspace.CreateAsync();
+        await workspace.ShellAsync("mkdir data mnt; $1 backup data");
+
+        var result = await workspace.TryShellAsync("$1 mount mnt --snapshot latest:/absent");
+
+        result.FailedWith("absent");
+        Assert.DoesNotContain("warning", result.Errors, StringComparison.Ordinal);
+        Assert.Empty(await PinsAsync(workspace));
+    }
+
+    [RootFact]
     public async Task Another_user_mounts_through_fusermount()
     {
         using var workspace = await Workspace.CreateAsync();
