@@ -61,7 +61,8 @@ internal sealed partial class EndpointService(ConnectionOptions options) : Wire.
     public override Task<Wire.Replica> Open(Wire.Opening request, ServerCallContext context) =>
         CallAsync(context, async token =>
         {
-            if (request.Writable || request.CreateRoot)
+            // An epoch is stored, and would fence off any other sync of this folder with the same ID.
+            if (request.Writable || request.CreateRoot || request.Epoch != 0)
                 RequireWritable();
             return Encode(await Target.OpenAsync(Decode(request), token));
         });

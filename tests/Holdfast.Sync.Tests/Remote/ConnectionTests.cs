@@ -198,6 +198,7 @@ public sealed class ConnectionTests : IDisposable
         [
             () => endpoint.OpenAsync(new() { SyncId = "test", Writable = true }, default),
             () => endpoint.OpenAsync(new() { SyncId = "test", CreateRoot = true }, default),
+            () => endpoint.OpenAsync(new() { SyncId = "test", Epoch = long.MaxValue }, default),
             () => endpoint.ApplyAsync([], null, default),
             () => endpoint.RestoreVersionsAsync(["1"], default),
         ];
