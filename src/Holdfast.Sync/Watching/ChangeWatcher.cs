@@ -15,23 +15,19 @@ public sealed class ChangeWatcher : IChangeWatcher
     private readonly long _start;
     private readonly Thread _thread;
     private TaskCompletionSource _due = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile WatchMethod _method;
     private bool _disposed;
 
     private ChangeWatcher(string root, WatcherOptions options)
     {
         (_tracker, _time, _start) = (new(root, options), options.Time, options.Time.GetTimestamp());
+        _method = _tracker.Method;
         _thread = new(Run) { IsBackground = true, Name = "Change watcher" };
         _thread.Start();
     }
 
-    public WatchMethod Method
-    {
-        get
-        {
-            lock (_lock)
-                return _tracker.Method;
-        }
-    }
+    // A copy, because the lock is held while all directories are walked.
+    public WatchMethod Method => _method;
 
     private TimeSpan Now => _time.GetElapsedTime(_start);
 
@@ -70,6 +66,7 @@ public sealed class ChangeWatcher : IChangeWatcher
             Update(check: drain, forcePoll: drain);
             var notifier = _tracker.Notifier;
             var changes = _tracker.Take(Now, drain ? TimeSpan.MaxValue : Now);
+            _method = _tracker.Method;
             if (_due.Task.IsCompleted)
                 Volatile.Write(ref _due, new(TaskCreationOptions.RunContinuationsAsynchronously));
             if (_tracker.NextDue != TimeSpan.MaxValue || notifier != _tracker.Notifier)

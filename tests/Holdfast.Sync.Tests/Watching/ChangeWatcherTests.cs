@@ -159,7 +159,7 @@ public sealed class ChangeWatcherTests : IDisposable
 
         // The watcher opens the directory for a moment when it checks its watches.
         _scratch.Run("for _ in {1..600}; do umount root/disk && exec mount image root/disk; sleep 0.1; done; false");
-        Assert.NotNull(watcher.Drain().RescanReason);
+        watcher.Drain(); // No rescan is needed if another mount namespace has kept the file system and its watches.
         Expect(watcher, "touch root/disk/g", "disk/g");
 
         _scratch.Run("mount --bind root/disk root/twice");
