@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Holdfast.Linux.Native;
 
@@ -16,7 +17,7 @@ public sealed unsafe class OpenGate : IDisposable
     private const int EventLength = 24;
     private const int OpenFilesLimit = 7; // RLIMIT_NOFILE
 
-    /// <exception cref="System.ComponentModel.Win32Exception">No CAP_SYS_ADMIN, or no kernel support.</exception>
+    /// <exception cref="Win32Exception">No CAP_SYS_ADMIN, or no kernel support.</exception>
     public OpenGate()
     {
         // The kernel opens each file for us. O_NONBLOCK keeps that from waiting for a FIFO's writer or for a lease.
@@ -40,6 +41,26 @@ public sealed unsafe class OpenGate : IDisposable
 
     /// <summary>Gets the descriptor, which is readable while opens are queued.</summary>
     public int Descriptor { get; private set; }
+
+    /// <summary>Returns why this process cannot use a gate to find writers, or null if it can.</summary>
+    public static string? FindProblem()
+    {
+        if (!OpenedFile.AreLeasesEnabled())
+            return "the sysctl fs.leases-enable is off";
+        try
+        {
+            // The kernel checks the event before the descriptor, so this marks nothing.
+            using var gate = new OpenGate();
+            _ = LibC.fanotify_mark(gate.Descriptor, Fanotify.MarkAdd, OpenPermission, -1, null);
+            return Marshal.GetLastPInvokeError() == Errno.InvalidArgument
+                ? "the kernel lacks CONFIG_FANOTIFY_ACCESS_PERMISSIONS"
+                : null;
+        }
+        catch (Win32Exception error)
+        {
+            return error.Message;
+        }
+    }
 
     /// <summary>Adds the files directly in a directory.</summary>
     public void Add(int directory)

@@ -49,7 +49,7 @@ public sealed unsafe class OpenedFile : IDisposable
     }
 
     /// <summary>Whether the kernel has the leases that <see cref="HasWriters"/> needs.</summary>
-    public static bool AreLeasesEnabled() =>
+    internal static bool AreLeasesEnabled() =>
         File.Exists("/proc/sys/fs/leases-enable") && File.ReadAllText("/proc/sys/fs/leases-enable").Trim() != "0";
 
     /// <summary>Returns the file's current path relative to a directory, or null if it is not beneath it.</summary>

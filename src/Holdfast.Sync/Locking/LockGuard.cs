@@ -65,16 +65,7 @@ internal sealed class LockGuard : IDisposable
                 throw new NotSupportedException("it is on a network or FUSE file system");
         }
 
-        if (!OpenedFile.AreLeasesEnabled())
-            throw new NotSupportedException("the sysctl fs.leases-enable is off");
-        try
-        {
-            return new();
-        }
-        catch (Win32Exception error)
-        {
-            throw new NotSupportedException(error.Message, error);
-        }
+        return OpenGate.FindProblem() is { } problem ? throw new NotSupportedException(problem) : new();
     }
 
     private void Answer()

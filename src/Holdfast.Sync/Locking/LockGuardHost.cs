@@ -1,6 +1,6 @@
 using System.Text;
 using Holdfast.Linux.Notify;
-using Holdfast.Protection.Patterns;
+using Holdfast.Sync.Scanning;
 
 namespace Holdfast.Sync.Locking;
 
@@ -13,18 +13,19 @@ public static class LockGuardHost
     public static async Task RunAsync(
         string root,
         int endpointProcessId,
-        IEnumerable<string> excludes,
+        IReadOnlyList<string> excludes,
+        IReadOnlyList<string> excludesIgnoringCase,
         TextReader input,
         Stream output
     )
     {
         var outgoing = new FrameQueue();
         var writing = Task.Run(() => WriteAsync(outgoing, output));
-        var patterns = new PatternList(excludes);
+        var filter = new SyncFilter(excludes, excludesIgnoringCase);
         var deadMan = new DeadManTimer();
         var options = new GuardOptions(root)
         {
-            IsExcluded = patterns.IsEmpty ? null : (path, _) => patterns.Match($"/{path.ToText()}").Matches,
+            IsExcluded = (path, _) => filter.Excludes(path),
             EndpointProcessId = endpointProcessId,
             Heartbeat = () => deadMan.Arm(SilenceLimit),
         };

@@ -50,6 +50,7 @@ public sealed class LockGuardProcess : ILockPeer, IAsyncDisposable
             .. Path.GetFileName(Environment.ProcessPath) == "dotnet" ? Environment.GetCommandLineArgs()[..1] : [],
             "sync",
             "lock-guard",
+            .. options.ExcludesIgnoringCase.Select(pattern => $"--iexclude={pattern}"),
             "--",
             options.Root,
             Environment.ProcessId.ToString(CultureInfo.InvariantCulture),

@@ -31,7 +31,12 @@ public sealed record FolderSettings
         };
 
     public LockGuardOptions ForLockGuard(string root, Action<string>? warn) =>
-        new(root) { Excludes = Excludes, Warn = warn };
+        new(root)
+        {
+            Excludes = Excludes,
+            ExcludesIgnoringCase = ExcludesIgnoringCase,
+            Warn = warn,
+        };
 
     internal static FolderSettings Decode(Wire.Root root)
     {

@@ -16,6 +16,7 @@ internal static class LockGuardCommand
             Description = "The patterns of files that are not locked.",
             Arity = ArgumentArity.ZeroOrMore,
         };
+        var ignoringCase = Arguments.Repeated("--iexclude", "Like EXCLUDE, but ignore case.", "PATTERN");
         var verb = new Verb(
             "lock-guard",
             "Enforce file locks in a directory (internal; started by a sync endpoint).",
@@ -25,6 +26,7 @@ internal static class LockGuardCommand
             root,
             endpoint,
             excludes,
+            ignoringCase,
         };
         verb.Hidden = true;
         return verb.Does(
@@ -32,7 +34,14 @@ internal static class LockGuardCommand
             {
                 using var input = new StreamReader(run.Surroundings.OpenInput());
                 var output = run.Surroundings.OpenOutput();
-                await LockGuardHost.RunAsync(run.Get(root), run.Get(endpoint), run.Get(excludes) ?? [], input, output);
+                await LockGuardHost.RunAsync(
+                    run.Get(root),
+                    run.Get(endpoint),
+                    run.Get(excludes) ?? [],
+                    run.Get(ignoringCase) ?? [],
+                    input,
+                    output
+                );
             }
         );
     }

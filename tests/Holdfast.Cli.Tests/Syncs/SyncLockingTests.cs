@@ -1,3 +1,4 @@
+using Holdfast.Linux.Notify;
 using Holdfast.Testing;
 
 namespace Holdfast.Cli.Tests.Syncs;
@@ -5,9 +6,11 @@ namespace Holdfast.Cli.Tests.Syncs;
 public sealed class SyncLockingTests
 {
     // A write that succeeds before the lock is known changes nothing, and its own lock ends by itself.
+    // If the machine stalls for so long that the kernel kills a guard, locks promise nothing and the test ends.
     private const string Functions = """
         writable() { (: >> "$1"); }
         locked() { ! writable "$1"; }
+        stalled() { eventually grep 'guard was restarted' sync.log; exit; }
         """;
 
     [SambaFact]
@@ -53,36 +56,44 @@ public sealed class SyncLockingTests
             smb a 'put - doc' < typing &
             exec 4> typing
             eventually test ! -s a/doc
-            smb b 'put second doc' > refused.log 2>&1 && exit 1
+            eventually locked b/doc
+            smb b 'put second doc' > refused.log 2>&1 && stalled
             grep -E 'NT_STATUS_(SHARING_VIOLATION|ACCESS_DENIED)' refused.log
             smb b 'get doc read'
 
             # The first write that b accepts finds a's change.
             echo first >&4; exec 4>&-
             eventually writable b/doc
-            test "$(< b/doc)" = first
+            test "$(< b/doc)" = first || stalled
             smb b 'put second doc'
             eventually cmp second a/doc
             test "$(ls a)" = "$(printf 'doc\nprobe')"
             """
         );
 
-    [RootFact]
+    [LockingFact]
     public Task No_open_hangs_when_the_guard_or_the_endpoint_is_stopped_or_killed() =>
         IsolatedShell.RunAsync(
             $$"""
             {{Functions}}
-            guards() { pgrep -f "^[^ ]*(holdfast|dotnet).* lock-guard -- $PWD/$1"; }
+            guards() { pgrep -f "^[^ ]*(holdfast|dotnet).* lock-guard .*-- $PWD/$1"; }
             gone() { ! guards; }
             echo old > a/doc; echo old > a/free
             exec 3>> a/doc
-            holdfast sync run a b --two-way --watch --lock > sync.log 2>&1 3>&- &
+            holdfast sync run a b --two-way --watch --lock --iexclude '*.log' > sync.log 2>&1 3>&- &
             endpoint=$!
             eventually test -s b/doc -a -s b/free
             eventually locked b/doc
 
+            # Once b knows of the later lock, it would know of one on the excluded file.
+            exec 4>> a/SITE.LOG 5>> a/later
+            eventually test -e b/later
+            eventually locked b/later
+            writable b/SITE.LOG
+
             # The kernel kills a guard that does not answer. Its successor learns of the lock.
-            kill -STOP "$(guards b)"
+            freeze() { kill -STOP "$(guards b)"; }
+            eventually freeze
             cat b/doc
             eventually grep 'guard was restarted' sync.log
             eventually locked b/doc
@@ -93,19 +104,22 @@ public sealed class SyncLockingTests
             kill -KILL $endpoint
             eventually gone
             writable b/doc
-            exec 3>&-
+            exec 3>&- 4>&- 5>&-
             eventually umount a; eventually umount b
             """
         );
 
-    private sealed class SambaFactAttribute : FactAttribute
+    private class LockingFactAttribute : FactAttribute
     {
-        public SambaFactAttribute() =>
-            Skip = RootFactAttribute.Problem
-                ?? (
-                    File.Exists("/usr/sbin/smbd") && File.Exists("/usr/bin/smbclient")
-                        ? null
-                        : "Needs the Debian packages samba and smbclient."
-                );
+        public LockingFactAttribute() => Skip = RootFactAttribute.Problem ?? OpenGate.FindProblem();
+    }
+
+    private sealed class SambaFactAttribute : LockingFactAttribute
+    {
+        public SambaFactAttribute()
+        {
+            if (!File.Exists("/usr/sbin/smbd") || !File.Exists("/usr/bin/smbclient"))
+                Skip ??= "Needs the Debian packages samba and smbclient.";
+        }
     }
 }

@@ -1,12 +1,11 @@
 using Holdfast.Blocks.Tests.Support;
 using Holdfast.Sync.Model;
-using Holdfast.Testing;
 
 namespace Holdfast.Sync.Tests.Locking;
 
 public sealed class FileLockingTests
 {
-    [RootFact]
+    [LockingFact]
     public async Task A_copy_cannot_be_written_until_the_change_has_arrived()
     {
         await using var sites = new LockedSites();
@@ -31,7 +30,24 @@ public sealed class FileLockingTests
         Assert.Equal("b/doc Open", sites.Locks);
     }
 
-    [RootFact]
+    [LockingFact]
+    public async Task A_locked_file_can_be_read_while_a_writer_retries_without_a_pause()
+    {
+        await using var sites = new LockedSites();
+        await sites.StartAsync();
+        await sites.OpenAsync("a/doc");
+
+        using var retrying = sites.Scratch.Start(
+            "exec 2> /dev/null; true >> b/doc || echo; until true >> b/doc; do :; done"
+        );
+        await retrying.StandardOutput.ReadLineAsync();
+
+        sites.Scratch.Run("for _ in {1..10}; do test $(cat b/doc) = old; done");
+        Assert.False(retrying.HasExited);
+        Assert.Equal("a/doc Open", sites.Locks);
+    }
+
+    [LockingFact]
     public async Task Of_two_simultaneous_opens_exactly_one_succeeds()
     {
         await using var sites = new LockedSites();
@@ -52,7 +68,7 @@ public sealed class FileLockingTests
             $"while read -r i; do if exec {{fd}}>> {site}/$i; then echo open; else echo denied; fi; done";
     }
 
-    [RootFact]
+    [LockingFact]
     public async Task Locks_cover_earlier_writers_new_directories_and_renames_but_not_excluded_files()
     {
         await using var sites = new LockedSites();
@@ -68,7 +84,7 @@ public sealed class FileLockingTests
         await sites.UntilLocksAsync("a/doc Open, b/new/deep/file Open, a/renamed Open");
     }
 
-    [RootFact]
+    [LockingFact]
     public async Task A_broken_lock_frees_the_copies_and_is_not_taken_again_by_its_writer()
     {
         await using var sites = new LockedSites();
@@ -82,7 +98,7 @@ public sealed class FileLockingTests
         Assert.Equal("b/doc Open", sites.Locks);
     }
 
-    [RootFact]
+    [LockingFact]
     public async Task Locks_survive_a_failover_and_expire_in_a_long_partition()
     {
         await using var sites = new LockedSites();
