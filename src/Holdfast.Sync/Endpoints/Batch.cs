@@ -47,8 +47,19 @@ internal static class Batch
     private static BatchItem Plan(Replica replica, FileIndex index, SyncOperation operation)
     {
         var volume = index.VolumeOf(operation.Entry.Path);
+        SyncEntry? rewritten = null;
+        if (
+            operation.Kind == OperationKind.SetMetadata
+            && index.Get(operation.Entry.Path) is { } current
+            && PrivilegeChange.NeedsNewFile(current, operation.Entry, replica.Root)
+        )
+        {
+            rewritten = current.Entry;
+            operation = operation with { Kind = OperationKind.Copy, Origin = rewritten.Reference };
+        }
+
         if (operation.Origin is not { } reference)
-            return new(operation, volume, null, crossesVolumes: false)
+            return new(operation, volume, null, copiesOrigin: false)
             {
                 AppendBase = FindAppendBase(replica, index, operation),
             };
@@ -59,8 +70,13 @@ internal static class Batch
             && (entry.Sequence, entry.Size) == (reference.Sequence, operation.Entry.Size)
             && (entry.Hash is null || (operation.Entry.Hash ?? entry.Hash) == entry.Hash)
             && !replica.Filter.Excludes(reference.Path);
-        return new(operation, volume, origin, index.VolumeOf(reference.Path) != volume)
+        var needsNewFile =
+            fits
+            && operation.Kind == OperationKind.Move
+            && PrivilegeChange.NeedsNewFile(origin!, operation.Entry, replica.Root);
+        return new(operation, volume, origin, needsNewFile || index.VolumeOf(reference.Path) != volume)
         {
+            AppendBase = rewritten,
             Result = fits ? null : new(OperationOutcome.Stale),
         };
     }

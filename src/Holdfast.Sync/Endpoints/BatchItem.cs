@@ -9,7 +9,7 @@ namespace Holdfast.Sync.Endpoints;
 internal sealed record StagedFile(Location Location, IndexRow Row, SyncProblem? Warning);
 
 /// <summary>One operation on its way through a batch.</summary>
-internal sealed class BatchItem(SyncOperation operation, SyncPath volume, IndexRow? origin, bool crossesVolumes)
+internal sealed class BatchItem(SyncOperation operation, SyncPath volume, IndexRow? origin, bool copiesOrigin)
 {
     public SyncOperation Operation => operation;
 
@@ -23,7 +23,7 @@ internal sealed class BatchItem(SyncOperation operation, SyncPath volume, IndexR
     /// <summary>Gets the origin's row as it was before the batch.</summary>
     public IndexRow? Origin => origin;
 
-    public bool NeedsCopy => operation.Kind == OperationKind.Copy || crossesVolumes;
+    public bool NeedsCopy => operation.Kind == OperationKind.Copy || copiesOrigin;
 
     /// <summary>Gets the entry to be replaced, if the write may only append to it.</summary>
     public SyncEntry? AppendBase { get; init; }

@@ -137,7 +137,15 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
         );
 
     public Task<ReadOnlyMemory<byte>> ReadCursorAsync(string peer, CancellationToken cancellationToken) =>
-        ReadAsync<ReadOnlyMemory<byte>>(index => index.GetValue("cursor " + peer), cancellationToken);
+        RunAsync<ReadOnlyMemory<byte>>(
+            (replica, _) =>
+            {
+                // A session reads the cursors once the peer is open, and before it changes anything.
+                replica.NestedRoots.Check();
+                return replica.Read(index => index.GetValue("cursor " + peer));
+            },
+            cancellationToken
+        );
 
     public Task WriteCursorAsync(string peer, ReadOnlyMemory<byte> cursor, CancellationToken cancellationToken)
     {

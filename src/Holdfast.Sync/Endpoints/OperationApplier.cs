@@ -2,6 +2,7 @@ using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Index;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Scanning;
+using Holdfast.Sync.Versions;
 
 namespace Holdfast.Sync.Endpoints;
 
@@ -12,6 +13,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
 
     private readonly TouchedPaths _touched = new(replica.Root);
     private readonly RowRecorder _recorder = new(replica, examiner.Index);
+    private readonly VersionHistory _history = new(replica, examiner.Index);
     private readonly Dictionary<SyncPath, Descriptor> _buckets = [];
     private readonly List<SyncPath> _conflictCopies = [];
 
@@ -32,7 +34,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
         )
             return Stale;
         if (kind == EntryKind.Deleted && item.Entry.Kind == EntryKind.Deleted)
-            return Applied(_recorder.Tombstone(path, item.Entry.Version, operation.IsResolution), null);
+            return Applied(_recorder.Tombstone(path, item.Entry.Version, operation.IsResolution));
         if (parentKind != EntryKind.Directory)
             return Stale;
 
@@ -77,8 +79,12 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
             bucket.Dispose();
     }
 
-    private OperationResult Applied(IndexRow row, SyncProblem? warning) =>
-        new(OperationOutcome.Applied, row.Entry.Sequence, replica.Once(warning));
+    private OperationResult Applied(IndexRow row, params SyncProblem?[] warnings) =>
+        new(
+            OperationOutcome.Applied,
+            row.Entry.Sequence,
+            warnings.FirstOrDefault(warning => replica.Once(warning) is not null)
+        );
 
     private OperationResult SetMetadata(BatchItem item, IndexRow? row)
     {
@@ -95,7 +101,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
         if (row.Entry.Metadata == entry.Metadata)
         {
             var adopted = row with { Entry = row.Entry with { Version = entry.Version } };
-            return Applied(examiner.Index.Append(row, adopted, item.Operation.IsResolution), null);
+            return Applied(examiner.Index.Append(row, adopted, item.Operation.IsResolution));
         }
 
         using var parent = replica.Root.OpenDirectory(item.Path.Parent);
@@ -131,7 +137,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
             _recorder.Links.Note(staged.Row);
         if (operation.Kind == OperationKind.Move)
             RemoveCopiedOrigin(item, origin!);
-        return Applied(row, Keep(item, current) ?? staged.Warning);
+        return Applied(row, Thin(item, current), Keep(item, current), staged.Warning);
     }
 
     private OperationResult Move(BatchItem item, Location target, IndexRow? current, IndexRow origin)
@@ -148,7 +154,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
         if (origin.Entry.Metadata != item.Entry.Metadata)
             _touched.AddMetadata(item);
         var (row, warning) = _recorder.Update(target, origin, item.Entry, item.Operation.IsResolution);
-        return Applied(row, Keep(item, current) ?? warning);
+        return Applied(row, Thin(item, current), Keep(item, current), warning);
     }
 
     // Where case is ignored, the new name already finds the file, so it takes a detour. The third name is in the tree,
@@ -253,6 +259,9 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
         displaced is not null && _buckets.TryGetValue(item.Volume, out var bucket) && item.Slot is not null
             ? replica.Keeper.Account(displaced.Entry, item.Entry, bucket)
             : null;
+
+    private SyncProblem? Thin(BatchItem item, IndexRow? displaced) =>
+        displaced is not null && _history.Add(item, displaced) ? SyncProblems.VersionsThinned(item.Path) : null;
 
     private Descriptor BucketOf(SyncPath volume, string bucket) =>
         _buckets.TryGetValue(volume, out var open)

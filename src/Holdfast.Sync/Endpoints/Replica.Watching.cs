@@ -112,6 +112,8 @@ internal sealed partial class Replica
             StagingArea.Clean(this, volume, atStart: false);
             VersionStore.RemoveExpired(Root, volume, Time.GetUtcNow(), Calls.Closing);
         }
+
+        Update(examiner => VersionHistory.RemoveExpired(examiner.Index, Time.GetUtcNow()));
     }
 
     private void StartWatching()

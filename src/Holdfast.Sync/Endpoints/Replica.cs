@@ -30,6 +30,7 @@ internal sealed partial class Replica : IAsyncDisposable
         _storage = new(options, request);
         (_epoch, _published, _closed) = (_storage.Epoch, new(_storage.Index.State), new(() => Task.Run(CloseAsync)));
         Keeper = new(Root, options.KeepVersionsDays, Time, VersionKeeper.NewRun());
+        NestedRoots = new(Root, SyncId);
     }
 
     public EndpointOptions Options { get; }
@@ -46,6 +47,8 @@ internal sealed partial class Replica : IAsyncDisposable
 
     /// <summary>Gets the keeper of displaced files. Use it under the lock.</summary>
     public VersionKeeper Keeper { get; }
+
+    public NestedRoots NestedRoots { get; }
 
     public CallGate Calls { get; } = new();
 

@@ -70,7 +70,7 @@ internal static class RootDescriber
         foreach (var ancestor in PathParts.SelfAndAncestors(nearest).Where(path => path != root))
         {
             using var directory = Open(ancestor);
-            if (StateDirectory.ExistsIn(directory, syncId))
+            if (StateDirectory.IsOpenIn(directory, syncId))
                 throw SyncErrors.Overlap(ByteText.ToPrintable(ancestor), ByteText.ToPrintable(root));
         }
     }

@@ -53,7 +53,7 @@ internal sealed class RowRecorder(Replica replica, FileIndex index)
             {
                 Stat = identity,
                 IsRacy = isRacy,
-                IsMount = before.IsMount,
+                MountId = before.MountId,
             },
             isResolution
         );

@@ -200,7 +200,9 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
                 // On a network mount, an undetected writer may have the old file open, so it is always kept.
                 var isNative = AreaOf(item.Volume).IsNative;
                 if (isNative && item.AppendBase is { } old)
-                    item.IsAppend = ContentDigest.Of(file, old.Size, cancellationToken) == old.Hash;
+                    item.IsAppend =
+                        old.Hash
+                        == (old.Size == item.Entry.Size ? hash : ContentDigest.Of(file, old.Size, cancellationToken));
 
                 // A file server sets the mtime when cached data reaches it.
                 if (!isNative)

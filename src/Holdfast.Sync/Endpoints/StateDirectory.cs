@@ -30,12 +30,35 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
     /// <summary>Gets a number that changes when the state or the tree is copied or restored from a backup.</summary>
     public long Home => Identify(directory) ^ (Identify(root.Directory) << 1);
 
-    public static bool ExistsIn(Descriptor tree, string syncId)
+    public static bool ExistsIn(Descriptor parent, string syncId, string tree = ".")
     {
         try
         {
-            using var found = OwnDirectory.TryOpen(tree, PathOf(syncId), LibC.Directory | LibC.PathOnly);
+            using var found = OwnDirectory.TryOpen(parent, $"{tree}/{PathOf(syncId)}", LibC.Directory | LibC.PathOnly);
             return found is not null;
+        }
+        catch (LinuxError)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// Whether a process has the tree's index open. This tests SQLite's lock, because a byte-range lock is visible on
+    /// both sides of a share, and <c>flock</c> is not.
+    /// </summary>
+    public static bool IsOpenIn(Descriptor parent, string syncId, string tree = ".")
+    {
+        try
+        {
+            using var state = OwnDirectory.TryOpen(parent, $"{tree}/{PathOf(syncId)}", LibC.Directory | LibC.PathOnly);
+            var index = new Location(state!, FileIndex.FileName);
+
+            // A copy that was made with hard links shares the original's lock.
+            if (state is null || index.TryStat() is not { Kind: EntryKind.File, Links: 1 })
+                return false;
+            using var file = index.OpenToRead();
+            return IsWriteLocked(file);
         }
         catch (LinuxError)
         {
@@ -139,14 +162,21 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
 
     private static string PathOf(string syncId) => $"{OwnDirectory.Top}/sync/{syncId}";
 
+    private static unsafe bool IsWriteLocked(Descriptor file)
+    {
+        const int GetOpenFileLock = 36;
+        const short WriteLock = 1;
+
+        // A struct flock of zeros asks what prevents a read lock on the whole file.
+        var query = stackalloc long[4] { 0, 0, 0, 0 };
+        return LibC.fcntl_lock(file.Number, GetOpenFileLock, query) == 0 && *(short*)query == WriteLock;
+    }
+
     private static bool IsForbidden(LinuxError error) =>
         error.Number is Errno.ReadOnlyFileSystem or Errno.AccessDenied or Errno.NotPermitted;
 
-    private static long Identify(Descriptor directory)
-    {
-        var stat = DiskStat.Of(directory);
-        return VolumeStat.Of(directory).IsNative ? (long)(stat.Identity.Inode * 0x9E3779B97F4A7C15) ^ stat.Born : 0;
-    }
+    private static long Identify(Descriptor directory) =>
+        VolumeStat.Of(directory).IsNative ? DiskStat.Of(directory).Fingerprint : 0;
 
     private static string CachePath(TreeRoot root, string syncId, EndpointOptions options)
     {

@@ -24,6 +24,20 @@ internal static class SyncProblems
                 + "or exclude the directory. To delete the files, unmount it, delete them and sync first."
         );
 
+    public static SyncProblem MountReplaced { get; } =
+        new(
+            MountedOver.Code,
+            "Another file system is mounted here and lacks synced files. Mount the previous one, copy the missing "
+                + "files, or exclude the directory. To delete the files, unmount it, remove the directory and sync."
+        );
+
+    public static SyncProblem VersionsGrow { get; } =
+        new(
+            "sync.versions-growing",
+            "The file system is more than 90% full, and replaced files are still kept. "
+                + "Keep versions for fewer days, exclude the file, or delete directories in .holdfast/versions."
+        );
+
     public static SyncProblem PathTooLong { get; } =
         new("sync.path-too-long", "It contains a name above 255 bytes or a path above 4095 bytes. Shorten it.");
 
@@ -62,10 +76,11 @@ internal static class SyncProblems
             $"Cannot set {what}. This is reported once. To preserve it, sync as root to a file system that supports it."
         );
 
-    public static SyncProblem VersionsGrow(string cause) =>
+    public static SyncProblem VersionsThinned(SyncPath path) =>
         new(
-            "sync.versions-growing",
-            $"{cause}. Keep versions for fewer days, exclude the file, or delete directories in .holdfast/versions."
+            "sync.versions-thinned",
+            $"{path} is overwritten so often that some of its intermediate versions are removed early. "
+                + "The oldest, the newest and local edits stay."
         );
 
     public static SyncProblem IndexRebuilt(string root, string cause) =>

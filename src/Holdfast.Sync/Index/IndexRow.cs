@@ -18,8 +18,10 @@ internal sealed record IndexRow(SyncEntry Entry)
     /// <summary>Gets why the path cannot be examined at present, or null.</summary>
     public SyncProblem? Unknown { get; init; }
 
-    /// <summary>Gets whether the directory is the top of another file system.</summary>
-    public bool IsMount { get; init; }
+    /// <summary>Gets a number for the file system that is mounted on the directory, or 0 if there is none.</summary>
+    public long MountId { get; init; }
+
+    public bool IsMount => MountId != 0;
 
     /// <summary>Gets whether the content may differ from the hash although the stat identity is the same.</summary>
     public bool IsRacy { get; init; }

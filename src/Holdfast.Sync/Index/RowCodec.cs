@@ -51,6 +51,8 @@ internal static class RowCodec
         WriteMetadata(writer, entry.Metadata);
         if (row.Observed is { } observed)
             WriteMetadata(writer, observed);
+        if (row.IsMount)
+            writer.Write(row.MountId);
         if (entry.Hash is { } hash)
         {
             Span<byte> bytes = stackalloc byte[BlobId.Length];
@@ -76,6 +78,7 @@ internal static class RowCodec
         );
         var (size, target, metadata) = (reader.Read7BitEncodedInt64(), ReadBytes(reader), ReadMetadata(reader));
         var observed = parts.HasFlag(Parts.Observed) ? ReadMetadata(reader) : null;
+        var mountId = parts.HasFlag(Parts.Mount) ? reader.ReadInt64() : 0;
         var entry = new SyncEntry
         {
             Path = path,
@@ -95,7 +98,7 @@ internal static class RowCodec
             FileId = fileId,
             Observed = observed,
             Unknown = unknown,
-            IsMount = parts.HasFlag(Parts.Mount),
+            MountId = mountId,
             IsRacy = parts.HasFlag(Parts.Racy),
         };
     }

@@ -45,6 +45,9 @@ internal readonly struct DiskStat(in LibC.Statx stat)
     /// <summary>Gets the creation time, or 0 if the file system has none.</summary>
     public long Born { get; } = (stat.Mask & BirthTimeField) != 0 ? Nanoseconds(stat.Born) : 0;
 
+    /// <summary>Gets a number that a copy does not share. It is stable only on native file systems.</summary>
+    public long Fingerprint => (long)(Identity.Inode * 0x9E3779B97F4A7C15) ^ Born;
+
     public bool IsMountRoot { get; } = (stat.Attributes & MountRootAttribute) != 0;
 
     public bool IsSparse { get; } = stat.Blocks * 512 < stat.Size;

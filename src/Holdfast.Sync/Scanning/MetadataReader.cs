@@ -8,6 +8,7 @@ namespace Holdfast.Sync.Scanning;
 internal static class MetadataReader
 {
     public const string AccessAcl = "system.posix_acl_access";
+    public const string Capability = "security.capability";
 
     public static EntryMetadata Read(Location location, in DiskStat stat)
     {
@@ -78,10 +79,7 @@ internal static class MetadataReader
         return recorded with
         {
             Mode = recorded.Mode & (~(SetUid | SetGid) | stored),
-            Attributes =
-            [
-                .. recorded.Attributes.Where(own => own.Name != "security.capability" || Contains(onDisk, own)),
-            ],
+            Attributes = [.. recorded.Attributes.Where(own => own.Name != Capability || Contains(onDisk, own))],
         };
     }
 

@@ -100,6 +100,14 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
         _open = null;
     }
 
+    // Device numbers change with a failover or a reboot. The top directory's inode and creation time do not.
+    private static long IdentifyMount(Location location, DiskStat stat)
+    {
+        using var top = location.Open(LibC.PathOnly);
+        var volume = VolumeStat.Of(top);
+        return ((volume.Type ^ (volume.IsNative ? stat.Fingerprint : 0)) << 1) | 1;
+    }
+
     private Descriptor? OpenParent(SyncPath parent)
     {
         if (_open?.Path != parent)
@@ -166,12 +174,22 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
             return MarkUnknown(path, SyncProblems.Unmounted);
         if (isDirectory && !location.Allows(Location.Read | Location.Search))
             throw LinuxError.Last("open");
-        if (isMount && old is { IsMount: false, Entry.Kind: EntryKind.Directory } && !LiveRowsBeneath(path).All(Exists))
-            return MarkUnknown(path, SyncProblems.MountedOver);
+        var mountId = isMount ? IdentifyMount(location, stat) : 0;
+        if (
+            isMount
+            && old is { Entry.Kind: EntryKind.Directory }
+            && old.MountId != mountId
+            && !LiveRowsBeneath(path).All(Exists)
+        )
+            return MarkUnknown(path, old.IsMount ? SyncProblems.MountReplaced : SyncProblems.MountedOver);
+
+        // An unknown path is known again only once it can be read.
+        if (old?.Unknown is not null && isDirectory && !TreeWalker.HasValidNames(path, location))
+            return MarkUnknown(path, SyncProblems.PathTooLong);
         if (old?.Unknown is not null && stat.Kind == EntryKind.File)
             location.OpenToRead().Dispose();
 
-        var row = Describe(path, old, location, stat) with { IsMount = isMount };
+        var row = Describe(path, old, location, stat) with { MountId = mountId };
         var isChange = old is null || !IsSameVersion(old, row, location, out row);
         if (old is not null && !isDirectory)
             DeleteContents(old);

@@ -39,7 +39,7 @@ internal sealed class Scanner(Replica replica, CancellationToken cancellationTok
 
             Flush();
 
-            // A directory that can be opened but not listed looks new every time.
+            // A directory whose listing fails only at times can look new again and again.
             scanned.UnionWith(pending);
             pending = [.. replica.TakeNewDirectories().Where(directory => !scanned.Contains(directory))];
         }
@@ -52,7 +52,7 @@ internal sealed class Scanner(Replica replica, CancellationToken cancellationTok
 
         using var rows = RowsBeneath(directory).GetEnumerator();
         var row = rows.MoveNext() ? rows.Current : null;
-        foreach (var found in new TreeWalker(replica.Root, replica.Filter, replica.SyncId).Walk(directory))
+        foreach (var found in new TreeWalker(replica.Root, replica.Filter, replica.NestedRoots).Walk(directory))
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (found.Problem is not null)

@@ -13,8 +13,19 @@ namespace Holdfast.Sync.Scanning;
 internal readonly record struct WalkedPath(SyncPath Path, StatIdentity? Identity, SyncProblem? Problem = null);
 
 /// <summary>Walks a subtree in path order. It holds the names of one directory per level in memory.</summary>
-internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, string syncId)
+internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, NestedRoots nestedRoots)
 {
+    /// <summary>Whether a walk would accept every name in the directory.</summary>
+    /// <exception cref="LinuxError">It cannot be listed.</exception>
+    public static bool HasValidNames(SyncPath path, Location location)
+    {
+        using var directory = location.OpenDirectory();
+        return DirectoryListing
+            .Read(directory)
+            .Select(name => ByteText.Encode(name))
+            .All(name => path.TryAppend(name, out _) || IsReserved(name));
+    }
+
     public IEnumerable<WalkedPath> Walk(SyncPath directory)
     {
         var levels = new Stack<Level>();
@@ -48,6 +59,8 @@ internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, string syncId
         }
     }
 
+    private static bool IsReserved(byte[] name) => System.Text.Ascii.EqualsIgnoreCase(name, SyncPath.ReservedName);
+
     private WalkedPath? Enter(SyncPath path, Stack<Level> levels)
     {
         Descriptor? directory = null;
@@ -72,10 +85,10 @@ internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, string syncId
         var bytes = ByteText.Encode(name);
         if (!level.Path.TryAppend(bytes, out var path))
         {
-            if (!System.Text.Ascii.EqualsIgnoreCase(bytes, SyncPath.ReservedName))
+            if (!IsReserved(bytes))
                 return new(level.Path, null, SyncProblems.PathTooLong);
-            if (!level.Path.IsRoot && StateDirectory.ExistsIn(level.Directory, syncId))
-                throw SyncErrors.Overlap(root.Name, $"{root.Name}/{level.Path}");
+            if (!level.Path.IsRoot)
+                nestedRoots.Add(level.Path);
             return null;
         }
 

@@ -16,10 +16,8 @@ namespace Holdfast.Sync.Versions;
 internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, string run)
 {
     private const int MaxRecords = 16384;
-    private const long LargeFile = 16 << 20;
-    private const int ManyVersions = 10;
+    private const long BytesBetweenChecks = 16 << 20;
 
-    private readonly Dictionary<SyncPath, int> _largeVersions = [];
     private readonly HashSet<SyncPath> _growing = [];
     private string? _bucket;
     private int _records;
@@ -79,16 +77,11 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, 
             _growing.Clear();
         if (replacement.Size > kept.Size)
             _growing.Add(kept.Path);
-        if (
-            kept.Size >= LargeFile
-            && (_largeVersions[kept.Path] = _largeVersions.GetValueOrDefault(kept.Path) + 1) == ManyVersions
-        )
-            return SyncProblems.VersionsGrow($"Ten versions of {kept.Path} were kept, each a full copy");
-        if ((_unchecked += kept.Size) < LargeFile)
+        if ((_unchecked += kept.Size) < BytesBetweenChecks)
             return null;
         _unchecked = 0;
         return VolumeStat.Of(bucket) is var volume && volume.FreeBytes < volume.TotalBytes / 10
-            ? SyncProblems.VersionsGrow("The file system is more than 90% full, and replaced files are still kept")
+            ? SyncProblems.VersionsGrow
             : null;
     }
 

@@ -34,6 +34,9 @@ internal static class VersionStore
             ? (hour.AddHours(1), days)
             : null;
 
+    public static bool HasExpired(string bucket, DateTimeOffset now) =>
+        ParseBucket(bucket) is var (end, days) && end.AddDays(days) <= now;
+
     /// <summary>Returns the newest first.</summary>
     public static List<KeptVersion> List(TreeRoot root, VersionQuery query, CancellationToken cancellationToken)
     {
@@ -75,11 +78,7 @@ internal static class VersionStore
             using var store = OwnDirectory.TryOpen(root.Directory, PathOf(volume));
             foreach (var bucket in store is null ? [] : OwnDirectory.List(store))
             {
-                if (
-                    ParseBucket(ByteText.Decode(bucket.Name)) is not var (end, days)
-                    || end.AddDays(days) > now
-                    || !bucket.Allows(Location.Write)
-                )
+                if (!HasExpired(ByteText.Decode(bucket.Name), now) || !bucket.Allows(Location.Write))
                     continue;
                 using var directory = bucket.OpenDirectory();
                 foreach (var file in OwnDirectory.List(directory))

@@ -198,13 +198,77 @@ public sealed class EndpointGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task Nested_roots_of_one_sync_are_refused_from_either_side()
+    public async Task Nested_roots_of_one_sync_are_refused_from_either_side_while_they_are_open()
     {
         var inner = _sync.AddTree("a/inner");
-        await (await inner.Connect().ScanAsync()).DisposeAsync();
-        await using var outer = A.Connect();
+        await using (await inner.Connect().ScanAsync())
+        {
+            await using var refused = A.Connect();
+            await RefusedAsync(SyncErrors.OverlapCode, () => refused.ScanAsync());
+        }
 
-        await RefusedAsync(SyncErrors.OverlapCode, () => outer.ScanAsync());
+        await using var outer = await A.Connect().ScanAsync();
         await RefusedAsync(SyncErrors.OverlapCode, () => inner.Connect().ScanAsync());
+
+        // As a peer does that sees only the inner directory, and opens it after the scan.
+        using var state = Descriptor.OpenToRead(LinuxPath.Of(inner[".holdfast/sync/test"]), directory: true);
+        using var index = new FileIndex(state, "inner", 0);
+        await RefusedAsync(SyncErrors.OverlapCode, () => outer.ReadCursorAsync("inner", default));
+    }
+
+    [Fact]
+    public async Task Copies_of_the_roots_inside_the_tree_are_synced_without_their_state()
+    {
+        A.Write("file", "text");
+        await _sync.SyncAsync(SyncRule.Mirror);
+        await A.ShellAsync("cp -a . ../own; cp -al . ../linked; cp -a ../b peer; mv ../own ../linked .");
+
+        await _sync.SyncAsync(SyncRule.Mirror);
+
+        Assert.Equal(A.List(), B.List());
+        Assert.Equal("./.holdfast", await B.ShellAsync("find . -name .holdfast"));
+    }
+
+    [Fact]
+    public async Task A_directory_that_cannot_be_listed_completely_stays_unknown_until_it_can()
+    {
+        const string Descend = "n=$(printf %0250d 0); for i in {1..16}; do mkdir -p $n; cd $n; done; ";
+        var path = string.Join('/', Enumerable.Repeat(new string('0', 250), 16));
+        await A.ShellAsync(Descend + "touch $n");
+        try
+        {
+            await using var endpoint = await A.Connect().ScanAsync();
+            var state = await endpoint.RefreshAsync([], default);
+
+            Assert.Equal(state, await endpoint.RefreshAsync(null, default));
+            Assert.Equal(state, await endpoint.RefreshAsync([SyncPath.Parse(path)], default));
+            Assert.Equal(EntryKind.Unknown, (await endpoint.GetAsync(path)).Kind);
+
+            await A.ShellAsync(Descend + "rm $n");
+            await endpoint.RefreshAsync(null, default);
+            Assert.Equal(EntryKind.Directory, (await endpoint.GetAsync(path)).Kind);
+        }
+        finally
+        {
+            await A.ShellAsync("rm -r 0*");
+        }
+    }
+
+    [RootFact]
+    public async Task Another_disk_at_a_mount_point_deletes_nothing_and_the_same_disk_does()
+    {
+        using var first = new TestMount(Directory.CreateDirectory(A["disk"]).FullName);
+        await A.ShellAsync("touch x y z disk/kept disk/deleted");
+        await _sync.SyncAsync(SyncRule.Mirror);
+        using var second = new TestMount(A["disk"]);
+
+        var status = await SyncFixture.RunAsync(_sync.Options(SyncRule.Mirror));
+        Assert.Contains(status.Failures, failure => failure.Code == "sync.mounted-over");
+        Assert.Equal("deleted kept", await B.ShellAsync("echo $(ls disk)"));
+
+        second.Unmount();
+        A.Delete("disk/deleted");
+        await _sync.SyncAsync(SyncRule.Mirror);
+        Assert.Equal("kept", await B.ShellAsync("ls disk"));
     }
 }

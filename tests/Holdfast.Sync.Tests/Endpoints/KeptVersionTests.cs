@@ -1,6 +1,7 @@
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Tests.Support;
+using Holdfast.Sync.Versions;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Sync.Tests.Endpoints;
@@ -54,6 +55,61 @@ public sealed class KeptVersionTests
         foreach (var version in versions)
             await target.RestoreVersionsAsync([version.Id], default);
         Assert.Equal(2, Assert.Single((await sync.B.VersionsAsync()).CountBy(version => version.Run)).Value);
+    }
+
+    [Fact]
+    public async Task Thinning_spans_connections_is_reported_and_spares_local_edits()
+    {
+        using var sync = new SyncFixture();
+        var time = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
+        await using var source = await sync.A.Connect().ScanAsync();
+        List<string?> warnings = [];
+
+        // The sizes tell the versions apart. They shrink, so that none is an append.
+        sync.B.Write("file", new byte[100]);
+        foreach (var sizes in Enumerable.Range(40, 60).Reverse().Chunk(20))
+        {
+            await using var target = await new LocalEndpoint(new() { Root = sync.B.Root, Time = time }).ScanAsync();
+            foreach (var size in sizes)
+            {
+                if (size == 96)
+                    sync.B.Write("file", new byte[1000]);
+                if (size == 90)
+                    await sync.B.ShellAsync("truncate -s 2000 $(find .holdfast/versions -name 5 -size 95c)");
+                sync.A.Write("file", new byte[size]);
+                await Task.WhenAll(source.RefreshAsync(null, default), target.RefreshAsync(null, default));
+                var result = await source.SendAsync(target, "file");
+                Assert.Equal(OperationOutcome.Applied, result.Outcome);
+                warnings.Add(result.Problem?.Code);
+            }
+        }
+
+        Assert.Equal(
+            [.. Enumerable.Range(41, 50), 99, 100, 1000, 2000],
+            (await sync.B.VersionsAsync()).Select(version => (int)version.Size).Order()
+        );
+        Assert.Equal("sync.versions-thinned", Assert.Single(warnings.OfType<string>()));
+    }
+
+    [Theory]
+    [InlineData(1L << 20, 50, 128)]
+    [InlineData(16L << 20, 10, 49)]
+    [InlineData(1L << 30, 3, 11)]
+    public void A_month_of_rewrites_leaves_the_oldest_the_newest_and_one_of_each_week(long size, int newest, int most)
+    {
+        List<DeliveredVersion> all = [];
+        List<DeliveredVersion> kept = [];
+        for (var minute = 0; minute < 30 * 24 * 60; minute += 5)
+        {
+            var now = DateTimeOffset.UnixEpoch.AddMinutes(minute);
+            all.Add(new(new("bucket", minute), now, size, 0));
+            kept = [.. kept, all[^1]];
+            kept = [.. kept.Except(VersionThinning.Surplus(kept, now))];
+            Assert.InRange(kept.Count, Math.Min(all.Count, newest), most);
+        }
+
+        Assert.Equal(all[^newest..], kept[^newest..]);
+        Assert.Empty(all.DistinctBy(version => version.KeptAt.UtcTicks / (7 * TimeSpan.TicksPerDay)).Except(kept));
     }
 
     [Fact]

@@ -106,6 +106,32 @@ public sealed class PermissionTests : IDisposable
         }
     }
 
+    [RootFact]
+    public async Task A_new_owner_or_privilege_goes_to_a_new_file_and_not_to_one_that_a_user_may_have_open()
+    {
+        await A.ShellAsync(
+            """
+            for f in owner setuid capability moved mode pair; do printf %9000s $f > $f; done
+            chown 1234 owner moved pair; ln pair pair2
+            """
+        );
+        await _sync.SyncAsync(SyncRule.Mirror);
+        var before = (await B.ShellAsync("stat -c %i owner setuid capability moved mode")).Split('\n');
+        await A.ShellAsync(
+            """
+            chown 0 owner moved pair; chmod 4755 setuid moved; mv moved renamed; chmod 600 mode
+            setfattr -n security.capability -v 0x0100000200200000000000000000000000000000 capability
+            """
+        );
+
+        await _sync.SyncAsync(SyncRule.Mirror);
+
+        var after = (await B.ShellAsync("stat -c %i owner setuid capability renamed mode")).Split('\n');
+        Assert.Equal([true, true, true, true, false], before.Zip(after, (old, now) => old != now));
+        Assert.DoesNotContain(await B.VersionsAsync(), version => version.Path == SyncPath.Parse("owner"));
+        Assert.Equal(await A.DumpAsync(), await B.DumpAsync());
+    }
+
     [Fact]
     public async Task The_index_is_opened_by_descriptor_and_not_by_a_path_that_a_user_could_redirect()
     {
