@@ -1,5 +1,6 @@
 using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
@@ -14,6 +15,7 @@ namespace Holdfast.Agent.Syncs;
 internal sealed class SessionHost(SyncContext node, string id) : WorkerHost(node, id)
 {
     private long _publishedAt;
+    private (string? Fingerprint, Epoch Placement) _worker;
 
     public override Task<SyncReply?> RequestAsync(SyncRequest request, CancellationToken cancellationToken)
     {
@@ -42,9 +44,13 @@ internal sealed class SessionHost(SyncContext node, string id) : WorkerHost(node
         if (socket.Latest is not ({ SessionReport: { } report }, var listening))
             return Idle;
 
-        // The last report of a worker that has exited was counted already if it ran under another placement.
+        // A worker of an earlier placement was counted already, even if another node's session has run since.
         SessionRecord? stored = sync.Stored.Value;
-        if (stored?.Report.Fingerprint == report.Fingerprint && stored.Placement != sync.PlacementEpoch)
+        if (stored?.Report.Fingerprint == report.Fingerprint)
+            _worker = (report.Fingerprint, stored.Placement);
+        else if (listening || _worker.Fingerprint != report.Fingerprint)
+            _worker = (report.Fingerprint, sync.PlacementEpoch);
+        if (_worker.Placement != sync.PlacementEpoch)
             return Idle;
         var next = SessionRecords.Merge(sync, Node.Name, report, listening, Node.Time.GetUtcNow());
         var value = RegistryJson.Encode(next, RegistryJson.Default.SessionRecord);

@@ -78,6 +78,36 @@ public sealed class SyncHostTests
     }
 
     [Fact]
+    public async Task A_node_that_missed_a_failover_does_not_count_its_old_session_again()
+    {
+        await using var world = await StartAsync();
+        var old = world.Connect("docs");
+        old.Link.Report(
+            new SessionReport
+            {
+                Fingerprint = "old",
+                Port = 7500,
+                Counters = new(Changes: 5),
+            }
+        );
+        await old.ConfigAsync(m => m.SessionConfig!.Epoch > 0);
+        await old.DisposeAsync();
+        var stored = (await world.ViewAsync(view => Session(view) is { Listening: false })).Instance().Stored.Value;
+
+        await world.PutAsync(RegistryKeys.Placement(Docs), Placed(Docs, A, epoch: 3), Json.Placement);
+        var other = stored with { Node = B, Placement = new(1, 2), Report = stored.Report with { Fingerprint = "b" } };
+        await world.PutAsync(RegistryKeys.SyncSessions + Docs, other, Json.SessionRecord);
+        var next = world.Connect("docs");
+        await next.ConfigAsync(_ => true);
+        next.Link.Report(new SessionReport { Fingerprint = "next", Port = 7500 });
+
+        var last = await world.ViewAsync(view => Session(view).Report.Fingerprint == "next");
+        Assert.Equal(5, Session(last).Totals().Changes);
+
+        static SessionRecord Session(ClusterView view) => view.Instance().Stored.Value;
+    }
+
+    [Fact]
     public async Task A_start_that_the_leash_refuses_is_retried_with_a_pause()
     {
         await using var world = await StartAsync();

@@ -125,7 +125,8 @@ public sealed class SyncFailoverTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         );
         await b.ShellAsync($"echo afterwards >{right}/note");
         await sync.ArrivesAsync(a, $"{left}/note", "afterwards");
-        Assert.Equal(1, (await sync.QueryAsync("conflicts")).Number("total"));
+        var conflicts = await sync.QueryAsync("conflicts");
+        Assert.True(conflicts.Number("total") == 1, conflicts.ToString());
     }
 
     private static long Sent(JsonElement status) => status.GetProperty("totals").Number("bytesTransferred");
