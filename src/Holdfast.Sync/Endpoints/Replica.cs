@@ -39,6 +39,8 @@ internal sealed partial class Replica : IAsyncDisposable
 
     public SyncFilter Filter { get; }
 
+    public string FilterId { get; private set; } = "";
+
     public TreeRoot Root => _storage.Root;
 
     public StateDirectory State => _storage.State;
@@ -63,6 +65,7 @@ internal sealed partial class Replica : IAsyncDisposable
         try
         {
             replica = new(options, request);
+            replica.FilterId = replica._storage.Index.UseFilter(replica.Filter.Id);
             if (!request.DryRun && replica.State.IsInTree)
                 replica.Recover();
             if (watch)

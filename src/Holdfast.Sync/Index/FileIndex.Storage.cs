@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Text;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Endpoints;
@@ -105,6 +106,21 @@ internal sealed partial class FileIndex : IDisposable
         if ((durable || state.Sequence != State.Sequence) && LibC.fdatasync(_log!.Number) != 0)
             throw LinuxError.Last("fdatasync");
         State = state;
+    }
+
+    /// <summary>
+    /// Records the filter before a scan uses it, and returns <see cref="ReplicaInfo.FilterId"/>. A filter that comes
+    /// back gets a new ID, because the one in between may have removed rows without a journal entry.
+    /// </summary>
+    public string UseFilter(string digest)
+    {
+        var id = Encoding.ASCII.GetString(GetValue("filter"));
+        if (id.StartsWith(digest, StringComparison.Ordinal))
+            return id;
+        id = $"{digest}-{Guid.NewGuid():N}";
+        SetValue("filter", Encoding.ASCII.GetBytes(id));
+        Commit();
+        return id;
     }
 
     /// <exception cref="IndexException">The file is damaged.</exception>
