@@ -11,7 +11,13 @@ internal static class Reconciler
     /// <summary>Files of this size and more are transferred in the background and can be resumed.</summary>
     public const long LargeFileSize = 8 << 20;
 
-    public static Decision Decide(SyncRule rule, Pair<SyncEntry> entries, Veto veto = Veto.None)
+    /// <param name="oneWayEnds">The sequence numbers up to which each journal predates the multi-way rule.</param>
+    public static Decision Decide(
+        SyncRule rule,
+        Pair<SyncEntry> entries,
+        Veto veto = Veto.None,
+        Pair<long> oneWayEnds = default
+    )
     {
         var (left, right) = entries;
         if (left.Kind == EntryKind.Excluded || right.Kind == EntryKind.Excluded)
@@ -25,7 +31,7 @@ internal static class Reconciler
         if (left.Version == right.Version && HaveSameContent(left, right) != false)
             return new(Verdict.None);
 
-        return rule == SyncRule.MultiWay ? Exchange(entries, veto) : Push(rule, left, right, veto);
+        return rule == SyncRule.MultiWay ? Exchange(entries, veto, oneWayEnds) : Push(rule, left, right, veto);
     }
 
     /// <summary>Compares kind and content. Null means that it depends on a missing hash.</summary>
@@ -48,20 +54,26 @@ internal static class Reconciler
         if (rule != SyncRule.Mirror && destination.Kind == EntryKind.Directory && source.Kind != EntryKind.Directory)
             return new(Verdict.Clash);
 
-        var isOlder = source.Metadata.ModifiedNanoseconds < destination.Metadata.ModifiedNanoseconds;
-        return rule == SyncRule.NewerOnly && isOlder && destination.Kind is EntryKind.File or EntryKind.Symlink
+        return rule == SyncRule.NewerOnly && HasLaterTime(destination, source)
             ? new(Verdict.Skip)
             : Propagate(source, destination, Side.Right);
     }
 
-    private static Decision Exchange(Pair<SyncEntry> entries, Veto veto)
+    private static Decision Exchange(Pair<SyncEntry> entries, Veto veto, Pair<long> oneWayEnds)
     {
+        // Passed on, a tombstone from the one-way history would look like a new deletion to a third endpoint.
+        if (!entries.Left.Exists && !entries.Right.Exists && (IsFromOneWay(Side.Left) || IsFromOneWay(Side.Right)))
+            return new(Verdict.None);
+
         var order = entries.Left.Version.Compare(entries.Right.Version);
         if (order is VersionOrder.Concurrent or VersionOrder.Equal)
             return Resolve(entries);
 
         var older = order == VersionOrder.Newer ? Side.Right : Side.Left;
         var (incoming, current) = (entries[older.Other()], entries[older]);
+        if (IsFromOneWay(older.Other()) && MayHaveBeenKept(current, incoming))
+            return Resolve(entries);
+
         var hasSurvivors = veto.HasFlag(older == Side.Left ? Veto.LeftContents : Veto.RightContents);
         if (hasSurvivors && current.Kind == EntryKind.Directory && incoming.Kind != EntryKind.Directory)
             return Resolve(entries);
@@ -72,7 +84,17 @@ internal static class Reconciler
         return incoming.Kind == EntryKind.Directory
             ? Resolve(entries)
             : new(Verdict.Put, older.Other(), incoming.Version, IsResolution: true);
+
+        bool IsFromOneWay(Side side) => entries[side].Sequence > 0 && entries[side].Sequence <= oneWayEnds[side];
     }
+
+    // Whether some one-way rule would leave the current entry in place.
+    private static bool MayHaveBeenKept(SyncEntry current, SyncEntry incoming) =>
+        current.Exists && (current.Kind != incoming.Kind || HasLaterTime(current, incoming));
+
+    private static bool HasLaterTime(SyncEntry entry, SyncEntry other) =>
+        entry.Kind is EntryKind.File or EntryKind.Symlink
+        && entry.Metadata.ModifiedNanoseconds > other.Metadata.ModifiedNanoseconds;
 
     private static Decision Propagate(SyncEntry incoming, SyncEntry current, Side target)
     {

@@ -33,6 +33,9 @@ internal sealed class Connection(
 
     public bool IsScanned => _isScanned;
 
+    /// <summary>Gets where its <see cref="OneWayHistory"/> ends, once it is scanned.</summary>
+    public long OneWayEnd { get; private set; }
+
     public bool IsDropped => _isDropped;
 
     /// <summary>Gets a token that is cancelled when the connection ends. Valid while it is acquired.</summary>
@@ -57,6 +60,7 @@ internal sealed class Connection(
             _info = await endpoint.OpenAsync(_request!, Lost);
             context.Changed.Set();
             Update(await endpoint.RefreshAsync(null, Lost));
+            OneWayEnd = await OneWayHistory.UpdateAsync(context, endpoint, State.Sequence, Lost);
             _isScanned = true;
             context.Changed.Set();
             while (context.IsResident)

@@ -38,7 +38,8 @@ internal sealed class PathComparer(SyncRule rule, Pair<Connection> ends)
         Comparison Decide(int i)
         {
             var pair = new Pair<SyncEntry>(entries.Left[i]!, entries.Right[i]!);
-            return new(pair, Reconciler.Decide(rule, pair, candidates[i].Veto));
+            var oneWayEnds = new Pair<long>(ends.Left.OneWayEnd, ends.Right.OneWayEnd);
+            return new(pair, Reconciler.Decide(rule, pair, candidates[i].Veto, oneWayEnds));
         }
 
         Task FillAsync(

@@ -207,6 +207,44 @@ public sealed class SafetyCaseTests : IDisposable
         Assert.Equal(A.List(), B.List());
     }
 
+    [RootTheory]
+    [InlineData(SyncRule.Copy)]
+    [InlineData(SyncRule.MultiWay)]
+    public async Task Every_run_is_held_while_the_destination_s_disk_is_missing_and_the_next_resumes(SyncRule rule)
+    {
+        using var disk = new TestMount(C.Root);
+        var copy = new TestTree("copy", B["copy"], Path.Combine(_sync.Root, "cache"));
+        var options = _sync.Options(rule, A, copy) with { CreateRoots = true };
+        A.Write("old", "1");
+        await RunMountedAsync();
+        A.Write("new", "2");
+
+        for (var run = 0; run < 3; run++)
+        {
+            var held = await Assert.ThrowsAsync<SyncHeldException>(() => SyncFixture.RunAsync(options));
+            Assert.Equal((HoldReason.ReplacedRoot, "copy"), (held.Hold.Reason, held.Hold.Source));
+            Assert.Empty(copy.List());
+        }
+
+        // Only the old index knows that this is an edit, and no conflict.
+        A.Write("old", "edited");
+        var totals = (await RunMountedAsync()).Totals;
+        Assert.Equal((1, 1, 2), (totals.Created, totals.Updated, totals.Changes));
+
+        async Task<SyncStatus> RunMountedAsync()
+        {
+            TestMount.Run("mount", "--bind", C.Root, B.Root);
+            try
+            {
+                return await SyncFixture.RunAsync(options);
+            }
+            finally
+            {
+                TestMount.Run("umount", "--lazy", B.Root);
+            }
+        }
+    }
+
     [Fact]
     public async Task An_edit_on_a_rolled_back_tree_is_not_mistaken_for_an_old_version()
     {

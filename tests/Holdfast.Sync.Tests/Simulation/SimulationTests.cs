@@ -28,7 +28,10 @@ public sealed class SimulationTests
             };
             try
             {
-                new Campaign(sync).Run(endsWatching: seed % 2 == 0);
+                var campaign = new Campaign(sync);
+                if (seed % 3 == 0)
+                    campaign.StartAsCopy();
+                campaign.Run(endsWatching: seed % 2 == 0);
             }
             catch (Exception exception)
             {
@@ -46,6 +49,20 @@ public sealed class SimulationTests
 
         // Contents that a user wrote and that no user has overwritten or deleted since.
         private readonly HashSet<int> _wanted = [];
+
+        public void StartAsCopy()
+        {
+            var options = sync.Options;
+            sync.Options = options with { Rule = SyncRule.Copy };
+            for (var run = 0; run < 3; run++)
+            {
+                for (var i = 0; i < 5; i++)
+                    Edit(sync.A);
+                sync.RunOnce();
+            }
+
+            sync.Options = options;
+        }
 
         public void Run(bool endsWatching)
         {
