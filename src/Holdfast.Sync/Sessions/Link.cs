@@ -89,6 +89,8 @@ internal sealed class Link : IDisposable
                 );
             _position = _outcomes.SkipEchoes(_position);
             NoteUnplanned(_held?.Sequences ?? _position);
+            if (!hasTransfers && !_pending.HasNext)
+                _route.EndRetries();
 
             var due = NextPass();
             var isDone = _held is null ? due is null : !_context.IsResident;

@@ -175,7 +175,12 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
         if (step.Kind != OperationKind.Write)
             context.Log.AddProcessed(item.Bytes);
         if (item.ToAction(slot.Name, step.ConflictCopy) is { } action)
-            context.Log.Record(action);
+        {
+            // The plan expects to link a hard-linked file, but its other names may be outside the sync.
+            var isInPlace = action.Kind == SyncActionKind.Update && step.Kind == OperationKind.SetMetadata;
+            context.Log.Record(isInPlace ? action with { Kind = SyncActionKind.Metadata } : action);
+        }
+
         if (result.Problem is { } warning)
             context.Log.Warn(slot.Name, item.Path, warning);
         End(item);

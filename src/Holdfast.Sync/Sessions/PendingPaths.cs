@@ -65,6 +65,7 @@ internal sealed class PendingPaths(SessionContext context, Route route, IEnumera
     /// <summary>Leaves a path to the next pass, because it changed at that side. Too many attempts make it a failure.</summary>
     public void Retry(SyncPath path, Side side)
     {
+        route.BeginRetry(side);
         lock (_gate)
         {
             if ((_attempts[path] = _attempts.GetValueOrDefault(path) + 1) < MaxAttempts)

@@ -23,6 +23,8 @@ internal sealed class Route(SessionContext context, Pair<EndpointSlot> slots)
     private Pair<TimeSpan?> _unplannedSince;
     private Pair<long> _failed;
     private Pair<long> _noSpace;
+    private Pair<bool> _isRetrying;
+    private long _keepChanging;
     private int _decisions;
 
     public Pair<EndpointSlot> Slots => slots;
@@ -109,6 +111,30 @@ internal sealed class Route(SessionContext context, Pair<EndpointSlot> slots)
         }
     }
 
+    /// <summary>Keeps the lag running between the attempts on a path that changed at that side.</summary>
+    public void BeginRetry(Side changed)
+    {
+        var target = context.Options.Rule == SyncRule.MultiWay ? changed.Other() : Side.Right;
+        lock (_gate)
+        {
+            _isRetrying = _isRetrying.With(target, true);
+            UpdateLag(target);
+        }
+    }
+
+    /// <summary>Notes that no path is pending. One that failed because it keeps changing still counts.</summary>
+    public void EndRetries()
+    {
+        lock (_gate)
+        {
+            if (_keepChanging > 0)
+                return;
+            _isRetrying = default;
+            foreach (var side in Sides.Both)
+                UpdateLag(side);
+        }
+    }
+
     /// <summary>Notes whether changes for the target wait for a plan. The lag counts from the first.</summary>
     public void SetUnplanned(Side target, bool any)
     {
@@ -159,12 +185,14 @@ internal sealed class Route(SessionContext context, Pair<EndpointSlot> slots)
         _failed = _failed.With(side, _failed[side] + change);
         if (failure.Code == SessionProblems.NoSpace.Code)
             _noSpace = _noSpace.With(side, _noSpace[side] + change);
+        if (failure.Code == SessionProblems.KeepsChanging.Code)
+            _keepChanging += change;
         UpdateLag(side);
     }
 
     private void UpdateLag(Side side)
     {
-        var isBehind = _active[side].Items + _waiting[side].Items + _failed[side] > 0;
+        var isBehind = _isRetrying[side] || _active[side].Items + _waiting[side].Items + _failed[side] > 0;
         _behindSince = _behindSince.With(
             side,
             isBehind ? _behindSince[side] ?? _unplannedSince[side] ?? context.Now : null

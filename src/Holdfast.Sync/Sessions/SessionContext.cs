@@ -15,7 +15,7 @@ internal enum SessionMode
 internal sealed class SessionContext
 {
     private readonly long _start;
-    private volatile TokenBucket? _bucket;
+    private volatile Throttle? _throttle;
 
     public SessionContext(SyncOptions options)
     {
@@ -51,14 +51,13 @@ internal sealed class SessionContext
 
     public long? BandwidthLimit
     {
-        get;
+        get => _throttle?.BytesPerSecond;
         set
         {
             if (value <= 0)
                 throw new ArgumentOutOfRangeException(nameof(value), value, "The limit must be positive.");
-            if (value != field)
-                _bucket = value is { } limit ? new(limit, Options.Time) : null;
-            field = value;
+            if (value != BandwidthLimit)
+                _throttle = value is { } limit ? new(limit, new(limit, Options.Time)) : null;
         }
     }
 
@@ -74,9 +73,14 @@ internal sealed class SessionContext
     public TimeSpan RetryDelay(int failures) => Backoff(failures, Options.RetryDelay, LongestRetryDelay);
 
     /// <summary>Counts bytes that cross the network, and waits until the bandwidth limit allows them.</summary>
-    public Task ThrottleAsync(long bytes, CancellationToken cancellationToken)
+    public async Task ThrottleAsync(long bytes, CancellationToken cancellationToken)
     {
         Log.AddTransferred(bytes);
-        return _bucket?.TakeAsync(bytes, cancellationToken) ?? Task.CompletedTask;
+
+        // A second's worth at a time, so that a new limit takes effect and other transfers get their turn.
+        for (; bytes > 0 && _throttle is var (limit, bucket); bytes -= limit)
+            await bucket.TakeAsync(Math.Min(bytes, limit), cancellationToken);
     }
+
+    private sealed record Throttle(long BytesPerSecond, TokenBucket Bucket);
 }

@@ -36,9 +36,15 @@ internal static class StatusBuilder
 
     private static IEnumerable<string?> WaitReasons(List<EndpointSlot> slots, List<Route> routes) =>
         slots
-            .Select(slot => slot.WaitReason is { } reason ? $"Waiting for {slot.Name}: {reason}" : null)
+            .Select(slot => slot.WaitReason is { } reason ? WaitingFor(slot.Name, reason) : null)
             .Concat(routes.Select(route => route.Error))
             .Concat(routes.Select(route => route.Full is { } name ? $"Waiting for free space at {name}." : null));
+
+    // Outside a cluster, the name ends with the root that the error names too.
+    private static string WaitingFor(string name, string reason) =>
+        reason.Split(" is unavailable: ", 2) is [var root, var cause] && name.EndsWith(root, StringComparison.Ordinal)
+            ? $"Waiting for {name}: {cause}"
+            : $"Waiting for {name}: {reason}";
 
     private static EndpointStatus Describe(SessionContext context, EndpointSlot slot, List<Route> routes)
     {

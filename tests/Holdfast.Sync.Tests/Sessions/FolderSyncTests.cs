@@ -82,6 +82,22 @@ public sealed class FolderSyncTests : IDisposable
     }
 
     [Fact]
+    public async Task A_new_time_is_no_overwrite_if_the_file_s_other_name_is_a_kept_version()
+    {
+        A.Write("one", "shared");
+        TestMount.Run("ln", A["one"], A["two"]);
+        await _sync.SyncAsync(SyncRule.MultiWay);
+        B.Delete("one");
+        await _sync.SyncAsync(SyncRule.MultiWay);
+        File.SetLastWriteTimeUtc(A["two"], DateTime.UnixEpoch.AddDays(1));
+
+        var status = await _sync.SyncAsync(SyncRule.MultiWay);
+
+        Assert.Equal(new() { MetadataChanged = 1 }, status.Totals);
+        Assert.Equal(A.List(), B.List());
+    }
+
+    [Fact]
     public async Task A_one_way_run_repairs_the_destination_and_keeps_what_it_overwrote()
     {
         A.Write("edited", "source");

@@ -39,10 +39,7 @@ public sealed class SessionTests
         sync.Wait(1);
         var waiting = session.Status;
         Assert.Equal(sync.A.List(), sync.C.List());
-        Assert.Equal(
-            (SyncState.Waiting, "Waiting for b: b is unavailable: it is offline."),
-            (waiting.State, waiting.WaitReason)
-        );
+        Assert.Equal((SyncState.Waiting, "Waiting for b: it is offline."), (waiting.State, waiting.WaitReason));
         Assert.Equal(
             [(true, 0), (false, 6), (true, 0)],
             waiting.Endpoints.Select(end => (end.Connected, end.Lag.Seconds))
@@ -73,26 +70,26 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void A_small_file_overtakes_a_large_one_under_a_bandwidth_limit()
+    public void A_small_file_overtakes_a_large_one_under_a_bandwidth_limit_that_can_be_lifted()
     {
         // The simulated wire carries a thousandth of each file: 100,000 bytes at 10,000 a second.
         using var sync = new SimulatedSync(SyncRule.Copy);
         var session = sync.Watch();
         session.BandwidthLimit = 10_000;
         sync.Write(sync.A, "large", 0, 1, size: 100_000_000);
-        sync.Wait(8);
+        sync.Wait(3);
         Assert.Equal(
             (SyncState.Syncing, 1, 0),
             (session.Status.State, session.Status.Endpoints[1].Backlog, sync.B.State.Files)
         );
 
-        session.BandwidthLimit = null;
         sync.Write(sync.A, "small", 0, 1);
-        sync.Wait(0.2);
+        sync.Wait(2);
         Assert.Equal(1, sync.B.State.Files);
         Assert.Contains(SyncPath.Parse("small/0"), sync.B.Disk.Keys);
 
-        sync.Wait(2);
+        session.BandwidthLimit = null;
+        sync.Wait(1.5);
         Assert.Equal(sync.A.List(), sync.B.List());
     }
 
@@ -115,6 +112,36 @@ public sealed class SessionTests
 
         sync.Wait(20);
         Assert.All(session.Status.Endpoints, end => Assert.Equal((200, TimeSpan.Zero), (end.Files, end.Lag)));
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(9 << 20)]
+    public void The_lag_keeps_growing_while_a_file_changes_during_every_attempt(long size)
+    {
+        using var sync = new SimulatedSync(SyncRule.Copy);
+        var isChanging = true;
+        sync.BeforeApply(sync.B, _ =>
+        {
+            if (isChanging)
+                sync.A.Disk[SyncPath.Parse("d/0")] = sync.NewNode(size);
+        });
+        var session = sync.Watch();
+
+        // Without a limit, an attempt would take no virtual time.
+        session.BandwidthLimit = 10;
+        sync.Write(sync.A, "d", 0, 1, size);
+
+        for (var seconds = 10; seconds <= 90; seconds += 10)
+        {
+            sync.Wait(10);
+            Assert.InRange(session.Status.Endpoints[1].Lag.TotalSeconds, seconds - 1, seconds + 1);
+        }
+
+        (isChanging, session.BandwidthLimit) = (false, null);
+        sync.Wait(70);
+        Assert.Equal(sync.A.List(), sync.B.List());
+        Assert.All(session.Status.Endpoints, end => Assert.Equal(TimeSpan.Zero, end.Lag));
     }
 
     [Fact]
