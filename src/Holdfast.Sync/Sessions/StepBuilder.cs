@@ -56,6 +56,9 @@ internal sealed class StepBuilder(
         steps.RemoveAll(step =>
             step is { Kind: OperationKind.Write, Incoming.LinkGroup: not 0 } && !outcomes.TryLeadLinkGroup(step)
         );
+
+        // A group's previous leader may have finished since the search.
+        await _content.FindLinksAsync(writes, cancellationToken);
         foreach (var step in writes.Where(step => Reconciler.HaveSameContent(step.Incoming, step.Current) == true))
         {
             // Only the hard links differ. A name that left its group gets its own copy.
