@@ -19,6 +19,11 @@ internal sealed record JobFiles(string StateDirectory, string RunDirectory)
     /// <summary>Gets the folder of results on their way.</summary>
     public string Spool => Path.Combine(StateDirectory, "jobs", "spool");
 
+    /// <summary>The variables of a sync worker.</summary>
+    /// <remarks>It trusts only pinned keys, but .NET would still spend 0.1 s on loading the system's CAs.</remarks>
+    public static string[] SyncEnvironment(string socket) =>
+        [$"{SyncSocketVariable}={socket}", "SSL_CERT_FILE=/dev/null", "SSL_CERT_DIR=/dev/null"];
+
     /// <summary>What an attempt prints.</summary>
     public string Output(RoleName job, string nonce) => Path.Combine(Folder(job), $"{nonce}.out");
 

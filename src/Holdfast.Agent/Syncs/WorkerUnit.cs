@@ -50,7 +50,7 @@ internal sealed class WorkerUnit(SyncContext node, string id)
             Unit = Name,
             Warrant = new Warrant(Role, incarnation, default),
             Command = [Environment.ProcessPath!, "worker", kind],
-            Environment = [$"HOLDFAST_NODE={node.Name}", $"{JobFiles.SyncSocketVariable}={socket}"],
+            Environment = [$"HOLDFAST_NODE={node.Name}", .. JobFiles.SyncEnvironment(socket)],
             User = user,
             LogFile = logFile,
             Tag = tag,
