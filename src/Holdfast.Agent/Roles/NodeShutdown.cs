@@ -25,6 +25,7 @@ internal sealed partial class NodeShutdown(
     ILogger logger
 )
 {
+    private static readonly TimeSpan MarkLimit = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan EndLeaseLimit = TimeSpan.FromSeconds(5);
@@ -44,7 +45,10 @@ internal sealed partial class NodeShutdown(
 
     private async Task DrainAsync(CancellationToken cancellationToken)
     {
-        await operations.UpdateNodeAsync(node, MarkStopping, cancellationToken);
+        // If the store has just been lost, the rest of the lease is needed for a clean stop.
+        using var marking = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        marking.CancelAfter(MarkLimit);
+        await operations.UpdateNodeAsync(node, MarkStopping, marking.Token);
         while (keeper.Holds && HasWorkLeft())
             await feed.WaitForChangeAsync(feed.Current, PollInterval, cancellationToken);
     }
