@@ -71,7 +71,8 @@ internal static class Reconciler
 
         var older = order == VersionOrder.Newer ? Side.Right : Side.Left;
         var (incoming, current) = (entries[older.Other()], entries[older]);
-        if (IsFromOneWay(older.Other()) && MayHaveBeenKept(current, incoming))
+        var predatesSwitch = IsFromOneWay(older.Other()) || (IsFromOneWay(older) && incoming.Kind == current.Kind);
+        if (predatesSwitch && MayHaveBeenKept(current, incoming))
             return Resolve(entries);
 
         var hasSurvivors = veto.HasFlag(older == Side.Left ? Veto.LeftContents : Veto.RightContents);

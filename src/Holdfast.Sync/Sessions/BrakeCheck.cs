@@ -70,7 +70,7 @@ internal sealed class BrakeCheck(
     // If a rejection is interrupted, the rest of the rejected changes may be too few for any limit.
     private Losses Carry(List<PlanItem> plan, Side side) =>
         plan.Exists(item => item.Veto.HasFlag(Veto.Rejected) && item.Target != side && item.Verdict != Verdict.Skip)
-        || (Carried[side] == Losses.OverLimit && pending.HasTransfers)
+        || (Carried[side] == Losses.OverLimit && (pending.HasTransfers || route.FailureCount > 0))
             ? Losses.OverLimit
             : _heldWith[side];
 

@@ -39,9 +39,11 @@ internal sealed class VersionHistory(Replica replica, FileIndex index)
         foreach (var version in surplus)
             Remove(item.Volume, version.Slot);
 
+        // After an append no version is kept, so the new file may hold the only copy of a local edit.
+        var holdsLocalEdit = item.IsAppend && displaced.Entry.Hash != delivered;
         index.SetExpiringValue(
             key,
-            Encode(index.Get(item.Path)?.Entry.Hash, versions.Except(surplus)),
+            Encode(holdsLocalEdit ? null : index.Get(item.Path)?.Entry.Hash, versions.Except(surplus)),
             now.AddDays(replica.Options.KeepVersionsDays)
         );
         return surplus.Count > 0;

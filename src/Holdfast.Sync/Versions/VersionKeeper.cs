@@ -18,7 +18,7 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, 
     private const int MaxRecords = 16384;
     private const long BytesBetweenChecks = 16 << 20;
 
-    private readonly HashSet<SyncPath> _growing = [];
+    private readonly Dictionary<SyncPath, DateTimeOffset> _growing = [];
     private string? _bucket;
     private int _records;
     private long _length;
@@ -26,8 +26,9 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, 
 
     public static string NewRun() => RandomNumberGenerator.GetHexString(VersionSlot.RunLength, lowercase: true);
 
-    /// <summary>Whether a version of the path was kept because a longer file replaced it.</summary>
-    public bool IsGrowing(SyncPath path) => _growing.Contains(path);
+    /// <summary>Whether a version of the path was kept within the last hour because a longer file replaced it.</summary>
+    public bool IsGrowing(SyncPath path) =>
+        _growing.TryGetValue(path, out var keptAt) && time.GetUtcNow() - keptAt < TimeSpan.FromHours(1);
 
     /// <summary>Durably records where the files come from, before any of them is moved.</summary>
     public List<VersionSlot> Reserve(List<VersionRecord> records)
@@ -76,7 +77,7 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, 
         if (_growing.Count >= MaxRecords)
             _growing.Clear();
         if (replacement.Size > kept.Size)
-            _growing.Add(kept.Path);
+            _growing[kept.Path] = time.GetUtcNow();
         if ((_unchecked += kept.Size) < BytesBetweenChecks)
             return null;
         _unchecked = 0;

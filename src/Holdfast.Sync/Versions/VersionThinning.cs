@@ -6,7 +6,7 @@ internal sealed record DeliveredVersion(VersionSlot Slot, DateTimeOffset KeptAt,
 
 /// <summary>
 /// Decides which versions of one path to drop. The newest stay, and so does the first of each hour, day or week, which
-/// is the file as it was when that period began.
+/// is the file as it was when that period began. The first of the latest run stays too, so that the run can be undone.
 /// </summary>
 internal static class VersionThinning
 {
@@ -20,8 +20,11 @@ internal static class VersionThinning
                 (version, i) =>
                 {
                     var (newest, period) = RuleFor(version.Size, now - version.KeptAt);
+                    // Small versions do not replace a large one: the file may have been truncated by mistake.
+                    var later = versions.Skip(i + 1).Count(other => RuleFor(other.Size, default).Newest <= newest);
                     return i > 0
-                        && i < versions.Count - newest
+                        && later >= newest
+                        && (version.Slot.Run != versions[^1].Slot.Run || version.Slot.Run == versions[i - 1].Slot.Run)
                         && version.KeptAt.UtcTicks / period.Ticks == versions[i - 1].KeptAt.UtcTicks / period.Ticks;
                 }
             ),

@@ -102,7 +102,7 @@ public sealed class KeptVersionTests
         for (var minute = 0; minute < 30 * 24 * 60; minute += 5)
         {
             var now = DateTimeOffset.UnixEpoch.AddMinutes(minute);
-            all.Add(new(new("bucket", minute), now, size, 0));
+            all.Add(new(SlotOf('a', minute), now, size, 0));
             kept = [.. kept, all[^1]];
             kept = [.. kept.Except(VersionThinning.Surplus(kept, now))];
             Assert.InRange(kept.Count, Math.Min(all.Count, newest), most);
@@ -111,6 +111,31 @@ public sealed class KeptVersionTests
         Assert.Equal(all[^newest..], kept[^newest..]);
         Assert.Empty(all.DistinctBy(version => version.KeptAt.UtcTicks / (7 * TimeSpan.TicksPerDay)).Except(kept));
     }
+
+    [Fact]
+    public void Small_versions_do_not_push_out_the_last_large_one()
+    {
+        long[] sizes = [2L << 30, 2L << 30, 0, 10, 20, 30];
+        List<DeliveredVersion> versions =
+        [
+            .. sizes.Select((size, i) => new DeliveredVersion(SlotOf('a', i), DateTimeOffset.UnixEpoch, size, 0)),
+        ];
+
+        Assert.Empty(VersionThinning.Surplus(versions, DateTimeOffset.UnixEpoch));
+    }
+
+    [Fact]
+    public void The_first_version_of_the_latest_run_is_not_thinned()
+    {
+        List<DeliveredVersion> versions =
+        [
+            .. "aabbbbb".Select((run, i) => new DeliveredVersion(SlotOf(run, i), DateTimeOffset.UnixEpoch, 1 << 30, 0)),
+        ];
+
+        Assert.Equal([versions[1], versions[3]], VersionThinning.Surplus(versions, DateTimeOffset.UnixEpoch));
+    }
+
+    private static VersionSlot SlotOf(char run, int number) => new($"1970010100-30d-{new string(run, 16)}", number);
 
     [Fact]
     public async Task Versions_expire_after_their_own_retention_and_zero_days_keeps_none()
