@@ -56,10 +56,11 @@ internal sealed class RunDisplay(Invocation run, string things = "files") : IOpe
         using (var timer = new PeriodicTimer(run.Report.Live && !run.Json ? OnTerminal : AsLines, run.Surroundings.Time))
         {
             var tick = timer.WaitForNextTickAsync().AsTask();
-            while (await Task.WhenAny(work, tick) != work)
+            while (await Task.WhenAny(tick, work) != work)
             {
                 tick = timer.WaitForNextTickAsync().AsTask();
                 OnScreen(show);
+                if (work.IsCompleted) break;
             }
 
             OnScreen(Clear);

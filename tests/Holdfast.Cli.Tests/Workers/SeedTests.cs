@@ -52,7 +52,7 @@ public sealed class SeedTests : IAsyncLifetime
     {
         await BackUpAsync("films", "node1", "films");
         await BackUpAsync("music", "node1", "music");
-        // A second is over each time that somebody looks, so that there is something to see of a small vault.
+        // The first tick is due at once, so even the quickest copy shows its progress.
         string[] copy = ["vault", "copy", "--from-vault", _folder.Vault, "--from-password-file", _folder.PasswordFile, "--password-file", _folder.PasswordFile, "--vault"];
         foreach (var target in (string[])["one", "two"]) Assert.Equal(0, (await CommandLineRun.OfAsync(["vault", "init", "--vault", _folder.In(target), "--password-file", _folder.PasswordFile])).Exit);
 
@@ -100,8 +100,11 @@ public sealed class SeedTests : IAsyncLifetime
     /// <summary>A clock whose timers are due at once.</summary>
     private sealed class HastyTime : TimeProvider
     {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            System.CreateTimer(callback, state, period == Timeout.InfiniteTimeSpan ? dueTime : TimeSpan.FromMilliseconds(1), period == Timeout.InfiniteTimeSpan ? period : TimeSpan.FromMilliseconds(1));
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (period != Timeout.InfiniteTimeSpan) callback(state);
+            return System.CreateTimer(callback, state, dueTime, period);
+        }
     }
 
     private async Task<string?> TypeAsync(string snapshot)
