@@ -33,8 +33,12 @@ public sealed class SyncClientTests(OneNodeAndSpares lab) : IClassFixture<OneNod
         await laptop.PullCableAsync();
         await laptop.ShellAsync($"echo two >{home}/letter");
         await server.ShellAsync($"echo news >{office}/memo");
-        var waiting = await sync.StateAsync("waiting");
-        Assert.Contains("laptop", waiting.Text("reason"), StringComparison.Ordinal);
+        // The status may still be the one from the start, which waits for all endpoints.
+        var waiting = await sync.StatusAsync(
+            status =>
+                status.Text("state") == "waiting" && status.Text("reason").Contains("laptop", StringComparison.Ordinal),
+            "the sync waits for the laptop"
+        );
         Assert.Equal("client", Endpoint(waiting, "laptop").Text("kind"));
 
         await laptop.PlugCableAsync();
