@@ -5,6 +5,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
 using Holdfast.Cluster.Syncs;
@@ -64,6 +65,12 @@ public sealed record ClusterView
     public ImmutableSortedDictionary<string, Versioned<EndpointRecord>> SyncEndpoints { get; init; } = ImmutableSortedDictionary.Create<string, Versioned<EndpointRecord>>(StringComparer.Ordinal);
 
     public ImmutableSortedDictionary<string, Versioned<TrialRecord>> SyncTrials { get; init; } = ImmutableSortedDictionary.Create<string, Versioned<TrialRecord>>(StringComparer.Ordinal);
+
+    /// <summary>Gets which copies of each replicated role hold every acknowledged commit.</summary>
+    public ImmutableSortedDictionary<RoleName, Versioned<ReplicationRecord>> Replications { get; init; } = ImmutableSortedDictionary<RoleName, Versioned<ReplicationRecord>>.Empty;
+
+    /// <summary>Gets what each member of a replicated role last reported, by <c>role@node</c>.</summary>
+    public ImmutableSortedDictionary<RoleName, Versioned<MemberReport>> Members { get; init; } = ImmutableSortedDictionary<RoleName, Versioned<MemberReport>>.Empty;
 
     /// <summary>Gets the nodes that take no schedules.</summary>
     public ImmutableSortedDictionary<NodeName, Versioned<SchedulerStop>> StoppedSchedulers { get; init; } = ImmutableSortedDictionary<NodeName, Versioned<SchedulerStop>>.Empty;

@@ -115,6 +115,14 @@ public sealed record RoleSpec
     [Upgrades.SinceFormat(2)]
     public Syncs.SyncSpec? Sync { get; init; }
 
+    /// <summary>Gets how its database is replicated among the possible owners; null for any other role.</summary>
+    [Upgrades.SinceFormat(2)]
+    public Replication.ReplicationSpec? Replication { get; init; }
+
+    /// <summary>Gets the replicated role on one of whose standbys it runs, or on whose primary while there is none.</summary>
+    [Upgrades.SinceFormat(2)]
+    public RoleName? StandbyOf { get; init; }
+
 #if HOLDFAST_NEXT_FORMAT // A key that only the next build of the tests has.
     /// <summary>Gets what it is for, in the words of who declared it; null when they said nothing.</summary>
     [Upgrades.SinceFormat(3)]
@@ -133,7 +141,8 @@ public sealed record RoleSpec
 #if HOLDFAST_NEXT_FORMAT
         && Purpose == other.Purpose
 #endif
-        && NeedsConfirmedEnd == other.NeedsConfirmedEnd && FencedByPower == other.FencedByPower && Sync == other.Sync && Resources.SequenceEqual(other.Resources);
+        && NeedsConfirmedEnd == other.NeedsConfirmedEnd && FencedByPower == other.FencedByPower && Sync == other.Sync
+        && Replication == other.Replication && StandbyOf == other.StandbyOf && Resources.SequenceEqual(other.Resources);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Name, Resources.Length, Desired, Deleting);

@@ -9,6 +9,7 @@ using Holdfast.Cluster.Json;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
 using Holdfast.Cluster.Syncs;
@@ -51,6 +52,8 @@ namespace Holdfast.Store.Registry;
 [JsonSerializable(typeof(SessionRecord))]
 [JsonSerializable(typeof(EndpointRecord))]
 [JsonSerializable(typeof(TrialRecord))]
+[JsonSerializable(typeof(ReplicationRecord))]
+[JsonSerializable(typeof(MemberReport))]
 public sealed partial class RegistryJson : JsonSerializerContext
 {
     [ThreadStatic]

@@ -39,6 +39,10 @@ public static class RegistryKeys
     public const string SyncSessions = "sync-sessions/";
     public const string SyncEndpoints = "sync-endpoints/";
     public const string SyncTrials = "sync-trials/";
+
+    /// <summary>The copies of each replicated role that may be promoted, and its members' reports.</summary>
+    public const string Replications = "replication/";
+    public const string Members = "members/";
     public const string Vaults = "vaults/";
 
     /// <summary>The documents of the management service.</summary>
@@ -102,6 +106,10 @@ public static class RegistryKeys
     public static string Role(RoleName role) => Roles + role.Value;
 
     public static string Placement(RoleName role) => Placements + role.Value;
+
+    public static string Replication(RoleName role) => Replications + role.Value;
+
+    public static string Member(RoleName role, NodeName node) => Members + role.Role.On(node).Value;
 
     public static string Ledger(RoleName job) => Ledgers + job.Value;
 

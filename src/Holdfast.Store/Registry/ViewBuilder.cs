@@ -78,7 +78,7 @@ public static class ViewBuilder
     {
         var (prefix, name) = Split(key);
         var node = prefix is RegistryKeys.Nodes or RegistryKeys.Leases && EntityName.IsValid(name) ? new NodeName(name) : (NodeName?)null;
-        var role = prefix is RegistryKeys.Roles or RegistryKeys.Placements && RoleName.IsValid(name) ? new RoleName(name) : (RoleName?)null;
+        var role = prefix is RegistryKeys.Roles or RegistryKeys.Placements or RegistryKeys.Replications && RoleName.IsValid(name) ? new RoleName(name) : (RoleName?)null;
         var before = (key, prefix) switch
         {
             (RegistryKeys.Settings, _) => view with { Settings = known.Settings, SettingsRevision = known.SettingsRevision },
@@ -87,6 +87,7 @@ public static class ViewBuilder
             (_, RegistryKeys.Nodes) when node is { } its => view with { Nodes = AsKnown(view.Nodes, known.Nodes, its) },
             (_, RegistryKeys.Roles) when role is { } its => view with { Roles = AsKnown(view.Roles, known.Roles, its) },
             (_, RegistryKeys.Placements) when role is { } its => view with { Placements = AsKnown(view.Placements, known.Placements, its) },
+            (_, RegistryKeys.Replications) when role is { } its => view with { Replications = AsKnown(view.Replications, known.Replications, its) },
             // A lease that is not there proves nothing (leases rule 9), and what a node or an owner says of itself it says again.
             _ => Remove(view, key),
         };
@@ -124,6 +125,8 @@ public static class ViewBuilder
             RegistryKeys.SyncSessions => view with { SyncSessions = Set(view.SyncSessions, known.SyncSessions, name, value, RegistryJson.Default.SessionRecord, revision) },
             RegistryKeys.SyncEndpoints => view with { SyncEndpoints = Set(view.SyncEndpoints, known.SyncEndpoints, name, value, RegistryJson.Default.EndpointRecord, revision) },
             RegistryKeys.SyncTrials => view with { SyncTrials = Set(view.SyncTrials, known.SyncTrials, name, value, RegistryJson.Default.TrialRecord, revision) },
+            RegistryKeys.Replications => view with { Replications = Set(view.Replications, known.Replications, new RoleName(name), value, RegistryJson.Default.ReplicationRecord, revision) },
+            RegistryKeys.Members => view with { Members = Set(view.Members, known.Members, new RoleName(name), value, RegistryJson.Default.MemberReport, revision) },
             _ => view, // Tokens and secrets are read when they are needed, never planned on.
         };
     }
@@ -157,6 +160,8 @@ public static class ViewBuilder
             RegistryKeys.Placements => view with { Placements = view.Placements.Remove(new RoleName(name)) },
             RegistryKeys.Statuses => view with { Statuses = view.Statuses.Remove(new RoleName(name)) },
             RegistryKeys.Ledgers => view with { Ledgers = view.Ledgers.Remove(new RoleName(name)) },
+            RegistryKeys.Replications => view with { Replications = view.Replications.Remove(new RoleName(name)) },
+            RegistryKeys.Members => view with { Members = view.Members.Remove(new RoleName(name)) },
             RegistryKeys.Calendars => view with { Calendars = view.Calendars.Remove(name) },
             RegistryKeys.Schedulers => view with { StoppedSchedulers = view.StoppedSchedulers.Remove(new NodeName(name)) },
             _ => view,

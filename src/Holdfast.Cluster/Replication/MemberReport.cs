@@ -1,0 +1,88 @@
+using System.Collections.Immutable;
+using Holdfast.Cluster.Naming;
+
+namespace Holdfast.Cluster.Replication;
+
+/// <summary>What a member's database server is doing.</summary>
+public enum MemberState
+{
+    /// <summary>The server is not running, or the member waits for a primary to clone.</summary>
+    Stopped,
+    Initializing,
+    Cloning,
+    Rewinding,
+    Starting,
+
+    /// <summary>The server is in recovery and accepts read-only connections.</summary>
+    Standby,
+    Primary,
+
+    /// <summary>The last attempt to start or repair it failed; see <see cref="MemberReport.Problem"/>.</summary>
+    Failed,
+}
+
+/// <summary>
+/// What a member last reported: key <c>members/{role}@{node}</c>. It may be out of date, so it can rule a standby out or
+/// rank it, but never proves that a promotion is lossless.
+/// </summary>
+public sealed record MemberReport
+{
+    /// <summary>Gets the incarnation of the node's lease in which it was written.</summary>
+    public required long Incarnation { get; init; }
+
+    public required MemberState State { get; init; }
+
+    /// <summary>Gets when it was written, on the member's wall clock; for display only.</summary>
+    public required DateTimeOffset At { get; init; }
+
+    /// <summary>Gets the system identifier of its data directory; null without a usable one.</summary>
+    public string? SystemId { get; init; }
+
+    /// <summary>Gets the <see cref="DataCopy.Id"/> of its data directory; null without a usable one.</summary>
+    public string? CopyId { get; init; }
+
+    /// <summary>Gets the end of its flushed WAL.</summary>
+    public WalPosition? Position { get; init; }
+
+    /// <summary>Gets how far a standby has replayed.</summary>
+    public long? ReplayLsn { get; init; }
+
+    /// <summary>Gets the node that a standby is streaming from.</summary>
+    public NodeName? Upstream { get; init; }
+
+    /// <summary>Gets a primary's standbys, sampled together with its own position.</summary>
+    public ImmutableArray<StandbyLink> Standbys { get; init; } = [];
+
+    /// <summary>Gets whether a primary admits clients.</summary>
+    public bool AdmitsClients { get; init; }
+
+    /// <summary>Gets whether a primary's commits wait for a standby that is not connected.</summary>
+    public bool WritesBlocked { get; init; }
+
+    /// <summary>Gets the changed parameters that take effect at the next restart.</summary>
+    public ImmutableArray<string> PendingRestart { get; init; } = [];
+
+    /// <summary>Gets the server's version, such as <c>15.8</c>.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>Gets what is wrong, with the next step.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>Gets the WAL that the last rewind or clone set aside, while its directory exists.</summary>
+    public DivergedWal? Diverged { get; init; }
+}
+
+/// <summary>A standby's connection, as the primary sees it.</summary>
+/// <param name="IsStreaming">Whether it has finished its initial catch-up.</param>
+/// <param name="IsSynchronous">Whether the server makes commits wait for it.</param>
+public sealed record StandbyLink(
+    NodeName Node,
+    long FlushLsn,
+    long ReplayLsn,
+    bool IsStreaming,
+    bool IsSynchronous,
+    TimeSpan? ReplayLag = null
+);
+
+/// <summary>WAL that a member had beyond the point where the current primary's history leaves its own.</summary>
+public sealed record DivergedWal(WalPosition Fork, long Bytes, string Path, DateTimeOffset At);

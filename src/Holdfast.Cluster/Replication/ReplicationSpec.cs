@@ -1,0 +1,39 @@
+using Holdfast.Cluster.Naming;
+
+namespace Holdfast.Cluster.Replication;
+
+/// <summary>Whether a commit waits for standbys.</summary>
+public enum ReplicationMode
+{
+    Synchronous,
+    Asynchronous,
+}
+
+/// <summary>What a synchronous primary does with writes when no standby is left.</summary>
+public enum StandbyLossPolicy
+{
+    /// <summary>Commits wait until a standby returns.</summary>
+    Block,
+
+    /// <summary>The primary commits alone, and there is no automatic failover until a standby has caught up.</summary>
+    Continue,
+}
+
+/// <summary>What the planner knows about a replicated role. It is derived from the role's database resource.</summary>
+public sealed record ReplicationSpec
+{
+    public const long DefaultMaxLagBytes = 16 << 20;
+
+    /// <summary>Gets the resource that runs on every member.</summary>
+    public required ResourceName Resource { get; init; }
+
+    public ReplicationMode Mode { get; init; }
+
+    public StandbyLossPolicy OnStandbyLoss { get; init; }
+
+    /// <summary>Gets how many standbys confirm each commit while that many are available.</summary>
+    public int SynchronousStandbys { get; init; } = 1;
+
+    /// <summary>Gets the lag above which a standby is no target of a move or of an asynchronous failover.</summary>
+    public long MaxLagBytes { get; init; } = DefaultMaxLagBytes;
+}
