@@ -18,6 +18,9 @@ public interface IResourceType
     /// <summary>Gets the first record format in which every node knows the type.</summary>
     int SinceFormat => Cluster.Upgrades.RecordFormat.First;
 
+    /// <summary>Gets whether a running resource carries out a requested restart itself, so that the role runner leaves it online.</summary>
+    bool RestartsItself => false;
+
     /// <summary>Checks what can be checked without a node. Required and known properties were checked before.</summary>
     IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource);
 
@@ -72,6 +75,12 @@ public sealed record ResourceContext
     /// <summary>Gets what finds the saved logins of vault servers; null where there are none, as in a simulation.</summary>
     public FindVaultLogins? Logins { get; init; }
 
+    /// <summary>Gets what runs the members of replicated databases; null where there are none, as in a simulation.</summary>
+    public IDatabaseMembers? Databases { get; init; }
+
+    /// <summary>Gets what is cancelled when the lease has expired. The leash has ended the unit then, and no stop follows.</summary>
+    public CancellationToken Abandoned { get; init; }
+
     /// <summary>Gets what shows in the resource's status why its start takes long.</summary>
     public Action<string> ReportWaiting { get; init; } = _ => { };
 
@@ -113,6 +122,9 @@ public interface IResource
 
     /// <summary>Waits, once <see cref="OnlineAsync"/> is done, until it does its work by the type's own sign; the runner's probes come after. A main process that ends meanwhile is noticed.</summary>
     Task UntilReadyAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Prepares for the release of its role, while everything that depends on it is still online. A stop must also work without it.</summary>
+    Task PrepareReleaseAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Ends the effect; returns when that is verified. Idempotent, also when it was never online.</summary>
     Task OfflineAsync(CancellationToken cancellationToken);

@@ -17,7 +17,7 @@ internal static class ResourceDigest
         // Every text is written with its length, so that no two declarations have the same canonical form.
         var text = new StringBuilder();
         Add(text, type.Name);
-        Add(text, resource.RestartRequests.ToString(System.Globalization.CultureInfo.InvariantCulture));
+        if (!type.RestartsItself) Add(text, resource.RestartRequests.ToString(System.Globalization.CultureInfo.InvariantCulture));
         foreach (var (name, value) in resource.Properties)
         {
             if (type.Properties.FirstOrDefault(rule => rule.Name == name) is not { InPlace: false }) continue;

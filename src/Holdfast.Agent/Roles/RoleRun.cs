@@ -27,6 +27,9 @@ internal sealed record RoleRunContext(
 
     /// <summary>Gets what finds the saved logins of vault servers.</summary>
     public FindVaultLogins? Logins { get; init; }
+
+    /// <summary>Gets what runs the members of replicated databases.</summary>
+    public IDatabaseMembers? Databases { get; init; }
 }
 
 /// <summary>How a role came to this node, to be measured.</summary>
@@ -211,7 +214,7 @@ internal sealed class RoleRun
             {
                 Role = _machine.Spec, Resource = spec, Node = _context.Node, Warrant = _warrant, Leash = _context.Leash, Peers = _context.Peers, Jobs = _context.Jobs,
                 HandedOver = _handedOver && !_runs.ContainsKey(spec.Name), LogDirectory = _context.LogDirectory, RunDirectory = _context.RunDirectory, Time = _context.Time, Logger = _context.Logger,
-                Logins = _context.Logins, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
+                Logins = _context.Logins, Databases = _context.Databases, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
             });
         }
         catch (Exception exception)
