@@ -1,0 +1,61 @@
+using Holdfast.Cluster.Naming;
+using Holdfast.Leash.Protocol;
+
+namespace Holdfast.Agent.Resources.Postgres.Server;
+
+/// <summary>What stays the same while a member's server runs.</summary>
+public sealed record PostgresServerOptions
+{
+    /// <summary>Gets a text that identifies the cluster for its whole life. It is written into the marker.</summary>
+    public required string Cluster { get; init; }
+
+    /// <summary>Gets the role, without a node.</summary>
+    public required RoleName Role { get; init; }
+
+    public required NodeName Node { get; init; }
+
+    public required string DataDirectory { get; init; }
+
+    public required int Port { get; init; }
+
+    /// <summary>Gets <c>listen_addresses</c>.</summary>
+    public string ListenAddresses { get; init; } = "*";
+
+    /// <summary>Gets the operating system account.</summary>
+    public required string User { get; init; }
+
+    /// <summary>Gets the directory of PostgreSQL's programs; null for the data's version, or else the newest.</summary>
+    public string? BinDirectory { get; init; }
+
+    public required ServerCredentials Credentials { get; init; }
+
+    public required ILeash Leash { get; init; }
+
+    /// <summary>Gets the member instance's unit, in which the postmaster and every step run.</summary>
+    public required string Unit { get; init; }
+
+    /// <summary>Gets the member instance's warrant.</summary>
+    public required Warrant Warrant { get; init; }
+
+    /// <summary>Gets the agent's directory of this boot. The configuration files and the socket go below it.</summary>
+    public required string RunDirectory { get; init; }
+
+    public required string LogFile { get; init; }
+
+    /// <summary>Gets the command that runs <c>holdfast</c>.</summary>
+    public required IReadOnlyList<string> Holdfast { get; init; }
+
+    public required TimeProvider Time { get; init; }
+}
+
+/// <summary>The database's accounts and its certificate authority.</summary>
+public sealed record ServerCredentials(
+    string Administrator,
+    string AdministratorPassword,
+    string ReplicationUser,
+    string ReplicationPassword,
+    string AuthorityPem
+)
+{
+    public override string ToString() => nameof(ServerCredentials);
+}

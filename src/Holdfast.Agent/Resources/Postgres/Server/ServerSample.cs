@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Replication;
+
+namespace Holdfast.Agent.Resources.Postgres.Server;
+
+/// <summary>What a running server shows.</summary>
+public sealed record ServerSample
+{
+    public required bool IsPrimary { get; init; }
+
+    public required string SystemId { get; init; }
+
+    /// <summary>Gets the version, such as <c>15.8</c>.</summary>
+    public required string Version { get; init; }
+
+    /// <summary>Gets the end of the flushed WAL. On a primary it is read after <see cref="Standbys"/>.</summary>
+    public required WalPosition Position { get; init; }
+
+    /// <summary>Gets how far a standby has replayed.</summary>
+    public long? ReplayLsn { get; init; }
+
+    /// <summary>
+    /// Gets whether a standby that is not streaming still replays its own WAL, so that <see cref="Position"/> may grow.
+    /// </summary>
+    public bool IsReplaying { get; init; }
+
+    /// <summary>Gets the host that a standby is streaming from now.</summary>
+    public string? StreamingFrom { get; init; }
+
+    /// <summary>Gets the members that are connected as standbys.</summary>
+    public ImmutableArray<StandbyLink> Standbys { get; init; } = [];
+
+    /// <summary>Gets the names in effect in <c>synchronous_standby_names</c>; none if Holdfast did not write it.</summary>
+    public ImmutableArray<NodeName> SynchronousStandbys { get; init; } = [];
+
+    /// <summary>Gets how many sessions wait for a standby to confirm their commit.</summary>
+    public int WaitingCommits { get; init; }
+
+    /// <summary>Gets the changed parameters that take effect at the next restart.</summary>
+    public ImmutableArray<string> PendingRestart { get; init; } = [];
+}

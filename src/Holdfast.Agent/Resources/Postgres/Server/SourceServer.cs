@@ -1,0 +1,22 @@
+using Holdfast.Cluster.Naming;
+
+namespace Holdfast.Agent.Resources.Postgres.Server;
+
+/// <summary>The primary to copy from, as the cluster store records it. A server that differs is not used.</summary>
+public sealed record SourceServer(NodeName Node, string Host, string SystemId, int Timeline);
+
+/// <summary>How a data directory relates to the primary.</summary>
+public enum Lineage
+{
+    /// <summary>It can stream from the primary as it is.</summary>
+    Follows,
+
+    /// <summary>It can stream after a restart: the server is recovering towards an abandoned timeline.</summary>
+    NeedsRestart,
+
+    /// <summary>It has WAL that the primary's history lacks.</summary>
+    Diverged,
+
+    /// <summary>The primary no longer has the WAL that it needs next.</summary>
+    WalRemoved,
+}
