@@ -1,0 +1,23 @@
+namespace Holdfast.Agent.Resources.Postgres;
+
+/// <summary>The name of the <c>postgresql</c> resource type and of its properties.</summary>
+public static class PostgresKeys
+{
+    public const string Type = "postgresql";
+
+    public const string Port = "port";
+    public const string Data = "data";
+    public const string User = "user";
+    public const string Bin = "bin";
+    public const string Replication = "replication";
+    public const string OnStandbyLoss = "on-standby-loss";
+    public const string SynchronousStandbys = "synchronous-standbys";
+    public const string MaxLag = "max-lag";
+    public const string MaxSlotWal = "max-slot-wal";
+    public const string HealthPort = "health-port";
+    public const string Adopt = "adopt";
+    public const string AdoptData = "adopt-data";
+    public const string AdoptConfig = "adopt-config";
+    public const string Parameters = "parameters";
+    public const string PgHba = "pg-hba";
+}

@@ -1,0 +1,126 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Replication;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+
+namespace Holdfast.Agent.Resources.Postgres;
+
+/// <summary>An existing database that becomes the first primary.</summary>
+/// <param name="Data">Its data directory, which that member goes on using.</param>
+/// <param name="ConfigDirectory">The directory of its <c>postgresql.conf</c>, if that is not the data directory.</param>
+internal sealed record PostgresAdoption(NodeName Node, string Data, string? ConfigDirectory);
+
+/// <summary>A <c>postgresql</c> resource with its defaults. An invalid value, which validation reports, reads as the default.</summary>
+internal sealed record PostgresSettings
+{
+    public const int DefaultPort = 5432;
+    public const string DefaultDataRoot = "/var/lib/postgresql/holdfast";
+    public const long DefaultMaxSlotWalBytes = 4L << 30;
+
+    /// <summary>Gets <c>postgres</c>, or the only usable account when the node does not run as root.</summary>
+    public static string DefaultUser { get; } = Environment.IsPrivilegedProcess ? "postgres" : Environment.UserName;
+
+    /// <summary>Gets the replicated role, never one of its instances.</summary>
+    public required RoleName Role { get; init; }
+
+    public required int Port { get; init; }
+
+    /// <summary>Gets the declared data directory. A member uses <see cref="DataOn"/>.</summary>
+    public required string Data { get; init; }
+
+    /// <summary>Gets the operating system account of the server.</summary>
+    public required string User { get; init; }
+
+    /// <summary>Gets the directory of the programs; null for the data's version, or else the newest installed.</summary>
+    public string? Bin { get; init; }
+
+    public required ReplicationSpec Replication { get; init; }
+
+    public long MaxSlotWalBytes { get; init; } = DefaultMaxSlotWalBytes;
+
+    public int? HealthPort { get; init; }
+
+    public PostgresAdoption? Adopt { get; init; }
+
+    /// <summary>Gets the user's parameters, with lower-case names and unquoted values.</summary>
+    public ImmutableSortedDictionary<string, string> Parameters { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>Gets the user's <c>pg_hba.conf</c> lines, which follow the members' own.</summary>
+    public ImmutableArray<string> PgHba { get; init; } = [];
+
+    /// <summary>Gets a counter that <c>database restart</c> raises; a server started under a lower one restarts in its turn.</summary>
+    public long RestartRequests { get; init; }
+
+    /// <summary>The settings of a role or of one of its instances; null if it has no <c>postgresql</c> resource.</summary>
+    public static PostgresSettings? Find(RoleSpec role) =>
+        role.Resources.FirstOrDefault(resource => resource.Type == PostgresKeys.Type) is { } found
+            ? Of(role, found)
+            : null;
+
+    public static PostgresSettings Of(RoleSpec role, ResourceSpec resource)
+    {
+        var data = DirectoryOf(resource, PostgresKeys.Data) ?? $"{DefaultDataRoot}/{role.Name.Role}";
+        return new()
+        {
+            Role = role.Name.Role,
+            Port = resource.Port() ?? DefaultPort,
+            Data = data,
+            User = resource.Text(PostgresKeys.User) ?? DefaultUser,
+            Bin = DirectoryOf(resource, PostgresKeys.Bin),
+            Replication = ReplicationOf(resource),
+            MaxSlotWalBytes = SizeOf(resource, PostgresKeys.MaxSlotWal) ?? DefaultMaxSlotWalBytes,
+            HealthPort = NumberOf(resource, PostgresKeys.HealthPort),
+            Adopt =
+                resource.Text(PostgresKeys.Adopt) is { } node && EntityName.IsValid(NodeName.Normalize(node))
+                    ? new(
+                        new NodeName(node),
+                        DirectoryOf(resource, PostgresKeys.AdoptData) ?? data,
+                        DirectoryOf(resource, PostgresKeys.AdoptConfig)
+                    )
+                    : null,
+            Parameters = resource
+                .Map(PostgresKeys.Parameters)
+                .DistinctBy(parameter => parameter.Key, StringComparer.OrdinalIgnoreCase)
+                .ToImmutableSortedDictionary(
+                    parameter => parameter.Key.ToLowerInvariant(),
+                    parameter => parameter.Value,
+                    StringComparer.Ordinal
+                ),
+            PgHba = resource.Phrases(PostgresKeys.PgHba),
+            RestartRequests = resource.RestartRequests,
+        };
+    }
+
+    /// <summary>The data directory of one member.</summary>
+    public string DataOn(NodeName node) => Adopt is { } adopt && adopt.Node == node ? adopt.Data : Data;
+
+    internal static int? NumberOf(ResourceSpec resource, string key) =>
+        int.TryParse(resource.Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : null;
+
+    internal static long? SizeOf(ResourceSpec resource, string key) =>
+        resource.Text(key) is { } text && ByteSize.TryParse(text, out var bytes) ? bytes : null;
+
+    private static string? DirectoryOf(ResourceSpec resource, string key) =>
+        resource.Text(key) is { } path ? Path.TrimEndingDirectorySeparator(path) : null;
+
+    private static ReplicationSpec ReplicationOf(ResourceSpec resource) =>
+        new()
+        {
+            Resource = resource.Name,
+            Mode =
+                resource.Text(PostgresKeys.Replication) == "asynchronous"
+                    ? ReplicationMode.Asynchronous
+                    : ReplicationMode.Synchronous,
+            OnStandbyLoss =
+                resource.Text(PostgresKeys.OnStandbyLoss) == "continue"
+                    ? StandbyLossPolicy.Continue
+                    : StandbyLossPolicy.Block,
+            SynchronousStandbys = NumberOf(resource, PostgresKeys.SynchronousStandbys) ?? 1,
+            MaxLagBytes = SizeOf(resource, PostgresKeys.MaxLag) ?? ReplicationSpec.DefaultMaxLagBytes,
+        };
+}
