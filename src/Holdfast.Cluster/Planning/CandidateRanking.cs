@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cluster.Planning;
@@ -14,8 +15,10 @@ internal static class CandidateRanking
 {
     private const int MostFacts = 8;
 
-    public static ImmutableArray<Contender> Rank(RoleState role, LeaseJudgement judgement, LoadMap loads, Relations relations, DateTimeOffset wall)
+    /// <param name="cause">Why a replicated role would be without an owner; by default, what its placement says.</param>
+    public static ImmutableArray<Contender> Rank(ClusterView view, RoleState role, LeaseJudgement judgement, LoadMap loads, Relations relations, DateTimeOffset wall, ChangeKind? cause)
     {
+        if (role.IsReplicated) cause ??= CauseOfVacancy(role.Placement.Value, judgement);
         var recent = FailureBudget.Recent(role.Spec, role.Placement.Value, wall);
         var present = loads.WhereIs(role);
         var named = role.Spec.PossibleOwners.Concat(role.Spec.PreferredOwners).Where(node => !judgement.Knows(node)).Distinct().Select(node => judgement[node]);
@@ -29,6 +32,7 @@ internal static class CandidateRanking
             Unmet = relations.Unmet(role.Spec, standing.Node),
             Load = loads.On(standing.Node) - (standing.Node == present ? role.Weight : 0),
         }).ToArray();
+        if (role.IsReplicated) contenders = Array.ConvertAll(contenders, contender => WithReplica(view, role, contender, relations, cause));
         Array.Sort(contenders, (one, other) => one.CompareTo(other));
         return ImmutableCollectionsMarshal.AsImmutableArray(contenders);
     }
@@ -43,6 +47,21 @@ internal static class CandidateRanking
     /// <summary>The best of them, one fact each. Not all: a decision is kept with its role, and a cluster may have many nodes.</summary>
     public static ImmutableArray<string> Evidence(ImmutableArray<Contender> ranked) => ranked.Length <= MostFacts ? [.. ranked.Select(contender => $"{contender}")]
         : [.. ranked.Take(MostFacts - 1).Select(contender => $"{contender}"), $"{ranked.Length - MostFacts + 1} other nodes, {ranked.Skip(MostFacts - 1).Count(contender => contender.Eligible)} of them eligible"];
+
+    private static ChangeKind? CauseOfVacancy(Placement placement, LeaseJudgement judgement) =>
+        placement.IsFree ? placement.Kind : judgement.FateOfOwner(placement) is null ? null : ChangeKind.NodeLost;
+
+    private static Contender WithReplica(ClusterView view, RoleState role, Contender contender, Relations relations, ChangeKind? cause)
+    {
+        var replica = cause is { } kind ? ReplicaStanding.ForTakeover(view, role, contender.Node, kind) : ReplicaStanding.ForSwitchover(view, role.Name, contender.Node);
+
+        // A paused or leaving member takes the role rather than leave the only safe copy unused.
+        var isLastResort = cause is not null && !contender.Eligible && replica is { WhyNot: null, Tier: ReplicaTier.Lossless or ReplicaTier.JustFailed } && view.Replications.ContainsKey(role.Name)
+            && contender.Standing is { Standing: LeaseStanding.Live, IsFresh: true, Record: { ShuttingDown: false, Intent: not NodeIntent.Evicted } } && relations.WhyNot(role.Spec, contender.Node) is null;
+        return isLastResort
+            ? contender with { WhyNot = null, Replica = replica.Tier == ReplicaTier.Lossless ? replica with { Tier = ReplicaTier.Leaving } : replica }
+            : contender with { WhyNot = contender.WhyNot ?? replica.WhyNot, Replica = replica };
+    }
 
     private static string? WhyNot(RoleState role, NodeStanding standing) =>
         standing.Record is not null && !IsPossible(role.Spec, standing.Node) ? "is not a possible owner of this role"

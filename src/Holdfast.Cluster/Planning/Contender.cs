@@ -5,7 +5,7 @@ using Holdfast.Cluster.Roles;
 namespace Holdfast.Cluster.Planning;
 
 /// <summary>A node in the ranking for one role. Sorts best first, those that cannot take it last; put into words only when somebody reads it.</summary>
-internal sealed class Contender : IComparable<Contender>
+internal sealed record Contender : IComparable<Contender>
 {
     public required RoleSpec Role { get; init; }
 
@@ -26,6 +26,9 @@ internal sealed class Contender : IComparable<Contender>
     /// <summary>Gets what it carries without the role.</summary>
     public required long Load { get; init; }
 
+    /// <summary>Gets what its copy of the database is worth; null for a role that is not replicated.</summary>
+    public ReplicaStanding? Replica { get; init; }
+
     public NodeName Node => Standing.Node;
 
     /// <summary>Gets whether the role is a job that would wait here for others to end.</summary>
@@ -38,10 +41,13 @@ internal sealed class Contender : IComparable<Contender>
         if (other is null) return 1;
         if (!Eligible || !other.Eligible) return Eligible != other.Eligible ? other.Eligible.CompareTo(Eligible) : Node.CompareTo(other.Node);
 
-        var order = other.Standing.IsWell.CompareTo(Standing.IsWell);
+        var order = Nullable.Compare(Replica?.Tier, other.Replica?.Tier);
+        if (order == 0 && Replica?.Tier == ReplicaTier.Lossy) order = Nullable.Compare(Replica.Lag, other.Replica?.Lag);
+        if (order == 0) order = other.Standing.IsWell.CompareTo(Standing.IsWell);
         if (order == 0) order = Failures.CompareTo(other.Failures);
         if (order == 0) order = Preference.CompareTo(other.Preference);
         if (order == 0) order = Unmet.CompareTo(other.Unmet);
+        if (order == 0) order = Nullable.Compare(Replica?.Lag, other.Replica?.Lag);
         if (order == 0) order = IsFull.CompareTo(other.IsFull);
         if (order == 0) order = Load.CompareTo(other.Load);
         return order != 0 ? order : Node.CompareTo(other.Node);
@@ -62,7 +68,7 @@ internal sealed class Contender : IComparable<Contender>
                 : $"preferred owner {Preference + 1} of {Role.PreferredOwners.Length}";
             var failed = Failures == 0 ? "" : $", failed here {CandidateRanking.Times(Failures)} recently";
             var wishes = Unmet switch { 0 => "", 1 => ", 1 affinity preference unmet", _ => $", {Unmet} affinity preferences unmet" };
-            return $"{preferred}, load {Load}{(IsFull ? ", at its concurrent job limit" : "")}{wishes}{failed}";
+            return $"{(Replica is null ? "" : $"{Replica.Note}, ")}{preferred}, load {Load}{(IsFull ? ", at its concurrent job limit" : "")}{wishes}{failed}";
         }
     }
 

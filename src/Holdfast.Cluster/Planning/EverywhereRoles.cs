@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cluster.Planning;
@@ -17,13 +18,18 @@ public static class EverywhereRoles
         (role, revision) = (null, 0);
         if (!view.Roles.TryGetValue(name.Role, out var declared)) return false;
         if (name.Node is not { } node) (role, revision) = (declared.Value, declared.Revision);
+        else if (declared.Value.Replication is not null && view.Nodes.ContainsKey(node)) (role, revision) = (MemberInstances.On(view, declared.Value, node), declared.Revision);
         else if (declared.Value.Mode == RoleMode.Everywhere && view.Nodes.TryGetValue(node, out var record)) (role, revision) = (InstanceOn(declared.Value, record.Value), declared.Revision);
         return role is not null;
     }
 
-    /// <summary>Returns a role as it is planned: its instances when it runs everywhere, else itself.</summary>
+    /// <summary>Returns a role as it is planned: its instances when it runs everywhere, else itself. See also <see cref="MemberInstancesOf"/>.</summary>
     public static IEnumerable<RoleSpec> Instances(this ClusterView view, RoleSpec role) => role.Mode != RoleMode.Everywhere ? [role]
         : view.Nodes.Values.Where(node => MayRunOn(role, node.Value)).Select(node => InstanceOn(role, node.Value));
+
+    /// <summary>Returns the instances that are planned beside a replicated role; none for any other role.</summary>
+    public static IEnumerable<RoleSpec> MemberInstancesOf(this ClusterView view, RoleSpec role) => role.Replication is null ? []
+        : view.Nodes.Values.Where(node => MayRunOn(role, node.Value)).Select(node => MemberInstances.On(view, role, node.Value.Name));
 
     private static bool MayRunOn(RoleSpec role, NodeRecord node) => node is { Kind: NodeKind.Member, Intent: not NodeIntent.Evicted } && CandidateRanking.IsPossible(role, node.Name);
 

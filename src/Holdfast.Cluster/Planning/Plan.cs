@@ -34,7 +34,11 @@ public abstract record PlanStep(Because Because)
     /// <param name="JudgedRevision">The revision of the placement that was judged; 0 when it must not exist.</param>
     /// <param name="LostOwner">The lease whose end frees the role, when that is why: compared too, at its judged revision or at the one <see cref="EndLease"/> of the same commit gives it.</param>
     /// <param name="Because">Why.</param>
-    public sealed record Place(Placement Next, long JudgedRevision, JudgedLease? LostOwner, Because Because) : PlanStep(Because);
+    public sealed record Place(Placement Next, long JudgedRevision, JudgedLease? LostOwner, Because Because) : PlanStep(Because)
+    {
+        /// <summary>Gets the revision of the replication record that was judged, 0 when it must not exist; null for a role that is not replicated.</summary>
+        public long? JudgedReplication { get; init; }
+    }
 
     /// <summary>Changes what is recorded of a role itself; its placement stays as it is.</summary>
     public sealed record UpdateRole(RoleSpec Next, long JudgedRevision, Because Because) : PlanStep(Because);
@@ -46,7 +50,11 @@ public abstract record PlanStep(Because Because)
     public sealed record UpdateNode(NodeRecord Next, long JudgedRevision, Because Because) : PlanStep(Because);
 
     /// <summary>Removes a role that was being deleted and is free; its placement stays as a tombstone.</summary>
-    public sealed record RemoveRole(RoleName Role, long JudgedRevision, long JudgedPlacementRevision, Because Because) : PlanStep(Because);
+    public sealed record RemoveRole(RoleName Role, long JudgedRevision, long JudgedPlacementRevision, Because Because) : PlanStep(Because)
+    {
+        /// <summary>Gets the members whose reports are removed with the role and its replication record.</summary>
+        public ImmutableArray<NodeName> Members { get; init; } = [];
+    }
 }
 
 /// <summary>A lease and the revision of it that was judged.</summary>

@@ -56,7 +56,7 @@ internal sealed class PlanDraft
     /// <summary>Gets whether it has as much as can be committed as one: who looks for more now would be judging what has changed by then.</summary>
     public bool IsFull => _steps.Count >= MostSteps;
 
-    public ImmutableArray<Contender> Candidates(RoleState role) => CandidateRanking.Rank(role, Judgement, Loads, Relations, Wall);
+    public ImmutableArray<Contender> Candidates(RoleState role, ChangeKind? cause = null) => CandidateRanking.Rank(View, role, Judgement, Loads, Relations, Wall, cause);
 
     public MaintenanceMode? MaintenanceOf(RoleState role) => MaintenanceMode.Of(View, role.Spec, Wall);
 
@@ -70,7 +70,8 @@ internal sealed class PlanDraft
     public void Place(RoleState role, Placement next, Because because, OwnerFate? lostOwner = null)
     {
         if (next is { Phase: PlacementPhase.Assigned, Owner: { } owner }) Relations.Assigned(role.Name, owner);
-        Add(new PlanStep.Place(next.Remembering(because, Wall), role.Placement.Revision, lostOwner?.Lease, because));
+        long? replication = role.IsReplicated ? View.Replications.GetValueOrDefault(role.Name).Revision : null;
+        Add(new PlanStep.Place(next.Remembering(because, Wall), role.Placement.Revision, lostOwner?.Lease, because) { JudgedReplication = replication });
     }
 
     /// <summary>Writes a placement again that is missing, if it still is.</summary>

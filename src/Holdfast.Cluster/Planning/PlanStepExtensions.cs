@@ -14,7 +14,10 @@ public static class PlanStepExtensions
             PlanStep.UpdateRole update => after with { Roles = view.Roles.SetItem(update.Next.Name, new(update.Next, revision)) },
             PlanStep.UpdateNode update => after with { Nodes = view.Nodes.SetItem(update.Next.Name, new(update.Next, revision)) },
             PlanStep.UpdateSettings update => after with { Settings = update.Next, SettingsRevision = revision },
-            PlanStep.RemoveRole remove => after with { Roles = view.Roles.Remove(remove.Role) },
+            PlanStep.RemoveRole remove => after with
+            {
+                Roles = view.Roles.Remove(remove.Role), Replications = view.Replications.Remove(remove.Role), Members = view.Members.RemoveRange(remove.Members.Select(remove.Role.On)),
+            },
             _ => throw new ArgumentOutOfRangeException(nameof(step), step, "This step is unknown."),
         };
     }

@@ -13,11 +13,11 @@ internal static class RoleRequests
             ? state
             : throw new HoldfastException(ErrorKind.NotFound, "role.not-found", $"There is no role '{role}'.", "'holdfast role list' shows the roles.");
 
-    public static ImmutableArray<Contender> Candidates(ClusterView view, Observations seen, RoleState role, LeaseJudgement judgement)
+    public static ImmutableArray<Contender> Candidates(ClusterView view, Observations seen, RoleState role, LeaseJudgement judgement, ChangeKind? cause = null)
     {
         var roles = RoleState.InOrder(view);
         var loads = LoadMap.Of(roles, judgement);
-        return CandidateRanking.Rank(role, judgement, loads, new Relations(roles, judgement, loads), seen.Wall);
+        return CandidateRanking.Rank(view, role, judgement, loads, new Relations(roles, judgement, loads), seen.Wall, cause);
     }
 
     public static PlanStep.Place Move(ClusterView view, Observations seen, RoleName name, NodeName? to)
@@ -97,6 +97,8 @@ internal static class RoleRequests
     {
         if (role.Spec.Mode == RoleMode.Everywhere)
             throw new HoldfastException(ErrorKind.Conflict, "role.everywhere", $"{role.Name.Role} runs on every possible owner and cannot be moved.", "To keep it off a node, list only the other nodes in possible-owners.");
+        if (role.IsInstance)
+            throw new HoldfastException(ErrorKind.Conflict, "role.everywhere", $"{role.Name} is a member of a replicated database and cannot be moved.", $"To move the primary: holdfast role move {role.Name.Role}");
         var placement = role.Placement.Value;
         if (!role.IsWantedOnline) throw NotOnline(role, "is set to offline", $"Start it first: holdfast role start {role.Name}");
         return placement switch

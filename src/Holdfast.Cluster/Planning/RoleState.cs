@@ -27,8 +27,11 @@ internal sealed record RoleState(RoleSpec Spec, long SpecRevision, Versioned<Pla
     /// <summary>Gets what it counts for in the load of a node; at least 0.</summary>
     public long Weight { get; } = Math.Max(0, Spec.Weight);
 
-    /// <summary>Gets whether it is one node's instance of a role that runs everywhere.</summary>
+    /// <summary>Gets whether it is one node's instance of a role that runs everywhere or is replicated.</summary>
     public bool IsInstance { get; } = Spec.Name.Node is not null;
+
+    /// <summary>Gets whether its owner is the primary of a replicated database.</summary>
+    public bool IsReplicated { get; } = Spec.Replication is not null && Spec.Name.Node is null;
 
     /// <summary>Gets whether it is a client machine's own.</summary>
     public bool IsOfClient { get; private init; }
@@ -68,10 +71,10 @@ internal sealed record RoleState(RoleSpec Spec, long SpecRevision, Versioned<Pla
             if (spec.Value.Mode != RoleMode.Everywhere)
             {
                 states.Add(Read(view, spec.Value, spec.Revision, placements.Reach(spec.Value.Name), statuses.Reach(spec.Value.Name)));
-                continue;
+                if (spec.Value.Replication is null) continue;
             }
 
-            foreach (var instance in view.Instances(spec.Value))
+            foreach (var instance in spec.Value.Replication is null ? view.Instances(spec.Value) : view.MemberInstancesOf(spec.Value))
             {
                 instances.Add(instance.Name);
                 states.Add(Read(view, instance, spec.Revision));

@@ -36,6 +36,12 @@ public sealed record ReplicationRecord
     /// <summary>Gets the copy that an administrator chose despite the loss. The next claim clears it.</summary>
     public DataCopy? Forced { get; init; }
 
+    /// <summary>Gets the store generation in which <see cref="Forced"/> was chosen.</summary>
+    public int ForcedInGeneration { get; init; }
+
+    /// <summary>Gets the copies that an administrator asked to clone again. Only force promotes them.</summary>
+    public ImmutableArray<DataCopy> Discarded { get; init; } = [];
+
     /// <summary>Gets the last changes of primary, newest first.</summary>
     public ImmutableArray<Promotion> Promotions { get; init; } = [];
 }
@@ -65,6 +71,9 @@ public enum PromotionKind
 
     /// <summary>An administrator accepted the loss.</summary>
     Forced,
+
+    /// <summary>The record was absent or stale, and no member had more WAL.</summary>
+    Recovery,
 }
 
 /// <summary>One change of primary.</summary>

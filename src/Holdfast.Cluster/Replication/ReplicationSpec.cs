@@ -36,4 +36,16 @@ public sealed record ReplicationSpec
 
     /// <summary>Gets the lag above which a standby is no target of a move or of an asynchronous failover.</summary>
     public long MaxLagBytes { get; init; } = DefaultMaxLagBytes;
+
+    /// <summary>Gets the node whose existing database becomes the first primary.</summary>
+    public NodeName? Adopt { get; init; }
+
+    /// <summary>Gets whether the first primary is restored from a vault.</summary>
+    public bool IsRestored { get; init; }
+
+    internal bool BlocksWithoutStandby =>
+        Mode == ReplicationMode.Synchronous && OnStandbyLoss == StandbyLossPolicy.Block;
+
+    internal string DescribeExcess(long lag) =>
+        $"is {PromotionLoss.Size(lag)} behind, more than max-lag ({PromotionLoss.Size(MaxLagBytes)})";
 }

@@ -55,6 +55,9 @@ public enum ChangeKind
 
     /// <summary>Something ran out on its node.</summary>
     NodeUnhealthy,
+
+    /// <summary>Its database must restart for changed parameters to take effect.</summary>
+    Restart,
 }
 
 /// <summary>One move of the role because it failed.</summary>

@@ -78,15 +78,22 @@ public sealed class ClusterRegistry(IClusterStore store)
     {
         PlanStep.EndLease end => Replace(RegistryKeys.Lease(end.Next.Node), end.JudgedRevision, end.Next, RegistryJson.Default.LeaseRecord),
         PlanStep.Place place => Replace(
-            RegistryKeys.Placement(place.Next.Role), place.JudgedRevision, place.Next, RegistryJson.Default.Placement, place.LostOwner is { } lost ? [new(RegistryKeys.Lease(lost.Node), lost.Revision)] : []),
+            RegistryKeys.Placement(place.Next.Role), place.JudgedRevision, place.Next, RegistryJson.Default.Placement, [.. AlsoJudged(place)]),
         PlanStep.UpdateRole update => Replace(RegistryKeys.Role(update.Next.Name), update.JudgedRevision, update.Next, RegistryJson.Default.RoleSpec),
         PlanStep.UpdateNode update => Replace(RegistryKeys.Node(update.Next.Name), update.JudgedRevision, update.Next, RegistryJson.Default.NodeRecord),
         PlanStep.UpdateSettings update => Replace(RegistryKeys.Settings, update.JudgedRevision, update.Next, RegistryJson.Default.ClusterSettings),
         PlanStep.RemoveRole remove => new(
             [new(RegistryKeys.Role(remove.Role), remove.JudgedRevision), new(RegistryKeys.Placement(remove.Role), remove.JudgedPlacementRevision)],
-            [new(RegistryKeys.Role(remove.Role), null), new(RegistryKeys.Status(remove.Role), null)]),
+            [new(RegistryKeys.Role(remove.Role), null), new(RegistryKeys.Status(remove.Role), null), new(RegistryKeys.Replication(remove.Role), null),
+                .. remove.Members.Select(node => new StoreWrite(RegistryKeys.Member(remove.Role, node), null))]),
         _ => throw new InvalidOperationException($"Unknown step {step.GetType().Name}."),
     };
+
+    private static IEnumerable<StoreCondition> AlsoJudged(PlanStep.Place place)
+    {
+        if (place.LostOwner is { } lost) yield return new(RegistryKeys.Lease(lost.Node), lost.Revision);
+        if (place.JudgedReplication is { } revision) yield return new(RegistryKeys.Replication(place.Next.Role), revision);
+    }
 
     private static StoreTransaction Replace<T>(string key, long judgedRevision, T next, JsonTypeInfo<T> type, params ImmutableArray<StoreCondition> also) =>
         new([new(key, judgedRevision), .. also], [new(key, RegistryJson.Encode(next, type))]);

@@ -11,8 +11,9 @@ internal static class Assignment
     {
         if (FailedTooOften(draft, role, lostOwner)) return;
 
-        var candidates = draft.Candidates(role);
-        var chosen = candidates.FirstOrDefault(c => c.Eligible && c.Node == role.Placement.Value.Target) ?? candidates.FirstOrDefault(c => c.Eligible);
+        var candidates = draft.Candidates(role, kind);
+        var chosen = candidates.FirstOrDefault(c => c.Eligible && c.Node == role.Placement.Value.Target && c.Replica?.Tier == candidates[0].Replica?.Tier) ?? candidates.FirstOrDefault(c => c.Eligible);
+        if (role.IsReplicated && PromotionWait.TryApply(draft, role, chosen, candidates, Facts(lostOwner))) return;
         if (chosen is null && ComesWithItsNode(draft, role)) return;
         if (chosen is null)
         {
@@ -72,6 +73,7 @@ internal static class Assignment
         ChangeKind.LoadSpread => "load-spread",
         ChangeKind.Affinity => "affinity",
         ChangeKind.NodeUnhealthy => "node-unhealthy",
+        ChangeKind.Restart => "rolling-restart",
         _ => "first-start",
     };
 
@@ -83,6 +85,8 @@ internal static class Assignment
             ChangeKind.NodeLost => $"{to} takes over {role.Name} because the lease of {from} ended.",
             ChangeKind.ResourceFailure when to == from => $"{to} retries {role.Name}{(role.IsBound ? "" : ": no other node is eligible")}.",
             ChangeKind.ResourceFailure => $"{to} takes over {role.Name} because it failed on {from}.",
+            ChangeKind.Restart => $"{to} takes over {role.Name} in a rolling restart.",
+            ChangeKind.PlannedMove or ChangeKind.Failback or ChangeKind.LoadSpread when to == from && role.IsReplicated => $"{to} keeps {role.Name}: the switchover could not be completed without loss.",
             ChangeKind.PlannedMove => $"{to} takes over {role.Name} because a move was requested.",
             ChangeKind.Drain when to == from => $"{to} starts {role.Name} again after its drain.",
             ChangeKind.Drain => $"{to} takes over {role.Name} because {from} is being drained.",

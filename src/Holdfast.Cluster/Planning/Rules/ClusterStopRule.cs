@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cluster.Planning.Rules;
@@ -25,7 +26,11 @@ internal sealed class ClusterStopRule(PlanDraft draft)
             var offline = role.Spec with { Desired = DesiredState.Offline };
             LostOwnerRule.Apply(draft, new RoleState(offline, role.SpecRevision, role.Placement, role.Status), fate);
         }
-        else if (placement.Phase == PlacementPhase.Assigned && role.Spec.StartTier >= HighestRunningTier())
+        else if (
+            placement.Phase == PlacementPhase.Assigned
+            && role.Spec.StartTier >= HighestRunningTier()
+            && !AwaitsPrimary(role)
+        )
         {
             var reason = _isQuorumEnding ? "a node that the quorum needs is shutting down" : "the cluster is stopped";
             var because = Because.Of("cluster-stop", $"{role.Name} is taken offline: {reason}.");
@@ -34,6 +39,10 @@ internal sealed class ClusterStopRule(PlanDraft draft)
 
         return true;
     }
+
+    // The standbys must be there to receive the primary's shutdown record.
+    private bool AwaitsPrimary(RoleState role) =>
+        role is { IsInstance: true, Spec.Replication: not null } && draft.View.LiveOwnerOf(role.Name.Role) is not null;
 
     private bool Covers(RoleState role) => _isQuorumEnding || ClusterStop.Covers(draft.View, role.Name);
 

@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cluster.Planning.Rules;
@@ -18,9 +19,11 @@ internal static class OwnedRoleRules
 
         _ = TryStop(draft, role, placement)
             || TryGiveUp(draft, role, placement, owner)
+            || TryKeepMember(draft, role, owner)
             || TryMoveAway(draft, role, placement, owner)
             || NodeHealthRule.TryApply(draft, role, placement, owner)
             || AffinityRule.TryApply(draft, role, placement, owner)
+            || RollingRestartRule.TryApply(draft, role, placement, owner)
             || FailbackRule.TryApply(draft, role, placement, owner);
     }
 
@@ -43,6 +46,16 @@ internal static class OwnedRoleRules
             $"failure {recent.Length} within {role.Spec.Failovers.Period.Spoken()}, {role.Spec.Failovers.Count} allowed");
         draft.Place(role, placement.Releasing(ChangeKind.ResourceFailure) with { Failures = recent }, because);
         draft.Loads.Remove(role);
+        return true;
+    }
+
+    private static bool TryKeepMember(PlanDraft draft, RoleState role, NodeName owner)
+    {
+        if (role is not { IsInstance: true, Spec.Replication: not null }) return false;
+
+        var declared = draft.View.Roles[role.Name.Role].Value;
+        if (draft.View.IsLeaving(declared, owner) && MemberInstances.WhyNeeded(draft.View, declared, owner) is { } why)
+            draft.Wait(role, Because.Of("member-needed", $"The database of {declared.Name} keeps running on {owner}: {why}."));
         return true;
     }
 

@@ -1,0 +1,81 @@
+using System.Collections.Immutable;
+using Holdfast.Cluster.Replication;
+using Holdfast.Cluster.Roles;
+
+namespace Holdfast.Cluster.Planning.Rules;
+
+/// <summary>When a free replicated role waits, and what the administrator is told.</summary>
+internal static class PromotionWait
+{
+    /// <summary>Returns whether the role waits.</summary>
+    public static bool TryApply(
+        PlanDraft draft,
+        RoleState role,
+        Contender? chosen,
+        ImmutableArray<Contender> candidates,
+        ImmutableArray<string> facts
+    )
+    {
+        var (view, name) = (draft.View, role.Name);
+        var isRestarting =
+            role.Placement.Value is { Kind: ChangeKind.Restart, Target: { } target } placement
+            && target == placement.Owner
+            && view.IsStarting(name, target);
+        if (chosen is not null && !isRestarting)
+            return false;
+
+        ImmutableArray<string> evidence = [.. facts, .. CandidateRanking.Evidence(candidates)];
+        var record = view.ReplicationOf(name);
+        var starting = role.Spec.PossibleOwners.Where(node => view.IsStarting(name, node)).ToList();
+        var needsAll = record is null || PromotionRules.IsStale(view, name, record);
+        if (
+            starting.Exists(node =>
+                needsAll || record!.Primary.Node == node || record.Synchronous.Any(copy => copy.Node == node)
+            )
+        )
+        {
+            draft.Tiers.OnItsWay(role);
+            var sentence = $"{name} waits for its database to start on {string.Join(", ", starting)}.";
+            draft.Wait(role, Because.Of("members-starting", sentence, evidence));
+            return true;
+        }
+
+        var options = (
+            from node in role.Spec.PossibleOwners
+            let copy = view.CopyOn(name, node)
+            where copy is not null
+            select $" Promoting {node} would lose {PromotionRules.Loss(view, name, copy).Description}: "
+                + $"holdfast database promote {name} --node {node} --force"
+        ).ToList();
+        draft.Wait(
+            role,
+            Because.Of("no-safe-copy", Cause(role, record, needsAll, candidates) + string.Join(";", options), evidence)
+        );
+        return true;
+    }
+
+    private static string Cause(
+        RoleState role,
+        ReplicationRecord? record,
+        bool needsAll,
+        ImmutableArray<Contender> candidates
+    )
+    {
+        var members = candidates.Where(one => role.Spec.PossibleOwners.Contains(one.Node));
+        if (needsAll)
+        {
+            var why = record is null
+                ? "has no primary yet"
+                : "has a replication record from before the cluster store was restored";
+            return $"{role.Name} {why}, and all members must be compared: {string.Join("; ", members)}.";
+        }
+
+        var safe = record!
+            .Synchronous.Concat(record.CleanStop?.Holders ?? [])
+            .Prepend(record.Primary)
+            .Select(copy => copy.Node)
+            .ToList();
+        return $"{role.Name} has no primary, because no copy that is known to hold every commit is available: "
+            + $"{string.Join("; ", candidates.Where(one => safe.Contains(one.Node)))}.";
+    }
+}

@@ -1,0 +1,30 @@
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Replication;
+using Holdfast.Cluster.Roles;
+
+namespace Holdfast.Cluster.Planning.Rules;
+
+/// <summary>Restarts the primary of a replicated role when its turn in a rolling restart has come.</summary>
+internal static class RollingRestartRule
+{
+    public static bool TryApply(PlanDraft draft, RoleState role, Placement placement, NodeName owner) =>
+        role is { IsReplicated: true, IsOnline: true } && TryRestart(draft, role, placement, owner);
+
+    private static bool TryRestart(PlanDraft draft, RoleState role, Placement placement, NodeName owner)
+    {
+        // At most once for each change: a parameter that stays pending must not cause one outage after another.
+        if (placement.Kind == ChangeKind.Restart && role.Placement.Revision > role.SpecRevision)
+            return false;
+        if (RestartRules.Turn(draft.View, role.Name) is not { } turn || turn.Node != owner)
+            return false;
+
+        var other = draft.Candidates(role).FirstOrDefault(one => one.Eligible && one.Node != owner);
+        var next = turn.Action == RestartAction.Switchover && other is not null ? other.Node : owner;
+        var parameters = string.Join(", ", draft.View.ReportOf(role.Name, owner)!.PendingRestart);
+        var what = next == owner ? $"restarts on {owner}" : $"moves from {owner} to {next}";
+        var because = Because.Of("rolling-restart", $"{role.Name} {what} to apply {parameters}.");
+        draft.Place(role, placement.Releasing(ChangeKind.Restart, next), because);
+        draft.Loads.Put(role, next);
+        return true;
+    }
+}
