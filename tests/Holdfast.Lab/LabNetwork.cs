@@ -78,7 +78,10 @@ public sealed class LabNetwork : IAsyncDisposable
 
         var number = _hosts.Count + 1;
         var state = await StableImage.CreateAsync(name, Path.Combine(Folder, $"{name}.state"), Options.StateDiskBytes);
-        var host = new LabHost(this, name, number, $"{Options.Subnet}{10 + number}", state);
+        var data = Options.DataDisk is { } disk
+            ? await StableImage.CreateAsync(name, Path.Combine(Folder, $"{name}.data"), disk.Bytes)
+            : null;
+        var host = new LabHost(this, name, number, $"{Options.Subnet}{10 + number}", state, data);
         _hosts.Add(host);
         foreach (var running in _hosts.Append(Client).Where(other => other.IsOn))
         {
@@ -101,6 +104,14 @@ public sealed class LabNetwork : IAsyncDisposable
 
     /// <summary>Ends the silence. Returns when it took effect.</summary>
     public Task<TimeSpan> EndSilenceAsync() => SetSilenceAsync();
+
+    /// <summary>Drops every frame between two hosts on the first network. Both still reach all others.</summary>
+    public Task PartitionAsync(LabHost one, LabHost other) => ReplaceRulesAsync(
+        "partition",
+        [$"iifname {one.Port} oifname {other.Port} drop", $"iifname {other.Port} oifname {one.Port} drop"]);
+
+    /// <summary>Ends the partition.</summary>
+    public Task EndPartitionAsync() => ReplaceRulesAsync("partition", []);
 
     /// <summary>Takes everything down and leaves nothing behind. May be called again.</summary>
     public async ValueTask DisposeAsync()

@@ -27,6 +27,9 @@ public sealed record LabOptions
     /// <value>The default is 1 GiB.</value>
     public long StateDiskBytes { get; init; } = 1L << 30;
 
+    /// <summary>Gets a second disk that each host has for itself; null for none.</summary>
+    public Disks.DataDisk? DataDisk { get; init; }
+
     /// <summary>Gets what <see cref="Hosts.LabHost.StartProduct"/> runs on a host.</summary>
     public IReadOnlyList<string> ProductCommand { get; init; } = ["holdfast-leash", .. Hosts.ShippedUnit.LeashOptions, "--", "holdfast", "agent"];
 

@@ -79,9 +79,9 @@ public sealed partial class LabHost
             return;
         }
 
-        foreach (var image in _lab.SharedDisks.Prepend(_state))
+        foreach (var image in _lab.SharedDisks.Prepend(_state).Append(_data).OfType<StableImage>())
         {
-            var kind = image == _state ? "state" : $"shared-{image.Name}";
+            var kind = image == _state ? "state" : image == _data ? "data" : $"shared-{image.Name}";
             _doors.Add(await DiskDoor.OpenAsync(image, Path.Combine(_lab.Folder, "doors", $"{Name}-{kind}"), $"{_lab.Id}-{Name}-{kind}"));
         }
     }
@@ -128,7 +128,8 @@ public sealed partial class LabHost
             ["LAB_FOLDERS"] = string.Join('\n', folders.Select(folder => $"{folder.Source}={folder.Target}")),
             ["LAB_INSTALLED"] = options.NextProductFolder is null ? "" : "/opt/builds/1",
             ["LAB_STATE"] = _doors.FirstOrDefault()?.Device.Path ?? "",
-            ["LAB_SHARED"] = string.Join('\n', _doors.Skip(1).Select(door => string.Create(CultureInfo.InvariantCulture, $"{door.Image.Name}={door.Device.Number}"))),
+            ["LAB_DATA"] = _data is null ? "" : $"{_doors[^1].Device.Path}={options.DataDisk!.MountPoint}",
+            ["LAB_SHARED"] = string.Join('\n', _doors.Skip(1).Where(door => door.Image != _data).Select(door => string.Create(CultureInfo.InvariantCulture, $"{door.Image.Name}={door.Device.Number}"))),
             ["LAB_BOOT_ID"] = Guid.NewGuid().ToString(),
             ["LAB_LOG"] = LogPath("boot"),
             ["LAB_CONTROL_GROUP"] = ControlGroup,

@@ -16,6 +16,7 @@ public sealed partial class LabHost : IAsyncDisposable
     private readonly LabNetwork _lab;
     private readonly int _number;
     private readonly StableImage? _state;
+    private readonly StableImage? _data;
     private readonly SemaphoreSlim _power = new(1, 1); // Never disposed: the end of process 1 may be noticed late.
     private readonly List<DiskDoor> _doors = [];
     private readonly List<HostProcess> _processes = [];
@@ -23,11 +24,12 @@ public sealed partial class LabHost : IAsyncDisposable
     private HostProcess? _product;
     private bool _productWanted;
 
-    internal LabHost(LabNetwork lab, string name, int number, string address, StableImage? state)
+    internal LabHost(LabNetwork lab, string name, int number, string address, StableImage? state, StableImage? data = null)
     {
         _lab = lab;
         _number = number;
         _state = state;
+        _data = data;
         Name = name;
         Address = address;
     }
@@ -61,7 +63,7 @@ public sealed partial class LabHost : IAsyncDisposable
 
     internal IReadOnlyList<DiskDoor> Doors => _doors;
 
-    private string Port => $"p{_number}";
+    internal string Port => $"p{_number}";
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

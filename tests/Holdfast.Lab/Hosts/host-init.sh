@@ -2,7 +2,7 @@
 # process ends, and the kernel ends the whole host with it.
 #
 # LAB_NAME, LAB_HOSTS (lines of /etc/hosts), LAB_FOLDERS (lines SOURCE=TARGET), LAB_INSTALLED (folder that /opt/holdfast
-# is a link to, or empty), LAB_STATE (block device or empty),
+# is a link to, or empty), LAB_STATE (block device or empty), LAB_DATA (DEVICE=MOUNTPOINT or empty),
 # LAB_SHARED (lines NAME=MINOR), LAB_BOOT_ID, LAB_LOG, LAB_CONTROL_GROUP (folder), LAB_SYSTEMD (not empty: systemd runs the host)
 set -eu
 exec 2>>"$LAB_LOG"
@@ -40,6 +40,8 @@ printf '127.0.0.1 localhost\n::1 localhost\n%s\n' "$LAB_HOSTS" >/etc/hosts
 
 mkdir -p /var/lib/holdfast
 [ -z "$LAB_STATE" ] || mount -t ext4 -o noatime "$LAB_STATE" /var/lib/holdfast
+mount_data() { mkdir -p "$2"; owner=$(stat -c %u:%g "$2"); mount -t ext4 -o noatime "$1" "$2"; chown "$owner" "$2"; }
+lines "$LAB_DATA" mount_data
 
 # Only the devices of this host.
 mount -t tmpfs -o mode=755 tmpfs /run/lab/dev
