@@ -50,6 +50,9 @@ internal sealed record DemoOptions
     /// <summary>Gets where the etcd leader shall be.</summary>
     public required LeaderChoice Leader { get; init; }
 
+    /// <summary>Gets the faults of the scenario <c>database-faults</c>.</summary>
+    public required Campaign.CampaignPlan Campaign { get; init; }
+
     /// <summary>Gets the folder of the checkout: <c>dist</c> and <c>samples</c> are in it.</summary>
     public required string Root { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Demo;
+using Holdfast.Demo.Campaign;
 using Holdfast.Demo.Faults;
 using Holdfast.Demo.Scenarios;
 
@@ -25,9 +26,17 @@ var profile = new Option<string?>("--profile") { Description = "The timing profi
 profile.AcceptOnlyFromAmong("fast", "lan", "standard", "wan");
 var store = new Option<StoreChoice>("--store") { Description = "The cluster store: etcd (three nodes) or postgres (two nodes and a database). Each has its own result table." };
 var leader = new Option<LeaderChoice>("--etcd-leader") { Description = "Where to place the etcd leader before a fault: any, lost (on the failing node) or elsewhere." };
+var count = new Option<int>("--count") { Description = "The number of faults in database-faults.", DefaultValueFactory = _ => 100 };
+count.Validators.Add(result =>
+{
+    if (result.Tokens is [var token] && int.TryParse(token.Value, out var value) && value < 1) result.AddError("--count must be at least 1");
+});
+var seed = new Option<int?>("--seed") { Description = "The seed that selects the faults of database-faults. The default is random." };
+var kinds = new Option<string[]>("--kind") { Description = "Limit database-faults to this kind of fault. Can be repeated." };
+kinds.AcceptOnlyFromAmong([.. CampaignFaults.All.Keys]);
 var root = new Option<string>("--root") { Description = "The directory of the checkout.", DefaultValueFactory = _ => Directory.GetCurrentDirectory() };
 
-var command = new RootCommand("Builds a cluster from namespaces on this machine, injects faults and measures the outage that clients see.") { faults, scenario, store, runs, json, table, keep, profile, leader, root };
+var command = new RootCommand("Builds a cluster from namespaces on this machine, injects faults and measures the outage that clients see.") { faults, scenario, store, runs, json, table, keep, profile, leader, count, seed, kinds, root };
 command.Validators.Add(result =>
 {
     if (result.GetResult(faults) is not { Implicit: false } || result.GetValue(faults) is "all" or "stalls") return; // Then those without a meaning are left out, which is said.
@@ -41,6 +50,9 @@ command.Validators.Add(result =>
     Option[] forFaults = [faults, store, runs, table, keep, leader];
     if (result.GetResult(scenario) is not null && forFaults.FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } other)
         result.AddError($"--scenario cannot be combined with {other.Name}");
+    Option[] forCampaign = [count, seed, kinds];
+    if (result.GetResult(scenario)?.Tokens is not [{ Value: DatabaseFaultsScenario.ScenarioName }] && forCampaign.FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } stray)
+        result.AddError($"{stray.Name} needs --scenario {DatabaseFaultsScenario.ScenarioName}");
 });
 command.SetAction(async (parsed, cancellationToken) =>
 {
@@ -54,6 +66,7 @@ command.SetAction(async (parsed, cancellationToken) =>
         Profile = parsed.GetValue(profile),
         Store = parsed.GetValue(store),
         Leader = parsed.GetValue(leader),
+        Campaign = new(parsed.GetValue(seed) ?? Random.Shared.Next(), parsed.GetValue(count), parsed.GetValue(kinds) ?? []),
         Root = Path.GetFullPath(parsed.GetValue(root)!),
     };
     try

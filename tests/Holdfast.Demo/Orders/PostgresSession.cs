@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Text;
 
 namespace Holdfast.Demo.Orders;
@@ -13,22 +15,31 @@ namespace Holdfast.Demo.Orders;
 internal sealed class PostgresSession : IDisposable
 {
     private const int Protocol3 = 196608;
+    private const int TlsRequest = 80877103;
     private readonly Socket _socket;
+    private Stream _stream;
 
-    private PostgresSession(Socket socket) => _socket = socket;
+    private PostgresSession(Socket socket) => (_socket, _stream) = (socket, new NetworkStream(socket));
 
     /// <exception cref="SocketException">Nobody answers, within the limit.</exception>
     /// <exception cref="PostgresException">The server refuses.</exception>
-    public static PostgresSession Open(IPEndPoint server, string user, TimeSpan limit)
+    public static PostgresSession Open(IPEndPoint server, string user, TimeSpan limit) =>
+        Open(server, new PostgresLogin(user, Database: user), limit, limit);
+
+    /// <param name="connectLimit">The limit for the TCP connection.</param>
+    /// <param name="limit">The limit for each later answer.</param>
+    public static PostgresSession Open(IPEndPoint server, PostgresLogin login, TimeSpan connectLimit, TimeSpan limit)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, Blocking = false };
         try
         {
-            Connect(socket, server, limit);
+            Connect(socket, server, connectLimit);
             socket.Blocking = true;
             socket.ReceiveTimeout = socket.SendTimeout = (int)limit.TotalMilliseconds;
             var session = new PostgresSession(socket);
-            session.Send(kind: null, [.. Int32(Protocol3), .. Encoding.UTF8.GetBytes($"user\0{user}\0database\0{user}\0\0")]);
+            if (login.Authority is not null) session.StartTls(login.TlsOptions(server.Address));
+            session.Send(kind: null, [.. Int32(Protocol3), .. Encoding.UTF8.GetBytes($"user\0{login.User}\0database\0{login.Database}\0\0")]);
+            if (login.Password is not null) session.Authenticate(new ScramExchange(login.Password));
             session.ReadUntilReady(_ => { });
             return session;
         }
@@ -52,7 +63,54 @@ internal sealed class PostgresSession : IDisposable
         return rows;
     }
 
-    public void Dispose() => _socket.Dispose();
+    public void Dispose()
+    {
+        _stream.Dispose();
+        _socket.Dispose();
+    }
+
+    private void StartTls(SslClientAuthenticationOptions options)
+    {
+        Send(kind: null, Int32(TlsRequest));
+        if (ReceiveExactly(1) is not [(byte)'S']) throw new PostgresException("the server does not offer TLS");
+        var tls = new SslStream(_stream);
+        _stream = tls;
+        Transfer(() => tls.AuthenticateAsClient(options));
+    }
+
+    private void Authenticate(ScramExchange scram)
+    {
+        ReceiveChallenge(10);
+        Send('p', [.. "SCRAM-SHA-256\0"u8, .. Int32(scram.First.Length), .. scram.First]);
+        Send('p', scram.Answer(ReceiveChallenge(11)));
+    }
+
+    private string ReceiveChallenge(int expected)
+    {
+        var (kind, body) = Receive();
+        return kind == 'R' && BinaryPrimitives.ReadInt32BigEndian(body) == expected
+            ? Encoding.UTF8.GetString(body.AsSpan(4))
+            : throw (kind == 'E' ? Refusal(body) : new PostgresException("the server does not ask for SCRAM"));
+    }
+
+    private static PostgresException Refusal(byte[] body) =>
+        new(Encoding.UTF8.GetString(body).Split('\0').FirstOrDefault(field => field.StartsWith('M'))?[1..] ?? "unknown error");
+
+    private static void Transfer(Action transfer)
+    {
+        try
+        {
+            transfer();
+        }
+        catch (IOException exception)
+        {
+            throw exception.InnerException as SocketException ?? new SocketException((int)SocketError.ConnectionReset);
+        }
+        catch (AuthenticationException exception)
+        {
+            throw new PostgresException(exception.Message);
+        }
+    }
 
     private static void Connect(Socket socket, IPEndPoint server, TimeSpan limit)
     {
@@ -94,7 +152,7 @@ internal sealed class PostgresSession : IDisposable
                     firstColumn(Encoding.UTF8.GetString(body, 6, Math.Max(length, 0)));
                     break;
                 case 'E':
-                    refusal = new PostgresException(Encoding.UTF8.GetString(body).Split('\0').FirstOrDefault(field => field.StartsWith('M'))?[1..] ?? "unknown error");
+                    refusal = Refusal(body);
                     if (Encoding.UTF8.GetString(body).Contains("SFATAL", StringComparison.Ordinal))
                     {
                         throw refusal; // The server hangs up after this.
@@ -108,7 +166,7 @@ internal sealed class PostgresSession : IDisposable
     private void Send(char? kind, byte[] body)
     {
         byte[] message = [.. kind is { } letter ? [(byte)letter] : Array.Empty<byte>(), .. Int32(body.Length + 4), .. body];
-        _socket.Send(message);
+        Transfer(() => _stream.Write(message));
     }
 
     private (char Kind, byte[] Body) Receive()
@@ -120,12 +178,7 @@ internal sealed class PostgresSession : IDisposable
     private byte[] ReceiveExactly(int count)
     {
         var buffer = new byte[count];
-        for (var done = 0; done < count;)
-        {
-            var got = _socket.Receive(buffer, done, count - done, SocketFlags.None);
-            done += got > 0 ? got : throw new SocketException((int)SocketError.ConnectionReset);
-        }
-
+        Transfer(() => _stream.ReadExactly(buffer));
         return buffer;
     }
 

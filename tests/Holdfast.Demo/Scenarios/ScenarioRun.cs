@@ -20,7 +20,7 @@ internal static class ScenarioRun
             throw new InvalidOperationException(problem);
 
         ScenarioResult result;
-        await using (var site = await ScenarioSite.CreateAsync(options))
+        await using (var site = await ScenarioSite.CreateAsync(options, All[name]))
             result = await All[name].RunAsync(site);
 
         var recoveryMs = Math.Round(result.Recovery.TotalMilliseconds, 1);

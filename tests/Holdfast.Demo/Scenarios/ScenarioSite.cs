@@ -18,17 +18,21 @@ internal sealed class ScenarioSite(DemoOptions options, LabNetwork lab, Director
 
     public LabNetwork Lab => lab;
 
-    public static async Task<ScenarioSite> CreateAsync(DemoOptions options)
+    public DemoOptions Options => options;
+
+    public static async Task<ScenarioSite> CreateAsync(DemoOptions options, IScenario scenario)
     {
         var shared = Directory.CreateTempSubdirectory("holdfast-demo-");
         try
         {
             var lab = await LabNetwork.CreateAsync(
-                new LabOptions
-                {
-                    ProductFolder = Path.Combine(options.Root, "dist"),
-                    Folders = new Dictionary<string, string> { [SharedDirectory] = shared.FullName },
-                }
+                scenario.Equip(
+                    new LabOptions
+                    {
+                        ProductFolder = Path.Combine(options.Root, "dist"),
+                        Folders = new Dictionary<string, string> { [SharedDirectory] = shared.FullName },
+                    }
+                )
             );
             return new(options, lab, shared);
         }

@@ -18,14 +18,23 @@ public sealed class DemoScenarioTests
     [Trait(Tier.Name, Tier.Long)]
     public Task A_sync_resumes_mid_file_after_its_file_server_loses_power() => AssertLosesNothingAsync("sync-failover");
 
-    private static async Task AssertLosesNothingAsync(string scenario)
+    [ClusterFact]
+    public Task A_replicated_database_keeps_every_commit_through_a_power_cut_a_rejoin_and_a_switchover() =>
+        AssertLosesNothingAsync("replicated-database");
+
+    [ClusterFact]
+    [Trait(Tier.Name, Tier.Long)]
+    public Task A_replicated_database_keeps_every_commit_and_one_primary_through_100_random_faults() =>
+        AssertLosesNothingAsync("database-faults", profile: "standard");
+
+    private static async Task AssertLosesNothingAsync(string scenario, string profile = "wan")
     {
         var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
         var output = AppContext.BaseDirectory.Replace("Holdfast.EndToEnd.Tests", "Holdfast.Demo");
         string[] arguments = [Path.Join(output, "holdfast-demo.dll"), "--root", Repository.Root, "--json"];
         // The demo's own profile has leases of under a second, which a busy machine cannot keep.
         using var demo = Process.Start(
-            new ProcessStartInfo(dotnet, [.. arguments, "--profile", "wan", "--scenario", scenario])
+            new ProcessStartInfo(dotnet, [.. arguments, "--profile", profile, "--scenario", scenario])
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
