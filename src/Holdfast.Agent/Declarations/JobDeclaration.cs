@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Jobs;
+using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
@@ -56,7 +57,7 @@ internal static class JobDeclaration
             if (ResourceProperties.Read(node, key, reading) is { } value) properties[key] = value;
         }
 
-        return role with { Resources = [resource with { Properties = properties.ToImmutable() }] };
+        return DatabaseJobs.Place(role with { Resources = [resource with { Properties = properties.ToImmutable() }] });
     }
 
     public static RoleSpec Place(YamlFields fields, RoleSpec role, YamlReading reading)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Nodes;
@@ -29,7 +30,7 @@ internal sealed partial class JobLoop
         BytesPerSecond = NodeSettingsRules.Bandwidth(resource.Text("bandwidth") is { } rate ? JobReading.BytesOf(rate) : null, OfNode.Bandwidth), ReadBytesPerSecond = OfNode.Bandwidth,
         Attached = AttachedHere, Logins = logins,
         Disks = _desk.Feed.Current is { } state ? await DisksOfJob.FindAsync(state.View, RoleNow ?? _resource.Role, resource, _resource.Node, _abandoned.Token) : [],
-        Properties = resource.Properties,
+        Properties = _desk.Feed.Current is { } known ? DatabaseJobs.PropertiesOn(known.View, resource, _resource.Node) : resource.Properties,
     };
 
     /// <summary>The vaults on servers that the job's worker opens.</summary>

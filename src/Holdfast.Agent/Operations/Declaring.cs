@@ -5,6 +5,7 @@ using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
@@ -55,6 +56,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         var after = view.Roles.ToDictionary(role => role.Key, role => role.Value.Value);
         foreach (var role in roles) after[role.After.Name] = role.After;
         if (SpecRelations.Validate(changed.Select(role => role.After), after.Values) is { Count: > 0 } problems) throw DeclarationErrors.Of(problems);
+        if (changed.SelectMany(role => DatabaseJobs.Validate(role.After, after)).ToList() is { Count: > 0 } unbacked) throw DeclarationErrors.Of(unbacked);
         var syncs = new SyncRelations(view, after);
         if (changed.SelectMany(role => syncs.Validate(role.After)).ToList() is { Count: > 0 } unsyncable) throw DeclarationErrors.Of(unsyncable);
         if (ClientOwners.Validate(changed.Select(role => role.After), view).ToList() is { Count: > 0 } misplaced) throw DeclarationErrors.Of(misplaced);

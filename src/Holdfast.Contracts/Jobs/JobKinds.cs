@@ -62,6 +62,8 @@ public static class JobKinds
                 RecordFormat.RequireKey($"run: {kind.Name}", kind.SinceFormat, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey("allow-empty"))
                 RecordFormat.RequireKey("allow-empty", 2, format, $"Job {role.Name}");
+            if (job.Properties.ContainsKey(DatabaseJob.RoleKey))
+                RecordFormat.RequireKey(DatabaseJob.RoleKey, 2, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey("boot"))
                 RecordFormat.RequireKey("boot", 2, format, $"Job {role.Name}");
         }

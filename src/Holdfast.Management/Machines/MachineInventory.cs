@@ -15,11 +15,16 @@ internal static class MachineInventory
         return new PolicyInventory(
             [.. (cluster?.Nodes ?? []).Select(node => new InventoryNode(node.Name, node.Kind != NodeKind.Witness, sights.GetValueOrDefault(node.Name) is { Seen: not null, IsRecalled: false }))],
             [.. (cluster?.Roles ?? []).Select(role => role.Name)],
-            [.. told.SelectMany(sight => sight.Things), .. (cluster?.SharedVolumes ?? []).Select(shared => Describe(shared, told))])
+            [.. told.SelectMany(sight => sight.Things), .. (cluster?.SharedVolumes ?? []).Select(shared => Describe(shared, told)), .. DatabasesOf(cluster)])
         {
             KnowsShared = cluster?.SharedVolumes is not null,
         };
     }
+
+    private static IEnumerable<InventoryThing> DatabasesOf(ClusterStatus? cluster) =>
+        from role in cluster?.Roles ?? []
+        where role.Resources.Any(resource => resource.Type == "postgresql")
+        select new InventoryThing(ThingKind.Database, role.Name, null, role.Name, []);
 
     // Whoever it was attached to last knows its file system.
     private static InventoryThing Describe(SharedVolumeSummary shared, IEnumerable<MachineSight> told) => new(

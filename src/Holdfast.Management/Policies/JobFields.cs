@@ -26,7 +26,7 @@ internal static class JobFields
             ("scratch" or "sample", _) => $"verification.{field}",
             ("vault" or "password-file", _) => "vaults",
             ("user", _) => "user",
-            ("paths" or "path" or "exclude" or "database" or "engine" or "data" or "spool" or "superuser" or "socket", _) => "things",
+            ("paths" or "path" or "exclude" or "database" or "role" or "engine" or "data" or "spool" or "superuser" or "socket", _) => "things",
             _ => ScheduleWords.All.Any(rule => rule.Name == key) ? $"schedule.{ScheduleWords.InJson(key)}{rest}" : field,
         };
     }

@@ -65,12 +65,12 @@ public static class PolicyCompiler
         foreach (var thing in things)
         {
             var backup = PolicyNames.Of(policy.Name, thing.Key, vault.Name, thing.Name, null);
-            yield return ("backup", thing, thing.Kind == ThingKind.Image ? Image(policy, thing, vault, backup) : thing.Server is null ? Files(policy, thing, vault, backup) : Database(policy, thing, thing.Server, vault, backup));
-            // A log job empties the spool: with one per vault, every vault would get WAL with gaps.
-            if (thing.Server?.Spool is not null && vault.Name == policy.Vaults[0]) yield return ("log", thing, Log(policy, thing, thing.Server, vault, $"{backup}-log"));
+            yield return ("backup", thing, thing.Kind == ThingKind.Image ? Image(policy, thing, vault, backup) : thing.Kind == ThingKind.Database ? Database(policy, thing, thing.Server, vault, backup) : Files(policy, thing, vault, backup));
+            // A log job empties the spool: with one per vault, every vault would get WAL with gaps. The members of a replicated role wait for all jobs.
+            if (thing.IsReplicated || (thing.HasWal && vault.Name == policy.Vaults[0])) yield return ("log", thing, Log(policy, thing, thing.Server, vault, $"{backup}-log"));
 
             // Snapshots of a database carry its name as their host, all others that of their job: what this prunes and proves is what this policy made.
-            var host = thing.Server is null ? backup : thing.Name;
+            var host = thing.Kind == ThingKind.Database ? thing.Name : backup;
             if (!policy.Retention.Keep.IsEmpty) yield return ("prune", thing, Prune(policy, thing, vault, $"{backup}-prune", host));
             if (policy.Verification.ProofWhen is not null) yield return ("proof", thing, Proof(policy, thing, vault, $"{backup}-proof", host));
         }
@@ -86,15 +86,15 @@ public static class PolicyCompiler
     private static JobText Image(Policy policy, ProtectedThing thing, PolicyVault vault, string name) =>
         Begin(policy, thing, vault, name, "image").AddPlace(thing, policy.Schedule).Add(policy.Schedule).Add("path", thing.Name).Add("tags", [$"hf:thing={thing.Key.Replace(',', '_')}"]);
 
-    private static JobText Database(Policy policy, ProtectedThing thing, DatabaseServer server, PolicyVault vault, string name) =>
+    private static JobText Database(Policy policy, ProtectedThing thing, DatabaseServer? server, PolicyVault vault, string name) =>
         Begin(policy, thing, vault, name, "database").AddPlace(thing, policy.Schedule).Add(policy.Schedule)
-            .Add("database", thing.Name).Add("engine", server.Engine).Add("data", server.Data).Add("superuser", server.User).Add("socket", server.Socket);
+            .Add("database", thing.Name).Add("role", thing.IsReplicated ? thing.Role : null).Add("engine", server?.Engine).Add("data", server?.Data).Add("superuser", server?.User).Add("socket", server?.Socket);
 
     // Log is what is lost between two backups, so it goes three times as often as the objective asks, and needs no window: there is little of it.
-    private static JobText Log(Policy policy, ProtectedThing thing, DatabaseServer server, PolicyVault vault, string name) =>
+    private static JobText Log(Policy policy, ProtectedThing thing, DatabaseServer? server, PolicyVault vault, string name) =>
         Begin(policy, thing, vault, name, "database").AddPlace(thing, policy.Schedule)
             .Add("schedule", $"every {Durations.Format(TimeSpan.FromSeconds(Math.Clamp(Math.Floor((policy.Rpo ?? TimeSpan.FromMinutes(15)).TotalSeconds / 3), 10, 3600)))}").Add("retries", policy.Schedule.Rules.GetValueOrDefault("retries"))
-            .Add("database", thing.Name).Add("type", "log").Add("spool", server.Spool);
+            .Add("database", thing.Name).Add("role", thing.IsReplicated ? thing.Role : null).Add("type", "log").Add("spool", server?.Spool);
 
     private static JobText Prune(Policy policy, ProtectedThing thing, PolicyVault vault, string name, string host) =>
         Begin(policy, thing, vault, name, "prune").AddPlace(null, policy.Schedule)
@@ -133,7 +133,7 @@ public static class PolicyCompiler
     /// <summary>Rules that count would let log go between two bases, and with it every point in time after it.</summary>
     private static void CheckKeepOfDatabases(Policy policy, ImmutableArray<ProtectedThing> things, List<PolicyProblem> problems)
     {
-        if (things.FirstOrDefault(thing => thing.Server?.Spool is not null) is not { } database) return;
+        if (things.FirstOrDefault(thing => thing.HasWal) is not { } database) return;
         foreach (var rule in policy.Retention.Keep.Keys.Where(rule => rule != "within"))
             problems.Add(new($"retention.keep.{rule}", $"would leave gaps in the WAL archive of {database.Key}. Use 'within', or a separate policy for databases."));
     }

@@ -16,6 +16,12 @@ public sealed record ProtectedThing(ThingKind Kind, string Name, string? Node, s
     /// <summary>Gets whether a backup may find it without data.</summary>
     public bool AllowEmpty { get; init; }
 
+    /// <summary>Gets whether it is the database of a replicated role, which needs no <see cref="Server"/>.</summary>
+    public bool IsReplicated => this is { Kind: ThingKind.Database, Server: null };
+
+    /// <summary>Gets whether it is a database whose WAL is backed up.</summary>
+    public bool HasWal => IsReplicated || Server?.Spool is not null;
+
     /// <summary>Gets what tells it from every other thing, whichever policy protects it: <c>tree:/srv@a</c>.</summary>
     public string Key => $"{KindWord(Kind)}:{Name}{(Node is not null ? $"@{Node}" : Role is not null && Kind is ThingKind.Tree or ThingKind.Image or ThingKind.Database ? $"@role/{Role}" : "")}";
 

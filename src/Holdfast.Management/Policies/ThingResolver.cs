@@ -67,10 +67,13 @@ internal static class ThingResolver
         ThingKind.Node => inventory.Nodes.Where(node => Pattern.Matches(thing.Name, node.Name)).SelectMany(node => WholeNode(thing, node.Name, inventory)),
         ThingKind.Image => Places(thing, inventory).Select(place => new ProtectedThing(ThingKind.Image, thing.Name, place.Node, place.Role, [thing.Name], [])),
         ThingKind.Database when thing.Server is { } server => Places(thing, inventory).Select(place => new ProtectedThing(ThingKind.Database, thing.Name, place.Node, place.Role, [], [], server)),
+        // A replicated role under another name in the vault.
+        ThingKind.Database when !Pattern.IsPattern(thing.Name) && inventory.Things.Any(known => known is { Kind: ThingKind.Database, Server: null, Role: { } role } && role == thing.With) =>
+            [new ProtectedThing(ThingKind.Database, thing.Name, null, thing.With, [], [])],
         _ => from known in inventory.Things
              where known.Kind == thing.Kind && Pattern.Matches(thing.Name, known.Name) && (thing.Node is null || (known.Node is { } place && Pattern.Matches(thing.Node, place)))
                  && (thing.FileSystems.IsEmpty || (known.FileSystem is { } kind && thing.FileSystems.Contains(kind)))
-                 && (known.Kind == ThingKind.Database ? known.Server is not null : !known.Mounts.IsEmpty)
+                 && (known.Kind == ThingKind.Database ? known.Server is not null || known.Role is not null : !known.Mounts.IsEmpty)
              // A volume that is mounted in several places has the same files in each.
              let paths = known.Kind == ThingKind.Database ? [] : known.Mounts[..1]
              select new ProtectedThing(known.Kind, known.Name, known.Node, thing.With ?? known.Role, paths, Excludes(thing, paths), known.Server),

@@ -15,6 +15,7 @@ internal static class DatabaseCommands
         DatabaseArchiveCommand.Create(),
         DatabaseFetchCommand.Create(),
         DatabaseRestoreCommand.Create(),
+        DatabaseSeedCommand.Create(),
         DatabaseDumpCommand.Create(),
         DatabaseProveCommand.Create(),
         DatabaseListCommand.Create(),

@@ -3,6 +3,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Protection.Databases.Postgres.Replicated;
 
 namespace Holdfast.Cli.Databases;
 
@@ -22,7 +23,7 @@ internal static class DatabaseLogCommand
                 var source = new WalSpool(run.Get(spool));
                 source.RequireExists();
                 var result = await new PostgresLogBackup(vault.Repository, run.Surroundings.Time).RunAsync(run.Get(name), source, cancellationToken);
-                if (result is null) ArchiveHealth.RequireWorking(run.Get(name), source, await DatabaseCatalog.ListAsync(vault.Repository, cancellationToken), run.Surroundings.Time.GetUtcNow());
+                if (result is null && MemberDirectory.OfSpool(source) is null) ArchiveHealth.RequireWorking(run.Get(name), source, await DatabaseCatalog.ListAsync(vault.Repository, cancellationToken), run.Surroundings.Time.GetUtcNow());
                 if (result is null) run.Report.Line("The spool has no new WAL.");
                 else run.Report.Result(DatabaseTexts.Info(result), DatabasesJson.Default.DatabaseBackupInfo, saved => run.Report.Line($"Saved the WAL of '{saved.Database}' as snapshot {saved.Snapshot[..8]}: {saved.Position}."));
                 if (result?.Gap is { } gap) throw WalGaps.Error(gap);

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;
+using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
@@ -27,6 +29,9 @@ internal static class DatabaseRecovery
         foreach (var warning in unreadable)
             warn(warning);
         var chain = DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), database.Name, database.Id);
+        // A WAL backup may have finished since the index was read, and its files would look like a gap.
+        if (!vault.Index.TryFind(BlobKind.Tree, chain[^1].Snapshot.Tree, out _))
+            await OpenedVault.LoadIndexAsync(vault, warn, cancellationToken);
         return (DatabaseCatalog.Until(chain, database.UntilSnapshot), [.. unreadable]);
     }
 

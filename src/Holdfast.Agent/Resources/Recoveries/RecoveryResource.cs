@@ -70,7 +70,7 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
     public Task<string?> CheckAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 
     // In the environment, which only root can read.
-    private static string[] VariablesOf(VaultLogin login, string vault) =>
+    internal static string[] VariablesOf(VaultLogin login, string vault) =>
         vault.StartsWith("rest:", StringComparison.Ordinal)
             ? [$"RESTIC_REST_USERNAME={login.User}", $"RESTIC_REST_PASSWORD={login.Password}"]
             :

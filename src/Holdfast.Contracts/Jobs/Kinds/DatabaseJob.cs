@@ -15,12 +15,28 @@ public sealed record DatabaseJob(
     string? Programs
 ) : VaultJob(Vault)
 {
+    /// <summary>The key that names a replicated role. The agent then supplies <c>data</c> and <c>superuser</c>.</summary>
+    public const string RoleKey = "role";
+
+    /// <summary>The figure of a WAL run with the timeline of the last segment in the vault.</summary>
+    public const string TimelineFigure = "walTimeline";
+
+    /// <summary>The figure of a WAL run with the last 16 hexadecimal digits of that segment's name.</summary>
+    public const string SegmentFigure = "walSegment";
+
+    /// <summary>The figure of a WAL run with the database's system identifier.</summary>
+    public const string SystemFigure = "walSystem";
+
     public static JobKind<DatabaseJob> Kind { get; } =
         new(
             "database",
             [
                 .. JobVault.Properties,
                 SharedKeys.Database,
+                Text(
+                    RoleKey,
+                    "The replicated PostgreSQL role to back up. The job follows its primary and needs no data, spool or placement; database defaults to the role's name."
+                ),
                 Text("engine", "The database engine: postgresql (the default) or mariadb."),
                 Text("data", "Absolute path of the database server's data directory."),
                 Text(
@@ -41,7 +57,10 @@ public sealed record DatabaseJob(
             Read
         );
 
-    public override IEnumerable<string> DataPaths() => [Directory];
+    /// <summary>Gets the replicated role, whose data directory is <see cref="Directory"/> for every type.</summary>
+    public string? Role { get; init; }
+
+    public override IEnumerable<string> DataPaths() => Directory.Length == 0 ? [] : [Directory];
 
     // A database's chain belongs to its name, wherever it runs.
     public override string SnapshotHost() => Name;
@@ -49,6 +68,23 @@ public sealed record DatabaseJob(
     private static DatabaseJob Read(JobOptionsReader reader)
     {
         var settings = BackupSettings.Read(reader, "full", "differential", "incremental", "log");
+        if (reader.Text(RoleKey) is { } role)
+        {
+            return new(
+                JobVault.Read(reader),
+                settings,
+                reader.Text("database") ?? role,
+                reader.Text("data") ?? "",
+                Engine: null,
+                reader.Text("superuser"),
+                Socket: null,
+                reader.Path("programs")
+            )
+            {
+                Role = role,
+            };
+        }
+
         var isLog = settings.Type == "log";
         reader.Path(isLog ? "data" : "spool");
         return new(

@@ -20,20 +20,23 @@ public static class ArchiveHealth
             .Where(entry => entry.Facts.Name == name && entry.Facts.Engine == PostgresEngine.EngineName)
             .ToList();
         if (FindCause(chain, now - Grace) is { } cause)
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "database.archive-failing",
-                Failing(cause),
+            throw Error(
+                cause,
                 "Check archive_mode, archive_command and the server log. The command must write to this spool."
             );
-        }
 
         var current = chain.FindAll(entry => entry.Facts.Id == chain[^1].Facts.Id);
         var gap = WalGaps.FindInVault(current)
             ?? (DataFolderOf(current) is { } folder ? WalGaps.FindOnServer(current, folder, spool) : null);
         if (gap is not null)
             throw WalGaps.Error(gap);
+    }
+
+    /// <exception cref="HoldfastException"><c>database.archive-failing</c></exception>
+    internal static void RequireNoneOverdue(string dataFolder, DateTimeOffset now)
+    {
+        if (FindOverdue(dataFolder, now - Grace) is { } cause)
+            throw Error(cause, "Check the server log and the free space in its data directory.");
     }
 
     /// <summary>The status files of the WAL that the server has yet to archive.</summary>
@@ -45,6 +48,9 @@ public static class ArchiveHealth
 
     internal static string Failing(string cause) =>
         $"WAL archiving is failing: {cause}. New commits cannot be restored until it is fixed.";
+
+    private static HoldfastException Error(string cause, string hint) =>
+        new(ErrorKind.Conflict, "database.archive-failing", Failing(cause), hint);
 
     private static string? FindCause(List<DatabaseSnapshot> chain, DateTimeOffset overdue)
     {
@@ -67,7 +73,11 @@ public static class ArchiveHealth
             return null;
         if (CopyMarker.SourceOf(folder) is not null)
             return $"'{folder}' was restored without --replace-source";
+        return FindOverdue(folder, overdue);
+    }
 
+    private static string? FindOverdue(string folder, DateTimeOffset overdue)
+    {
         var waiting = WaitingIn(folder).FirstOrDefault(file => file.Exists && file.LastWriteTimeUtc < overdue);
         return waiting is null
             ? null

@@ -14,7 +14,7 @@ internal sealed partial record ArchiverStatus(bool IsOn, string Command, long Ar
     {
         var row = await session.AskJsonAsync(
             """
-            select json_build_array(current_setting('archive_mode') <> 'off',
+            select json_build_array(current_setting('archive_mode') <> 'off' and current_setting('archive_command') <> ':',
               concat(current_setting('archive_library', true), current_setting('archive_command')),
               archived_count, failed_count,
               coalesce(last_failed_time > coalesce(last_archived_time, '-infinity'), false))

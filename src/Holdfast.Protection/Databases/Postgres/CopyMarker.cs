@@ -1,3 +1,5 @@
+using Holdfast.Protection.Databases.Postgres.Replicated;
+
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>
@@ -6,6 +8,9 @@ namespace Holdfast.Protection.Databases.Postgres;
 /// </summary>
 internal static class CopyMarker
 {
+    /// <summary>The fact with the marker's content in a base backup of a copy.</summary>
+    public const string Fact = "copy-of";
+
     public static string PathIn(string dataFolder) => Path.Combine(dataFolder, DataFolderFilter.OwnFolder, "copy-of");
 
     /// <summary>The name of the database that a directory is a copy of, or null.</summary>
@@ -17,7 +22,9 @@ internal static class CopyMarker
             ErrorKind.Conflict,
             "database.is-copy",
             $"'{dataFolder}' is a restored copy of '{SourceOf(dataFolder)}' and must not add to its backups.",
-            $"If it has replaced the source, or has its own name and spool, delete {PathIn(dataFolder)} "
-                + "and turn archive_mode on."
+            MemberDirectory.IsMember(dataFolder)
+                ? "Back it up under another name. A role that continues the source's backups needs --replace-source."
+                : $"If it has replaced the source, or has its own name and spool, delete {PathIn(dataFolder)} "
+                    + "and turn archive_mode on."
         );
 }

@@ -17,6 +17,9 @@ public sealed record PostgresChain
     /// <summary>Gets the restores that replaced the source, the oldest first.</summary>
     public IReadOnlyList<TimelineReservation> Reservations { get; init; } = [];
 
+    /// <summary>Gets the timelines that the primaries of a replicated role stored.</summary>
+    public IReadOnlyList<uint> MemberTimelines { get; init; } = [];
+
     /// <summary>Gets the timelines that two servers wrote. Only the later server's files are listed above.</summary>
     public IReadOnlyList<TimelineReuse> Reused { get; init; } = [];
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Protection.Databases.Postgres.Replicated;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Trees;
@@ -43,6 +44,7 @@ internal sealed class PostgresChainReader(IBlobSource vault)
             Segments = _segments,
             Histories = _histories,
             Reused = _reused,
+            MemberTimelines = [.. chain.Select(MemberDirectory.TimelineOf).Where(timeline => timeline > 0).Distinct()],
             Reservations = [.. chain.Select(TimelineReservation.Of).OfType<TimelineReservation>()],
         };
     }

@@ -1,4 +1,5 @@
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.Databases.Postgres.Replicated;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
 using Holdfast.Vault.Locks;
@@ -21,6 +22,7 @@ public sealed class PostgresLogBackup(VaultRepository vault, TimeProvider time, 
     /// <exception cref="HoldfastException"><c>database.log-foreign</c>, <c>database.log-damaged</c>, <c>database.log-differs</c>, <c>database.log-unverified</c>, <c>lock.*</c>, or what the vault says. The spool keeps everything then.</exception>
     public async Task<DatabaseBackupResult?> RunAsync(string name, WalSpool spool, CancellationToken cancellationToken)
     {
+        if (MemberDirectory.OfSpool(spool) is { } member) return (await new MemberWalBackup(vault, time, recorder).RunAsync(name, member, cancellationToken)).Stored;
         if (spool.List().Count == 0) return null;
         await using var held = await VaultLock.ShareAsync(vault, time, cancellationToken);
         return await held.WhileHeldAsync(going => SaveAsync(name, spool, held, going), cancellationToken);
@@ -28,37 +30,51 @@ public sealed class PostgresLogBackup(VaultRepository vault, TimeProvider time, 
 
     private async Task<DatabaseBackupResult> SaveAsync(string name, WalSpool spool, VaultLock held, CancellationToken cancellationToken)
     {
-        await vault.LoadIndexAsync(cancellationToken);
-        var earlier = (await DatabaseCatalog.ListAsync(vault, cancellationToken)).Where(entry => entry.Facts.Name == name && entry.Facts.Engine == PostgresEngine.EngineName).ToList();
-
+        var earlier = await ListAsync(name, cancellationToken);
         var names = spool.List();
-        var contents = SpoolContents.Read(spool, names, earlier);
+        var stored = await StoreAsync(name, new(spool, [.. names.Select(spool.PathOf)]), earlier, held, cancellationToken);
+        spool.Remove(names);
+        return stored with { Gap = WalGaps.FindInVault([.. earlier.Where(entry => entry.Facts.Id == stored.Saved.Facts.Id), stored.Saved]) };
+    }
+
+    /// <summary>The snapshots of a name, oldest first. It also loads the index.</summary>
+    internal async Task<List<DatabaseSnapshot>> ListAsync(string name, CancellationToken cancellationToken)
+    {
+        var all = await DatabaseCatalog.ListAsync(vault, cancellationToken);
+        await vault.LoadIndexAsync(cancellationToken);
+        return [.. all.Where(entry => entry.Facts.Name == name && entry.Facts.Engine == PostgresEngine.EngineName)];
+    }
+
+    /// <summary>Checks and stores the files, reads them back, and writes the snapshot.</summary>
+    internal async Task<DatabaseBackupResult> StoreAsync(string name, WalBatch batch, List<DatabaseSnapshot> earlier, VaultLock held, CancellationToken cancellationToken)
+    {
+        var spool = batch.Spool;
+        var contents = SpoolContents.Read(spool, batch.Paths, earlier);
         var start = time.GetLocalNow();
         var result = await new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), time).RunAsync(
-            new BackupRequest { Sources = [.. names.Select(file => new BackupSource("/" + file) { ReadFrom = spool.PathOf(file) })], Zone = TimeZoneInfo.Utc }, cancellationToken);
+            new BackupRequest { Sources = [.. batch.Paths.Select(path => new BackupSource("/" + Path.GetFileName(path)) { ReadFrom = path })], Zone = TimeZoneInfo.Utc }, cancellationToken);
         if (!result.IsComplete) throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"Some files in the spool '{spool.Folder}' cannot be read.", "Nothing was removed. Check the file permissions and retry.");
         await WalConflicts.RequireNoneAsync(vault, earlier.Where(entry => entry.Facts.Id == contents.SystemId), result.Tree, cancellationToken);
-        await VerifyAsync(spool, names, result.Tree, cancellationToken);
+        await VerifyAsync(spool, batch.Paths, result.Tree, cancellationToken);
 
-        result = result with { Tree = await WrapAsync(result.Tree, cancellationToken) };
+        result = result with { Tree = await WrapAsync(result.Tree, batch.WrittenAt, cancellationToken) };
         var facts = new DatabaseFacts
         {
             Engine = PostgresEngine.EngineName, Id = contents.SystemId, Name = name, Type = DatabaseBackupType.Log,
-            Version = earlier.LastOrDefault()?.Facts.Version ?? "", Details = contents.Log.Format(),
+            Version = earlier.LastOrDefault()?.Facts.Version ?? "", Details = [.. contents.Log.Format(), .. batch.Details],
         };
         var snapshot = await (recorder ?? new()).WriteAsync(vault, held, DatabaseSnapshots.Make(facts, result, ["/wal"], null, start, time.GetLocalNow()), cancellationToken);
-        spool.Remove(names);
-        var saved = new DatabaseSnapshot(snapshot, facts);
-        return new(saved, result.Counts) { Gap = WalGaps.FindInVault([.. earlier.Where(entry => entry.Facts.Id == facts.Id), saved]) };
+        return new(new(snapshot, facts), result.Counts);
     }
 
     /// <summary>Reads everything back from the vault: the spool has the only copy, and PostgreSQL will not give another.</summary>
-    private async Task VerifyAsync(WalSpool spool, IReadOnlyList<string> names, BlobId tree, CancellationToken cancellationToken)
+    private async Task VerifyAsync(WalSpool spool, IReadOnlyList<string> paths, BlobId tree, CancellationToken cancellationToken)
     {
         var stored = await Tree.LoadAsync(vault, tree, cancellationToken);
-        await Parallel.ForEachAsync(names, new ParallelOptions { MaxDegreeOfParallelism = VerifiedAtOnce, CancellationToken = cancellationToken }, async (name, token) =>
+        await Parallel.ForEachAsync(paths, new ParallelOptions { MaxDegreeOfParallelism = VerifiedAtOnce, CancellationToken = cancellationToken }, async (path, token) =>
         {
-            if (stored.Find(name) is not { Content: { } content } || !await IsSameAsync(spool.PathOf(name), content, token))
+            var name = Path.GetFileName(path);
+            if (stored.Find(name) is not { Content: { } content } || !await IsSameAsync(path, content, token))
             {
                 throw new HoldfastException(ErrorKind.Conflict, "database.log-unverified", $"WAL file '{name}' was read back from the vault and differs from the file in '{spool.Folder}'.", "Nothing was removed. Run: holdfast vault check");
             }
@@ -79,11 +95,14 @@ public sealed class PostgresLogBackup(VaultRepository vault, TimeProvider time, 
         return file.Position == file.Length;
     }
 
-    private async Task<BlobId> WrapAsync(BlobId files, CancellationToken cancellationToken)
+    private async Task<BlobId> WrapAsync(BlobId files, IReadOnlyDictionary<string, DateTimeOffset> writtenAt, CancellationToken cancellationToken)
     {
-        var like = (await Tree.LoadAsync(vault, files, cancellationToken)).Nodes[0];
-        var root = await new Tree([TreeEditor.Folder(like, "wal", files, time.GetUtcNow())]).SaveAsync(vault, cancellationToken);
+        var nodes = (await Tree.LoadAsync(vault, files, cancellationToken)).Nodes;
+        var dated = await new Tree([.. nodes.Select(node => writtenAt.TryGetValue(node.Name, out var at) ? node with { ModifiedAt = TimeOf(at) } : node)]).SaveAsync(vault, cancellationToken);
+        var root = await new Tree([TreeEditor.Folder(nodes[0], "wal", dated.Id, time.GetUtcNow())]).SaveAsync(vault, cancellationToken);
         await vault.FlushAsync(cancellationToken);
         return root.Id;
+
+        static NodeTime TimeOf(DateTimeOffset at) => NodeTime.In(TimeZoneInfo.Utc, at.ToUnixTimeSeconds(), (int)(at.UtcTicks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick));
     }
 }

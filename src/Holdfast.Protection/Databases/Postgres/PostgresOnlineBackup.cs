@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.Databases.Postgres.Replicated;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
 using Holdfast.Vault.Repository;
@@ -84,12 +85,14 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         var log = await SaveLogAsync(vault, chunker, facts, cancellationToken);
         var tree = await CompleteAsync(vault, result.Tree, labelText, stop.GetProperty("map").GetString() ?? "", log.Tree, cancellationToken);
         await vault.FlushAsync(cancellationToken);
-        if (!archiver.IsOn) _warnings.Add("WAL archiving is off (archive_mode). Commits after this backup cannot be restored.");
+        if (!archiver.IsOn) _warnings.Add($"WAL archiving is off ({(MemberDirectory.IsMember(_folder) ? "the role has no job of type log" : "archive_mode")}). Commits after this backup cannot be restored.");
         List<KeyValuePair<string, string>> details =
         [
             .. facts.Format(), new(ArchiveHealth.DataFolderFact, Path.GetFullPath(_folder)),
             .. _server.ConfigFiles.Select(file => KeyValuePair.Create(ConfigBackup.Fact, file)),
         ];
+        if (MemberDirectory.IsMember(_folder)) details.Add(new(MemberDirectory.TimelineFact, facts.Timeline.ToString(CultureInfo.InvariantCulture)));
+        if (CopyMarker.SourceOf(_folder) is { } original) details.Add(new(CopyMarker.Fact, original));
         if (archiver.Spool is { } spool) details.Add(new(ArchiveHealth.SpoolFact, spool));
         return new(result with { Tree = tree, IsComplete = result.IsComplete && log.IsComplete }, [.. sources.Select(source => source.Path)], details)
         {
@@ -121,10 +124,10 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
 
     private Task<BackupResult> SaveLogAsync(VaultRepository vault, Chunker chunker, PostgresBase facts, CancellationToken cancellationToken)
     {
-        var folder = Path.Combine(_folder, "pg_wal");
+        var (folder, member) = (Path.Combine(_folder, "pg_wal"), new MemberDirectory(_folder));
         // Histories tell recovery how this timeline came to be; few and tiny.
         var names = facts.OwnSegments.Select(segment => segment.Name(facts.SegmentBytes))
-            .Concat(Directory.EnumerateFiles(folder, "*.history").Select(path => Path.GetFileName(path)));
+            .Concat(MemberDirectory.IsMember(_folder) ? member.HistoryFilesOf(member.ReadHistory()) : Directory.EnumerateFiles(folder, "*.history").Select(path => Path.GetFileName(path)));
         return new TreeBackup(vault, vault, chunker, _options.Time).RunAsync(
             new BackupRequest { Sources = [.. names.Select(name => new BackupSource("/" + name) { ReadFrom = Path.Combine(folder, name) })], Zone = TimeZoneInfo.Utc }, cancellationToken);
     }

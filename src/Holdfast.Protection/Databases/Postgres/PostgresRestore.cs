@@ -1,5 +1,3 @@
-using Holdfast.Protection.Native;
-
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>Restores a data directory that recovers to a target when a server starts on it.</summary>
@@ -57,17 +55,9 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
         configuration.Write(Output, settings, layout.Owner);
         RestoreFiles.Write(Path.Combine(Output, "recovery.signal"), "", layout.Owner);
 
-        if (request.Deferred is null) await CommitAsync(layout, cancellationToken);
+        if (request.Deferred is null) await layout.CommitAsync(cancellationToken);
         else await layout.WriteControlFileAsync(Output, cancellationToken);
         return restored with { Settings = settings, Limits = limits, LastRecord = plan.Target is RecoveryTarget.End ? scan.LastRecord : null };
-    }
-
-    /// <summary>The control file comes last, so that no server starts on an interrupted restore.</summary>
-    private async Task CommitAsync(RestoreLayout layout, CancellationToken cancellationToken)
-    {
-        await Tool.RunAsync("sync", ["-f", .. layout.Targets], cancellationToken);
-        await layout.WriteControlFileAsync(_folder, cancellationToken);
-        await Tool.RunAsync("sync", [$"{_folder}/global/pg_control", $"{_folder}/global"], cancellationToken);
     }
 
     private void CheckReusedTimelines(PostgresChain chain, PostgresRestorePlan plan)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Holdfast.Protection.Native;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 
@@ -32,7 +33,7 @@ internal sealed class RestoreLayout(
     public async Task<long> PlanAsync(CancellationToken cancellationToken)
     {
         var data = await AddTreeAsync("/data", folder, cancellationToken);
-        Owner = FileOwner.OfRestored(data.User, new FileOwner(data.Uid, data.Gid));
+        Owner = FileOwner.OfRestored(request.Account ?? data.User, new FileOwner(data.Uid, data.Gid));
         var map = await FindAsync("/data/tablespace_map", cancellationToken) is { } node
             ? Encoding.UTF8.GetString(await _files.ReadAsync(node, cancellationToken))
             : "";
@@ -97,6 +98,14 @@ internal sealed class RestoreLayout(
         // The server creates the tablespace symlinks from this file.
         if (_map.Count > 0)
             RestoreFiles.Write(Path.Combine(output, "tablespace_map"), TablespaceMap.Format(_map), Owner);
+    }
+
+    /// <summary>Writes the control file last, so that no server starts on an interrupted restore.</summary>
+    public async Task CommitAsync(CancellationToken cancellationToken)
+    {
+        await Tool.RunAsync("sync", ["-f", .. Targets], cancellationToken);
+        await WriteControlFileAsync(folder, cancellationToken);
+        await Tool.RunAsync("sync", [$"{folder}/{ControlFile}", $"{folder}/global"], cancellationToken);
     }
 
     /// <summary>Writes the control file below a directory. No server starts without it.</summary>

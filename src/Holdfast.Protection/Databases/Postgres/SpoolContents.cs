@@ -7,22 +7,22 @@ internal sealed record SpoolContents(string SystemId, PostgresLog Log)
 {
     /// <summary>Looks into each file: a segment must be what its name says, and of the same database as the others and the chain.</summary>
     /// <exception cref="HoldfastException"><c>database.log-foreign</c>, <c>database.log-damaged</c>, <c>database.log-unknown</c>.</exception>
-    public static SpoolContents Read(WalSpool spool, IReadOnlyList<string> names, IReadOnlyList<DatabaseSnapshot> earlier)
+    public static SpoolContents Read(WalSpool spool, IReadOnlyList<string> paths, IReadOnlyList<DatabaseSnapshot> earlier)
     {
         List<WalSegment> segments = [];
         List<string> others = [];
         ulong? system = null;
         long segmentBytes = 0;
         DateTimeOffset? until = null;
-        foreach (var name in names)
+        foreach (var path in paths)
         {
+            var name = Path.GetFileName(path);
             if (!WalSegment.IsName(name) && !name.EndsWith(".partial", StringComparison.Ordinal))
             {
                 others.Add(name);
                 continue;
             }
 
-            var path = spool.PathOf(name);
             if (ReadHeader(path) is not { } header) throw Damaged(path, "it is not a WAL segment");
             if (system is { } other && other != header.SystemId) throw Foreign(spool, $"it has segments of the databases {other} and {header.SystemId}");
             (system, segmentBytes) = (header.SystemId, header.SegmentBytes);

@@ -33,6 +33,11 @@ public sealed record TimelineHistory(uint Timeline, IReadOnlyList<(uint Timeline
     public bool Covers(uint timeline, Lsn place) =>
         timeline == Timeline || Switches.Any(step => step.Timeline == timeline && place <= step.Until);
 
+    /// <summary>Whether this is that history, or began as that one.</summary>
+    public bool Continues(TimelineHistory earlier) =>
+        Switches.Take(earlier.Switches.Count).SequenceEqual(earlier.Switches)
+        && earlier.Timeline == (earlier.Switches.Count < Switches.Count ? Switches[earlier.Switches.Count].Timeline : Timeline);
+
     /// <summary>The timelines whose segment of this number may be read on the way here, the one to prefer first.</summary>
     /// <remarks>The segment in which a timeline begins holds all that was before in it, so the newer timeline's is the better one.</remarks>
     public IEnumerable<uint> TimelinesOf(ulong segment, long segmentBytes)

@@ -74,7 +74,7 @@ internal sealed class TimelineSelector
         if (other.LastSegment is not { } last)
             return false;
         var end = new Lsn((last + 1) * (ulong)_segmentBytes);
-        if (path.Covers(other.Number, end))
+        if (path.Covers(other.Number, end) || IsSupersededByFailover(other, path))
             return false;
         if (other.History is { } history && IsTargetBefore(ForkOf(path, history), path))
             return false;
@@ -90,6 +90,18 @@ internal sealed class TimelineSelector
             _ => false,
         };
     }
+
+    /// <summary>
+    /// A replicated role claims its timelines in order, so the WAL that a former primary wrote past a promotion was
+    /// never production. A restore between the two was somebody's choice, and its reservation decides.
+    /// </summary>
+    private bool IsSupersededByFailover(Branch other, TimelineHistory path) =>
+        _chain.MemberTimelines.Any(first => first <= other.Number)
+        && _chain.MemberTimelines.Any(later =>
+            later > other.Number
+            && path.Covers(later, default)
+            && !_chain.Reservations.Any(each => each.Timeline > other.Number && each.Timeline <= later)
+        );
 
     private bool IsTargetBefore(Lsn fork, TimelineHistory path) =>
         _target switch

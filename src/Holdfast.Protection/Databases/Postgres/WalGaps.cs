@@ -1,6 +1,3 @@
-using System.Buffers.Binary;
-using System.Globalization;
-
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>
@@ -9,9 +6,6 @@ namespace Holdfast.Protection.Databases.Postgres;
 /// </summary>
 public static class WalGaps
 {
-    // In pg_control, the system identifier is at offset 0 and the position of the last checkpoint at offset 32.
-    private const int CheckpointOffset = 32;
-
     /// <summary>The error for a gap that this class has described.</summary>
     public static HoldfastException Error(string gap) =>
         new(
@@ -54,12 +48,13 @@ public static class WalGaps
     {
         if (
             chain.LastOrDefault(entry => entry.IsBase) is not { } newest
-            || ReadCheckpoint(dataFolder, newest.Facts.Id) is not { } checkpoint
+            || ControlHeader.TryRead(dataFolder) is not { } control // A WAL backup needs no server.
+            || control.SystemId != newest.Facts.Id
         )
             return null;
 
         var backup = PostgresBase.Of(newest);
-        var open = checkpoint.SegmentNumber(backup.SegmentBytes);
+        var open = control.Checkpoint.SegmentNumber(backup.SegmentBytes);
         if (open <= backup.Stop.LastSegmentNumber(backup.SegmentBytes) + 1)
             return null;
 
@@ -78,24 +73,7 @@ public static class WalGaps
                 .Where(segment => segment.Timeline >= backup.Timeline),
         ];
 
-    private static Lsn? ReadCheckpoint(string dataFolder, string systemId)
-    {
-        try
-        {
-            var control = File.ReadAllBytes(Path.Combine(dataFolder, "global", "pg_control")).AsSpan();
-            return
-                control.Length >= CheckpointOffset + sizeof(ulong)
-                && BinaryPrimitives.ReadUInt64LittleEndian(control).ToString(CultureInfo.InvariantCulture) == systemId
-                ? new Lsn(BinaryPrimitives.ReadUInt64LittleEndian(control[CheckpointOffset..]))
-                : null;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return null; // A WAL backup needs no server.
-        }
-    }
-
-    private static string Describe(DatabaseSnapshot backup, ulong segment) =>
+    internal static string Describe(DatabaseSnapshot backup, ulong segment) =>
         $"The WAL of '{backup.Facts.Name}' has a gap after base backup {backup.Snapshot.ShortId}: "
         + $"the segment at {new Lsn(segment * (ulong)PostgresBase.Of(backup).SegmentBytes)} is not in the vault. "
         + "Later commits cannot be restored.";

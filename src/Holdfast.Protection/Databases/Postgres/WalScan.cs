@@ -17,6 +17,8 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
         CommitPrepared = 0x30,
         AbortPrepared = 0x40;
 
+    private const long MostMicroseconds = 1000 * 365 * TimeSpan.MicrosecondsPerDay;
+
     private static readonly DateTimeOffset Epoch = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private readonly Lsn? _stop = target switch
@@ -59,16 +61,11 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
             for (var i = 0; i < Limits.Length; i++)
                 Limits[i] = Math.Max(Limits[i], ReadInt32LittleEndian(data[(i * sizeof(int))..]));
         }
-        else if (
-            manager == Transaction
-            && (type & 0x70) is Commit or Abort or CommitPrepared or AbortPrepared
-            && data.Length >= sizeof(long)
-        )
+        else if (EndTimeOf(record) is { } ended)
         {
             ReachedTarget = target switch
             {
-                RecoveryTarget.Moment moment => ReadInt64LittleEndian(data)
-                    > (moment.Time - Epoch).Ticks / TimeSpan.TicksPerMicrosecond,
+                RecoveryTarget.Moment moment => ended > moment.Time,
                 RecoveryTarget.Transaction wanted => (type & 0x70) is Commit or Abort
                     && ReadUInt32LittleEndian(record[4..]) == (uint)wanted.Id,
                 _ => false,
@@ -79,6 +76,18 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
         if (!ReachedTarget)
             LastRecord = position;
     }
+
+    /// <summary>The time of a commit or abort record; null for any other.</summary>
+    public static DateTimeOffset? EndTimeOf(ReadOnlySpan<byte> record) =>
+        record[17] == Transaction
+        && (record[16] & 0x70) is Commit or Abort or CommitPrepared or AbortPrepared
+        && MainData(record[WalRecordReader.RecordHeaderBytes..]) is { Length: >= sizeof(long) } data
+            // No CRC was checked, so the value may be anything.
+            ? Epoch.AddTicks(
+                Math.Clamp(ReadInt64LittleEndian(data), -MostMicroseconds, MostMicroseconds)
+                    * TimeSpan.TicksPerMicrosecond
+            )
+            : null;
 
     /// <summary>The payload of a record without block references; empty for any other.</summary>
     private static ReadOnlySpan<byte> MainData(ReadOnlySpan<byte> body) =>

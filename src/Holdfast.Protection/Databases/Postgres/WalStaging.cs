@@ -9,7 +9,7 @@ internal sealed class WalStaging(
 )
 {
     // Relative to the data directory. With an absolute path, moving the directory would look like the end of the WAL.
-    private const string Staged = DataFolderFilter.OwnFolder + "/wal";
+    public const string Staged = DataFolderFilter.OwnFolder + "/wal";
     private const string ScannedList = "scanned";
 
     /// <summary>Scans all WAL of the plan and writes it, except segments that the server fetches on demand.</summary>
@@ -69,10 +69,10 @@ internal sealed class WalStaging(
     /// <summary>PostgreSQL rejects a target time with no commit after it. The end of the WAL is that target.</summary>
     private async Task<bool> IsEndOfWalAsync(WalScan scan, string? programs, CancellationToken cancellationToken)
     {
-        if (plan.Target is not RecoveryTarget.Moment moment || request.FetchCommand is not null)
+        if (plan.Target is not RecoveryTarget.Moment moment || request.FetchCommand is not null || scan.ReachedTarget)
             return false;
         if (request.Deferred is not null) // The owner cannot reach these files, and pg_waldump must not run as root.
-            return scan is { ReachedTarget: false, LastRecord: not null };
+            return scan.LastRecord is not null;
         if (programs is null)
             return false;
         var late = plan

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Databases;
 using Holdfast.Cluster.Jobs;
@@ -7,6 +8,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts.Sources;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Protection.Databases.Postgres.Replicated;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Workers;
@@ -66,6 +68,8 @@ internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(Da
     )
     {
         var (name, begun) = (job.Name, time.GetTimestamp());
+        if (job is { Role: not null, Settings.Type: "log" })
+            return await SaveMemberLogAsync(job, assignment, opened, talk);
         var result =
             job.Settings.Type == "log"
                 ? await SaveLogAsync(job, assignment, opened, talk)
@@ -79,8 +83,46 @@ internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(Da
                 DatabaseCatalog.Of(snapshots),
                 time.GetUtcNow()
             );
-            return new WorkerMessage.Result(Completed: true, $"{name} has no new WAL");
         }
+
+        return ResultOf(name, result, begun, talk);
+    }
+
+    /// <summary>The figures tell every member which part of its spool this vault no longer needs.</summary>
+    private async Task<WorkerMessage.Result> SaveMemberLogAsync(
+        DatabaseJob job,
+        WorkerAssignment assignment,
+        WorkerVault opened,
+        WorkerTalk talk
+    )
+    {
+        var begun = time.GetTimestamp();
+        var recorder = assignment.RecorderTo(
+            talk,
+            job.Settings.Tags,
+            HeldVolumes.OfDatabase(assignment.Attached, job.Directory)
+        );
+        var saved = await new MemberWalBackup(opened.Repository, time, recorder).RunAsync(
+            job.Name,
+            new(job.Directory),
+            opened.Working
+        );
+        var result = ResultOf(job.Name, saved.Stored, begun, talk);
+        return saved.LastSegment is not { } last
+            ? result
+            : result with
+            {
+                Figures = (result.Figures ?? ImmutableSortedDictionary<string, long>.Empty)
+                    .Add(DatabaseJob.SystemFigure, (long)ulong.Parse(saved.SystemId, CultureInfo.InvariantCulture))
+                    .Add(DatabaseJob.TimelineFigure, Convert.ToInt64(last[..8], 16))
+                    .Add(DatabaseJob.SegmentFigure, Convert.ToInt64(last[8..], 16)),
+            };
+    }
+
+    private WorkerMessage.Result ResultOf(string name, DatabaseBackupResult? result, long begun, WorkerTalk talk)
+    {
+        if (result is null)
+            return new WorkerMessage.Result(Completed: true, $"{name} has no new WAL");
 
         if (result.Gap is { } gap)
         {

@@ -27,13 +27,13 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
         await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Shared, talk, time, stop, asItIs: true);
         return await opened.WhileLockedAsync(async () =>
         {
-            await opened.Repository.LoadIndexAsync(opened.Working);
             ConcurrentQueue<string> unreadable = [];
             var all = await SnapshotFiles.ListAsync(opened.Repository, (file, error) =>
             {
                 talk.Log($"skipped {file}: {error.Message}");
                 unreadable.Enqueue(DatabaseTexts.Unreadable(file, error));
             }, opened.Working);
+            await opened.Repository.LoadIndexAsync(opened.Working); // After the list, so that it covers a backup that has just finished.
             var filter = new SnapshotFilter { Hosts = job.Host is { } host ? [host] : [], TagLists = job.Tags.ToList() is { Count: > 0 } tags ? [tags] : [] };
             var newest = all.LastOrDefault(filter.Matches) ?? throw new HoldfastException(ErrorKind.NotFound, "proof.nothing", "The vault has no snapshot to verify.", "Run a backup first, or check the job's host and tags.");
             talk.Log($"verifying snapshot {newest.ShortId} of {newest.Hostname}, {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z");

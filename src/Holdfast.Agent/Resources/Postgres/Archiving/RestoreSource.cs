@@ -1,0 +1,87 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
+
+namespace Holdfast.Agent.Resources.Postgres.Archiving;
+
+/// <summary>The <c>restore</c> map of a <c>postgresql</c> resource. Its keys are options of <c>database restore</c>.</summary>
+public static partial class RestoreSource
+{
+    public const string Vault = "vault";
+    public const string PasswordFile = "password-file";
+    public const string Database = "database";
+    public const string Id = "id";
+    public const string TargetTime = "target-time";
+    public const string TargetLsn = "target-lsn";
+    public const string TargetXid = "target-xid";
+    public const string Immediate = "immediate";
+    public const string Timeline = "timeline";
+    public const string Base = "base";
+    public const string UntilSnapshot = "until-snapshot";
+    public const string ReplaceSource = "replace-source";
+
+    private static readonly string[] Required = [Vault, PasswordFile, Database];
+    private static readonly string[] Targets = [TargetTime, TargetLsn, TargetXid, Immediate];
+    private static readonly string[] Keys = [.. Required, .. Targets, Id, Timeline, Base, UntilSnapshot, ReplaceSource];
+
+    /// <summary>The problems of the map, each as a sentence that continues the property's name.</summary>
+    public static IEnumerable<string> Validate(IReadOnlyDictionary<string, string> map)
+    {
+        foreach (var key in Required.Where(key => map.GetValueOrDefault(key) is null or ""))
+            yield return $"needs the key {key}.";
+        foreach (var (key, value) in map)
+        {
+            if (!Keys.Contains(key))
+                yield return NearestName.Sentence("key", key, Keys);
+            else if (Expected(key, value) is { } expected)
+                yield return $"has an invalid {key}; it must be {expected}.";
+        }
+
+        if (Targets.Count(key => key == Immediate ? IsOn(map, key) : map.ContainsKey(key)) > 1)
+            yield return $"has more than one recovery target; set only one of {string.Join(", ", Targets)}.";
+    }
+
+    /// <summary>The options and the argument of <c>database seed</c>, except those that say where to write.</summary>
+    internal static IEnumerable<string> Arguments(IReadOnlyDictionary<string, string> map) =>
+        [
+            .. from entry in map
+            where entry.Key is not (Database or Immediate or ReplaceSource)
+            select $"--{entry.Key}={entry.Value}",
+            .. from key in (string[])[Immediate, ReplaceSource] where IsOn(map, key) select $"--{key}",
+            "--",
+            map[Database],
+        ];
+
+    private static bool IsOn(IReadOnlyDictionary<string, string> map, string key) =>
+        Booleans.Parse(map.GetValueOrDefault(key)) == true;
+
+    // Never repeats the value: a vault's URL may contain a password.
+    private static string? Expected(string key, string value) =>
+        key switch
+        {
+            Vault when VaultPlace.Split(value).Login is not null =>
+                "without credentials; save them with 'holdfast vault set'",
+            Vault when !value.StartsWith('/') && !VaultPlace.IsOnServer(value) =>
+                "an absolute path, rest:URL or s3:URL",
+            PasswordFile when !value.StartsWith('/') => "an absolute path",
+            TargetTime when !IsAbsoluteTime(value) =>
+                "a date and time with an offset, such as 2026-11-21T13:05:00+01:00",
+            TargetLsn when !LsnPattern().IsMatch(value) => "a WAL position, such as 16/B374D848",
+            TargetXid
+            or Timeline
+            or Id when !ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _) => "a number",
+            Immediate or ReplaceSource when Booleans.Parse(value) is null => "on or off",
+            _ => null,
+        };
+
+    // A local or relative time would mean something else on another node or at a retry.
+    private static bool IsAbsoluteTime(string value) =>
+        TimePattern().IsMatch(value) && DateTimeOffset.TryParse(value, CultureInfo.InvariantCulture, out _);
+
+    [GeneratedRegex(@"^\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d(:\d\d)?)$")]
+    private static partial Regex TimePattern();
+
+    [GeneratedRegex("^[0-9A-Fa-f]{1,8}/[0-9A-Fa-f]{1,8}$")]
+    private static partial Regex LsnPattern();
+}

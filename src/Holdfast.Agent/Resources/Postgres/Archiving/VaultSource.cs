@@ -1,0 +1,102 @@
+using Holdfast.Agent.Resources.Processes;
+using Holdfast.Agent.Resources.Recoveries;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Replication;
+using Holdfast.Leash.Protocol;
+
+namespace Holdfast.Agent.Resources.Postgres.Archiving;
+
+/// <summary>Fills an empty data directory from a vault. The agent loads no vault code, so a command does the work.</summary>
+/// <param name="context">The member instance's context.</param>
+internal sealed class VaultSource(ResourceContext context, PostgresSettings settings)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromDays(7);
+
+    private string Unit => $"{context.Unit}.vault";
+
+    /// <summary>Restores the first primary: it is recovered to the target and shut down.</summary>
+    /// <param name="restore">The resource's <c>restore</c> map.</param>
+    /// <exception cref="HoldfastException"><c>resource.restore-failed</c></exception>
+    public Task RestoreAsync(
+        IReadOnlyDictionary<string, string> restore,
+        string directory,
+        CancellationToken cancellationToken
+    ) => RunAsync(restore[RestoreSource.Vault], directory, RestoreSource.Arguments(restore), cancellationToken);
+
+    /// <summary>Restores a standby that can stream from the primary, from the vault of the role's first WAL job.</summary>
+    /// <param name="neededLsn">A position from which the primary keeps its WAL for this member.</param>
+    /// <exception cref="HoldfastException"><c>resource.no-vault</c>, <c>resource.restore-failed</c></exception>
+    public Task CloneAsync(
+        ClusterView view,
+        ReplicationRecord record,
+        string directory,
+        long neededLsn,
+        CancellationToken cancellationToken
+    )
+    {
+        if (DatabaseJobs.WalJobsOf(view, settings.Role).Select(each => each.Job).FirstOrDefault() is not { } job)
+            throw ResourceFailure.Of("no-vault", $"No job backs up the WAL of {settings.Role}.");
+        string[] arguments =
+        [
+            $"--vault={job.Vault.Location}",
+            $"--password-file={job.Vault.PasswordFile}",
+            $"--id={record.SystemId}",
+            $"--timeline={record.Timeline}",
+            $"--standby-from={WalPosition.Format(neededLsn)}",
+            "--",
+            job.Name,
+        ];
+        return RunAsync(job.Vault.Location, directory, arguments, cancellationToken);
+    }
+
+    /// <summary>Ends a command that an earlier agent left running. Call it before the directory is emptied.</summary>
+    public Task StopAsync(CancellationToken cancellationToken) =>
+        context.Leash.StopAsync(Unit, SignalNames.Kill, TimeSpan.Zero, cancellationToken);
+
+    private async Task RunAsync(
+        string vault,
+        string directory,
+        IEnumerable<string> arguments,
+        CancellationToken cancellationToken
+    )
+    {
+        var login = context.Logins is { } find
+            ? (await find([vault], cancellationToken)).GetValueOrDefault(vault)
+            : null;
+        // As the leash's account, like a restore job: the database user cannot read the vault's password.
+        var request = new RunRequest
+        {
+            Unit = Unit,
+            Warrant = context.Warrant,
+            Command =
+            [
+                Environment.ProcessPath!,
+                "database",
+                "seed",
+                $"--target={directory}",
+                $"--user={settings.User}",
+                .. settings.Bin is null ? [] : (string[])[$"--programs={settings.Bin}"],
+                .. arguments,
+            ],
+            Environment = login is null ? [] : RecoveryResource.VariablesOf(login, vault),
+            Timeout = Timeout,
+        };
+        try
+        {
+            var result = await context
+                .Leash.RunAsync(request, cancellationToken)
+                .AsEffectOf("restore-failed", "The restore could not be started");
+            if (result.ExitCode != 0)
+            {
+                throw ResourceFailure.Of(
+                    "restore-failed",
+                    $"{settings.Role} cannot be restored from {vault}: {result.Output.TrimEnd().Split('\n')[^1]}"
+                );
+            }
+        }
+        finally
+        {
+            await StopAsync(CancellationToken.None);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using System.Globalization;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Jobs;
+
+namespace Holdfast.Agent.Resources.Postgres.Archiving;
+
+/// <summary>How the members of a replicated role spool WAL for its backup jobs (ADR 77). Pure.</summary>
+internal static class WalArchiving
+{
+    /// <summary>The spool, relative to the data directory, where pg_basebackup and pg_rewind copy it.</summary>
+    public const string Spool = "holdfast_spool";
+
+    // Both programs skip files with this prefix.
+    private const string Temporary = $"{Spool}/pgsql_tmp";
+
+    /// <summary>Copies a file durably. The modification time is kept, because it tells which commits a segment holds.</summary>
+    public const string SpoolCommand =
+        $"mkdir -p {Spool} && cp -p %p {Temporary} && sync {Temporary} && mv -f {Temporary} {Spool}/%f && sync {Spool} .";
+
+    /// <summary>The server's parameters. Archiving is always on, so that a new job needs only a reload.</summary>
+    public static IReadOnlyDictionary<string, string> Settings(ClusterView view, RoleName role)
+    {
+        Dictionary<string, string> settings = new() { ["archive_mode"] = "always", ["archive_command"] = ":" };
+        if (DatabaseJobs.WalJobsOf(view, role).Any())
+        {
+            var declared = view.Roles.TryGetValue(role.Role, out var spec) ? PostgresSettings.Find(spec.Value) : null;
+            settings["archive_command"] = SpoolCommand;
+            settings["archive_timeout"] = declared?.Parameters.GetValueOrDefault("archive_timeout") ?? "60";
+        }
+
+        return settings;
+    }
+
+    /// <summary>The last segment that every WAL job of the role has stored, together with all before it.</summary>
+    public static SpoolLimit StoredByAll(ClusterView view, RoleName role)
+    {
+        var system = ulong.TryParse(view.ReplicationOf(role)?.SystemId, CultureInfo.InvariantCulture, out var id)
+            ? (long?)id
+            : null;
+        var limit = SpoolLimit.Everything;
+        foreach (var (name, _, _) in DatabaseJobs.WalJobsOf(view, role))
+        {
+            // A job can outlive a role, so its figures may be about an earlier database of that name.
+            var figures = view
+                .Ledgers.GetValueOrDefault(name)
+                .Value?.Runs.Select(run => run.Figures)
+                .FirstOrDefault(run => run.TryGetValue(DatabaseJob.SystemFigure, out var of) && of == system);
+            limit = new(
+                Math.Min(limit.Timeline, figures?.GetValueOrDefault(DatabaseJob.TimelineFigure) ?? 0),
+                Math.Min(limit.Segment, figures?.GetValueOrDefault(DatabaseJob.SegmentFigure) ?? 0)
+            );
+        }
+
+        return limit;
+    }
+}

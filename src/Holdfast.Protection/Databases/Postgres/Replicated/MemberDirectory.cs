@@ -1,0 +1,54 @@
+namespace Holdfast.Protection.Databases.Postgres.Replicated;
+
+/// <summary>What backups read in the data directory of a replicated role's member (ADR 77).</summary>
+public sealed class MemberDirectory(string path)
+{
+    /// <summary>The spool's name. The agent's archive_command uses the same.</summary>
+    public const string SpoolName = "holdfast_spool";
+
+    /// <summary>The fact with the timeline of the member that wrote a snapshot. It supersedes all lower ones.</summary>
+    internal const string TimelineFact = "member-timeline";
+
+    public string Path { get; } = System.IO.Path.GetFullPath(path);
+
+    internal WalSpool Spool => new(System.IO.Path.Combine(Path, SpoolName));
+
+    internal WalSpool Wal => new(System.IO.Path.Combine(Path, "pg_wal"));
+
+    /// <summary>The member whose spool this is; null for the spool of any other server.</summary>
+    public static MemberDirectory? OfSpool(WalSpool spool) =>
+        new DirectoryInfo(spool.Folder) is { Name: SpoolName, Parent: { } data } ? new(data.FullName) : null;
+
+    internal static bool IsMember(string dataFolder) => Directory.Exists(System.IO.Path.Combine(dataFolder, SpoolName));
+
+    /// <summary>The timeline of <see cref="TimelineFact"/>; 0 for a snapshot that no member wrote.</summary>
+    internal static uint TimelineOf(DatabaseSnapshot entry) =>
+        uint.TryParse(
+            entry.Facts.Detail(TimelineFact),
+            System.Globalization.CultureInfo.InvariantCulture,
+            out var timeline
+        )
+            ? timeline
+            : 0;
+
+    /// <summary>The history of the member's newest timeline.</summary>
+    internal TimelineHistory ReadHistory() =>
+        Wal.List()
+            .Select(WalFiles.HistoryOf)
+            .OfType<uint>()
+            .OrderDescending()
+            .Select(ReadHistory)
+            .FirstOrDefault(history => history is { Switches.Count: > 0 })
+        ?? TimelineHistory.First;
+
+    /// <summary>The history files on the way to a timeline. Placeholders for skipped numbers are not among them.</summary>
+    internal IEnumerable<string> HistoryFilesOf(TimelineHistory history) =>
+        from timeline in history.Switches.Select(step => step.Timeline).Append(history.Timeline)
+        where ReadHistory(timeline) is { Switches.Count: > 0 } found && history.Continues(found)
+        select WalFiles.HistoryName(timeline);
+
+    private TimelineHistory? ReadHistory(uint timeline) =>
+        Wal.PathOf(WalFiles.HistoryName(timeline)) is var file && File.Exists(file)
+            ? TimelineHistory.Parse(timeline, File.ReadAllText(file))
+            : null;
+}

@@ -1,0 +1,71 @@
+namespace Holdfast.Protection.Databases.Postgres.Replicated;
+
+/// <summary>The WAL that a member has.</summary>
+/// <param name="History">The history of its timeline.</param>
+/// <param name="Spooled">The segments in its spool.</param>
+/// <param name="Live">The segments in pg_wal, including the open one and preallocated ones.</param>
+/// <param name="Finished">The number of a segment that must have been spooled by now, or 0.</param>
+internal sealed record MemberWal(
+    TimelineHistory History,
+    long SegmentBytes,
+    IReadOnlySet<WalSegment> Spooled,
+    IReadOnlySet<WalSegment> Live,
+    ulong Finished
+);
+
+/// <summary>Chooses the segments that a member adds to a chain. Pure.</summary>
+/// <param name="Segments">The segments to store, in order.</param>
+/// <param name="Last">The last segment of the member's history that the vault has afterwards.</param>
+/// <param name="Gap">Why recovery cannot reach it, or null.</param>
+internal sealed record MemberWalPlan(IReadOnlyList<WalSegment> Segments, WalSegment? Last, string? Gap)
+{
+    /// <param name="member">What the member has.</param>
+    /// <param name="chain">The snapshots of its database, oldest first.</param>
+    public static MemberWalPlan Of(MemberWal member, IReadOnlyList<DatabaseSnapshot> chain)
+    {
+        var (history, bytes) = (member.History, member.SegmentBytes);
+        // Not a base backup's own segments: retention may remove that base and keep an older one.
+        var stored = chain.Where(entry => !entry.IsBase).SelectMany(PostgresLog.SegmentsOf).Where(IsOnPath).ToHashSet();
+        var bases = chain
+            .Where(entry => entry.IsBase)
+            .Select(entry => (Entry: entry, Base: PostgresBase.Of(entry)))
+            .Where(each => history.Covers(each.Base.Timeline, each.Base.Stop))
+            .Select(each => (each.Entry, Next: each.Base.Stop.LastSegmentNumber(bytes) + 1))
+            .OrderBy(each => each.Next)
+            .ToList();
+
+        var spooled = member.Spooled.Where(IsOnPath).ToList();
+        var end = spooled.Concat(stored).Select(segment => segment.Number).Append(member.Finished).Max();
+        // PostgreSQL archives a segment that it did not stream, such as one copied by a rewind, only at a checkpoint.
+        var unspooled = member.Live.Where(segment =>
+            IsOnPath(segment) && bases.Count > 0 && segment.Number >= bases[0].Next && segment.Number <= end
+        );
+        var segments = spooled.Union(unspooled).Except(stored).OrderBy(segment => segment.Number).ToList();
+        stored.UnionWith(segments);
+        return new(segments, stored.Count == 0 ? null : stored.MaxBy(segment => segment.Number), FindGap());
+
+        // The segment in which a timeline was left differs from member to member. The next timeline has its valid part.
+        bool IsOnPath(WalSegment segment) => segment.Timeline == TimelineOf(segment.Number);
+
+        uint TimelineOf(ulong number) => history.TimelinesOf(number, bytes).FirstOrDefault();
+
+        string? FindGap()
+        {
+            if (bases.Count == 0)
+            {
+                return chain.FirstOrDefault(entry => entry.IsBase) is { } lost
+                    ? $"No base backup of '{lost.Facts.Name}' leads to timeline {history.Timeline}: "
+                        + "a failover lost the commits that they contain. Later commits cannot be restored."
+                    : null;
+            }
+
+            for (var number = bases[^1].Next; number <= end; number++)
+            {
+                if (!stored.Contains(new(TimelineOf(number), number)))
+                    return WalGaps.Describe(bases[^1].Entry, number);
+            }
+
+            return null;
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using System.CommandLine;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Vaults;
+using Holdfast.Protection.Databases;
+using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Protection.Databases.Postgres.Replicated;
+using Holdfast.Vault.Repository;
+
+namespace Holdfast.Cli.Databases;
+
+/// <summary><c>holdfast database seed</c>: fills a member's data directory from a vault, for the agent.</summary>
+internal static class DatabaseSeedCommand
+{
+    // One run of a WAL job at a policy's default interval, and archive_timeout.
+    private static readonly TimeSpan WalPatience = TimeSpan.FromMinutes(7);
+    private static readonly TimeSpan WalPoll = TimeSpan.FromSeconds(3);
+
+    public static Verb Create()
+    {
+        var (access, engine, point) = (new VaultAccess(), new EngineOptions(), new TargetOptions());
+        var name = new Argument<string>("NAME") { Description = "The database's name in the vault." };
+        var target = new Option<string>("--target") { Description = "The empty data directory.", Required = true };
+        var user = new Option<string>("--user") { Description = "The account that owns it.", Required = true };
+        var replace = new Option<bool>("--replace-source") { Description = "Continue the source's backups." };
+        var from = Arguments.Text("--standby-from", "Restore a standby of a primary that has WAL from here on.", "LSN");
+        var verb = new Verb(
+            "seed",
+            "Restore a member of a replicated role for the agent. Use 'database create --from-backup' instead.",
+            "holdfast database seed orders --target /srv/orders --user postgres --vault /srv/vault"
+        )
+        {
+            name,
+            target,
+            user,
+            replace,
+            from,
+        };
+        verb.Hidden = true;
+        return access
+            .AddTo(point.AddTo(engine.AddProgramsTo(verb)))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var wanted = point.Target(run);
+                    await using var vault = await access.OpenAsync(run, cancellationToken);
+                    if (run.Get(from) is { } text)
+                        await WaitForWalAsync(run, vault.Repository, wanted, text, cancellationToken);
+
+                    var repository = await vault.LockedAsync(run, cancellationToken);
+                    var (chain, _) = await point.ChainAsync(run, repository, run.Get(name), cancellationToken);
+                    var seed = new MemberSeed(
+                        new()
+                        {
+                            Name = run.Get(name),
+                            Programs = engine.Programs(run),
+                            Time = run.Surroundings.Time,
+                        },
+                        new()
+                        {
+                            Vault = repository,
+                            Chain = chain,
+                            Folder = run.Get(target),
+                            Account = run.Get(user),
+                            Target = wanted,
+                            Base = point.Base(run),
+                            ReplaceSource = run.Get(replace),
+                        }
+                    );
+                    DatabaseTexts.Warn(
+                        run.Report,
+                        run.Get(from) is null
+                            ? await seed.RestorePrimaryAsync(cancellationToken)
+                            : await seed.RestoreStandbyAsync(cancellationToken)
+                    );
+                }
+            );
+
+        async Task WaitForWalAsync(
+            Invocation run,
+            VaultRepository vault,
+            RecoveryTarget wanted,
+            string text,
+            CancellationToken cancellationToken
+        )
+        {
+            if (Lsn.TryParse(text) is not { } position || wanted.Timeline is not { } timeline)
+                throw new UsageException("standby-from", "--standby-from needs an LSN and --timeline.", "Set both.");
+            var time = run.Surroundings.Time;
+            for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < WalPatience; )
+            {
+                var (chain, _) = await point.ChainAsync(run, vault, run.Get(name), cancellationToken);
+                if (MemberSeed.Reaches(chain, timeline, position))
+                    return;
+                await Task.Delay(WalPoll, time, cancellationToken);
+            }
+
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.wal-missing",
+                $"The WAL in the vault did not reach {position} on timeline {timeline} "
+                    + $"within {WalPatience.TotalMinutes:0} minutes.",
+                "Check the WAL backup job."
+            );
+        }
+    }
+}
