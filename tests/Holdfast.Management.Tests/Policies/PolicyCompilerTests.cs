@@ -4,6 +4,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
 
@@ -202,6 +203,26 @@ public sealed class PolicyCompilerTests
         Assert.Equal(("database", "orders", "postgresql", "/var/lib/postgresql/15/main", "backup", "/srv/vault"), (job.Kind, resource.Text("database"), resource.Text("engine"), resource.Text("data"), resource.Text("superuser"), resource.Text("vault")));
         var (logJob, logResource) = JobReading.Find(log.Role)!.Value;
         Assert.Equal(("database", "log", "/var/spool/wal", "orders"), (logJob.Kind, logResource.Text("type"), logResource.Text("spool"), logResource.Text("database")));
+    }
+
+    [Theory]
+    [InlineData("db", null)]
+    [InlineData("orders", "db")]
+    public void A_replicated_role_needs_no_server_and_every_vault_gets_its_WAL(string name, string? with)
+    {
+        var policy = PolicySamples.Gold with { Things = [new() { Kind = ThingKind.Database, Name = name, With = with }], Vaults = ["office", "far"] };
+        var inventory = PolicySamples.Inventory with { Things = [new(ThingKind.Database, "db", null, "db", [])] };
+
+        var compiled = Compile(policy with { Retention = new() });
+
+        Assert.Empty(compiled.Problems);
+        var jobs = compiled.Jobs.Where(job => job.Purpose is "backup" or "log").Select(job => JobReading.Find(job.Role)!.Value.Resource).ToList();
+        Assert.Equal((4, 2), (jobs.Count, jobs.Count(job => job.Text("type") == "log")));
+        Assert.All(jobs, job => Assert.Equal(("database", "db", name, null), (job.Text("run"), job.Text("role"), job.Text("database"), job.Text("data"))));
+        Assert.Contains(Compile(policy).Problems, problem => problem.Message.Contains("would leave gaps", StringComparison.Ordinal));
+
+        CompiledPolicy Compile(Policy each) =>
+            PolicyCompiler.Compile(each, [PolicySamples.Office, PolicySamples.Far], inventory, PolicySamples.Schema);
     }
 
     [Fact]

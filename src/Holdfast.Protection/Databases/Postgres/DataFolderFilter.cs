@@ -14,7 +14,7 @@ internal static class DataFolderFilter
     private static readonly string[] LeftOut =
     [
         "pg_wal", "postmaster.pid", "postmaster.opts", "backup_label", "backup_label.old", "tablespace_map", "tablespace_map.old", "postgresql.auto.conf.tmp",
-        "current_logfiles.tmp", "recovery.signal", "standby.signal", "backup_manifest", OwnFolder, Replicated.MemberDirectory.SpoolName,
+        "current_logfiles.tmp", "recovery.signal", "standby.signal", "backup_manifest", OwnFolder, .. Replicated.MemberDirectory.OwnEntries,
         // Put in afterwards: read until two reads agree, for the server may be writing it.
         "global/pg_control",
     ];

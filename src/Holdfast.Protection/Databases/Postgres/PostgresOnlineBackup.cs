@@ -38,6 +38,7 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
             throw new HoldfastException(ErrorKind.Conflict, "database.is-standby", $"The server of '{options.Name}' is a standby.", "Back up the primary instead.");
         }
 
+        if (MemberDirectory.IsMember(folder)) server = server with { ConfigFiles = new MemberDirectory(folder).ConfigFiles };
         await session.AskAsync("select pg_create_physical_replication_slot('holdfast_' || pg_backend_pid(), true, true)", cancellationToken);
         // Before the checkpoint that this begins with: it ends after every write that is under way, so a file whose time is older has all that was written by then.
         var readFrom = options.Time.GetUtcNow();

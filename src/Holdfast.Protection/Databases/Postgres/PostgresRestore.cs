@@ -1,3 +1,5 @@
+using Holdfast.Protection.Databases.Postgres.Replicated;
+
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>Restores a data directory that recovers to a target when a server starts on it.</summary>
@@ -28,6 +30,8 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
         var configuration = await RestoredConfiguration.ReadAsync(request.Vault, plan.Snapshot, _warnings, cancellationToken);
         if (request.ReplaceSource) configuration.CheckReplacement();
         else configuration.IsolateCopy();
+        if (request is { ReplaceSource: true, Account: null } && MemberDirectory.TimelineOf(plan.Snapshot) > 0)
+            _warnings.Add("The source was a replicated role, whose parameters and archiving are not in the backup. Set up archiving, or adopt this server into a role.");
 
         var major = string.Concat(plan.Snapshot.Facts.Version.TakeWhile(char.IsAsciiDigit));
         var programs = PostgresPrograms.TryFind(major, options.Programs);

@@ -11,7 +11,7 @@ internal sealed class RestoredConfiguration
     private const string Auto = "postgresql.auto.conf";
     private const string Hba = "pg_hba.conf";
 
-    private static readonly string[] Names = [Main, Hba, "pg_ident.conf"];
+    public static readonly string[] Names = [Main, Hba, "pg_ident.conf"];
 
     private readonly Dictionary<string, string> _files = [];
     private readonly Dictionary<string, string> _overrides = [];

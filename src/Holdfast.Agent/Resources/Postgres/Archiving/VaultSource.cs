@@ -1,4 +1,3 @@
-using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.Recoveries;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
@@ -7,12 +6,11 @@ using Holdfast.Leash.Protocol;
 namespace Holdfast.Agent.Resources.Postgres.Archiving;
 
 /// <summary>Fills an empty data directory from a vault. The agent loads no vault code, so a command does the work.</summary>
-/// <param name="context">The member instance's context.</param>
-internal sealed class VaultSource(ResourceContext context, PostgresSettings settings)
+/// <param name="context">The member instance's context. The command ends with its unit.</param>
+/// <param name="addEvent">Records an event from its kind and message.</param>
+internal sealed class VaultSource(ResourceContext context, PostgresSettings settings, Action<string, string> addEvent)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromDays(7);
-
-    private string Unit => $"{context.Unit}.vault";
 
     /// <summary>Restores the first primary: it is recovered to the target and shut down.</summary>
     /// <param name="restore">The resource's <c>restore</c> map.</param>
@@ -49,10 +47,6 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
         return RunAsync(job.Vault.Location, directory, arguments, cancellationToken);
     }
 
-    /// <summary>Ends a command that an earlier agent left running. Call it before the directory is emptied.</summary>
-    public Task StopAsync(CancellationToken cancellationToken) =>
-        context.Leash.StopAsync(Unit, SignalNames.Kill, TimeSpan.Zero, cancellationToken);
-
     private async Task RunAsync(
         string vault,
         string directory,
@@ -66,7 +60,7 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
         // As the leash's account, like a restore job: the database user cannot read the vault's password.
         var request = new RunRequest
         {
-            Unit = Unit,
+            Unit = context.Unit,
             Warrant = context.Warrant,
             Command =
             [
@@ -81,22 +75,19 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
             Environment = login is null ? [] : RecoveryResource.VariablesOf(login, vault),
             Timeout = Timeout,
         };
-        try
+        var result = await context
+            .Leash.RunAsync(request, cancellationToken)
+            .AsEffectOf("restore-failed", "The restore could not be started");
+        var lines = result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        if (result.ExitCode != 0)
         {
-            var result = await context
-                .Leash.RunAsync(request, cancellationToken)
-                .AsEffectOf("restore-failed", "The restore could not be started");
-            if (result.ExitCode != 0)
-            {
-                throw ResourceFailure.Of(
-                    "restore-failed",
-                    $"{settings.Role} cannot be restored from {vault}: {result.Output.TrimEnd().Split('\n')[^1]}"
-                );
-            }
+            throw ResourceFailure.Of(
+                "restore-failed",
+                $"{settings.Role} cannot be restored from {vault}: {lines.LastOrDefault() ?? $"exit code {result.ExitCode}"}"
+            );
         }
-        finally
-        {
-            await StopAsync(CancellationToken.None);
-        }
+
+        foreach (var line in lines)
+            addEvent("database.restore-warning", $"Restoring {settings.Role} on {context.Node}: {line}");
     }
 }

@@ -6,10 +6,19 @@ public sealed class MemberDirectory(string path)
     /// <summary>The spool's name. The agent's archive_command uses the same.</summary>
     public const string SpoolName = "holdfast_spool";
 
+    private const string MarkerName = "holdfast_member.json";
+
     /// <summary>The fact with the timeline of the member that wrote a snapshot. It supersedes all lower ones.</summary>
     internal const string TimelineFact = "member-timeline";
 
     public string Path { get; } = System.IO.Path.GetFullPath(path);
+
+    /// <summary>Gets the entries that belong to the member and not to its database.</summary>
+    internal static string[] OwnEntries { get; } = [SpoolName, MarkerName, "holdfast_new"];
+
+    /// <summary>Gets the database's own configuration. The files that the server was started with are the role's.</summary>
+    internal string[] ConfigFiles =>
+        [.. RestoredConfiguration.Names.Select(name => System.IO.Path.Combine(Path, name))];
 
     internal WalSpool Spool => new(System.IO.Path.Combine(Path, SpoolName));
 
@@ -19,7 +28,7 @@ public sealed class MemberDirectory(string path)
     public static MemberDirectory? OfSpool(WalSpool spool) =>
         new DirectoryInfo(spool.Folder) is { Name: SpoolName, Parent: { } data } ? new(data.FullName) : null;
 
-    internal static bool IsMember(string dataFolder) => Directory.Exists(System.IO.Path.Combine(dataFolder, SpoolName));
+    internal static bool IsMember(string dataFolder) => File.Exists(System.IO.Path.Combine(dataFolder, MarkerName));
 
     /// <summary>The timeline of <see cref="TimelineFact"/>; 0 for a snapshot that no member wrote.</summary>
     internal static uint TimelineOf(DatabaseSnapshot entry) =>
