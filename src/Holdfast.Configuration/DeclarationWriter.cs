@@ -46,6 +46,7 @@ public static partial class DeclarationWriter
         if (!role.PreferredOwners.IsEmpty) node.Add("preferred-owners", List(role.PreferredOwners));
         if (!role.Affinity.IsEmpty) node.Add("affinity", List(role.Affinity));
         if (!role.AntiAffinity.IsEmpty) node.Add("anti-affinity", List(role.AntiAffinity));
+        if (role.StandbyOf is { } database) node.Add("standby-of", Scalar(database.Value));
 
         var usual = new RoleSpec { Name = role.Name };
         if (role.Failback != usual.Failback) node.Add("failback", PolicyText.Format(role.Failback));

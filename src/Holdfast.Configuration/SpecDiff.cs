@@ -34,6 +34,7 @@ public static class SpecDiff
         if (!role.PreferredOwners.IsEmpty) Add("preferred-owners", List(role.PreferredOwners));
         if (!role.Affinity.IsEmpty) Add("affinity", List(role.Affinity));
         if (!role.AntiAffinity.IsEmpty) Add("anti-affinity", List(role.AntiAffinity));
+        if (role.StandbyOf is { } database) Add("standby-of", database.Value);
         Add("failback", PolicyText.Format(role.Failback));
         Add("restarts", PolicyText.Format(role.Restarts));
         Add("failovers", PolicyText.Format(role.Failovers));

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
@@ -25,6 +26,7 @@ public static class ContractJson
             yield return SettingsJson.Default;
             yield return RecoveryJson.Default;
             yield return SyncJson.Default;
+            yield return DatabaseJson.Default;
         }
     }
 

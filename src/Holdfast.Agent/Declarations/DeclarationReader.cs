@@ -128,6 +128,7 @@ public static class DeclarationReader
             PreferredOwners = ReadNodes(fields, "preferred-owners", reading),
             Affinity = ReadAffinity(fields, "affinity", reading),
             AntiAffinity = ReadAffinity(fields, "anti-affinity", reading),
+            StandbyOf = fields.TakeParsed("standby-of", usual.StandbyOf, ReadRoleName),
             Failback = fields.TakeParsed("failback", usual.Failback, PolicyText.ReadFailback),
             Restarts = fields.TakeParsed("restarts", usual.Restarts, PolicyText.ReadBudget),
             Failovers = fields.TakeParsed("failovers", usual.Failovers, PolicyText.ReadBudget),
@@ -157,6 +158,9 @@ public static class DeclarationReader
 
         return names.DrainToImmutable();
     }
+
+    private static (RoleName? Value, string? Complaint) ReadRoleName(string text) =>
+        EntityName.IsValid(text) ? (new RoleName(text), null) : (null, DeclarationErrors.InvalidName("role", text));
 
     private static ImmutableArray<Affinity> ReadAffinity(YamlFields fields, string key, YamlReading reading)
     {

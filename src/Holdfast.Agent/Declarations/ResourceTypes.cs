@@ -7,6 +7,7 @@ using Holdfast.Agent.Resources.Files;
 using Holdfast.Agent.Resources.Management;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.OpenCluster;
+using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.Recoveries;
 using Holdfast.Agent.Resources.Scripts;
@@ -27,7 +28,7 @@ public static class ResourceTypes
     public static IReadOnlyList<IResourceType> All { get; } = 
     [
         new ProcessResourceType(), new ScriptResourceType(), new AddressResourceType(), new DiskResourceType(), new OcfResourceType(), new FilesResourceType(), new ServiceResourceType(), new NetworkNameType(), new FileShareType(), new JobResourceType(), new VaultServerType(), new ManagementType(),
-        .. RecoveryResourceType.All,
+        new PostgresResourceType(), .. RecoveryResourceType.All,
     ];
 
     /// <summary>Finds a type by its name in declarations.</summary>

@@ -1,5 +1,6 @@
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.OpenCluster;
+using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Shares;
 using Holdfast.Agent.Resources.Vaults;
 using Holdfast.Cluster.Roles;
@@ -13,6 +14,7 @@ public static class SpecCompiler
     /// <summary>Completes a role; idempotent.</summary>
     public static RoleSpec Complete(RoleSpec role) => WithFencing(role) with
     {
+        Replication = PostgresSettings.Find(role)?.Replication,
         Resources = [.. role.Resources.Select(resource => VaultServerType.Complete(role, FileShareType.Complete(role, Normalize(resource))))],
     };
 

@@ -59,6 +59,7 @@ public static class SpecValidator
         (string Key, bool Given)[] singular =
         [
             ("preferred-owners", !role.PreferredOwners.IsEmpty), ("affinity", !role.Affinity.IsEmpty), ("anti-affinity", !role.AntiAffinity.IsEmpty), ("failback", role.Failback != Failback.Never),
+            ("standby-of", role.StandbyOf is not null),
         ];
         foreach (var (key, _) in singular.Where(policy => policy.Given))
             problems.Add(new($"{root}.{key}", "cannot be used with mode: everywhere; remove one of them."));

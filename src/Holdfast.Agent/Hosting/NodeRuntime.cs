@@ -1,5 +1,6 @@
 using Holdfast.Agent.Access;
 using Holdfast.Agent.Backups;
+using Holdfast.Agent.Databases;
 using Holdfast.Agent.Doctor;
 using Holdfast.Agent.Doors;
 using Holdfast.Agent.Etcd;
@@ -64,6 +65,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, fencing, status, doctor, _recovery,
             new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases), new BackupFeature(node, operations), new AccessFeature(node, operations), new ManagementFeature(node),
             new RecoveriesFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),
+            new DatabaseFeature(node, operations, membership, status),
         ];
         _routes = new(MapEndpoints);
     }

@@ -8,6 +8,7 @@ using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
 using Holdfast.Cluster.Syncs;
@@ -31,6 +32,26 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     /// <exception cref="HoldfastException">Code <c>store.unavailable</c>: nothing was read yet.</exception>
     public (ClusterView View, Observations Seen) Situation() =>
         planner.Situation() ?? throw new StoreUnavailableException("This node has not connected to the cluster store yet.");
+
+    /// <summary>What is known now, for a decision that an outdated view must not make.</summary>
+    /// <exception cref="HoldfastException">Code <c>store.unavailable</c>.</exception>
+    public (ClusterView View, Observations Seen) CurrentSituation() =>
+        feed.Trouble is { } trouble ? throw new StoreUnavailableException($"The cluster store is unreachable: {trouble}") : Situation();
+
+    /// <summary>Changes a database's replication record, on condition that the record and the role's placement are as judged.</summary>
+    public async Task UpdateReplicationAsync(RoleName role, Func<ClusterView, Observations, ReplicationRecord> change, CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; attempt < Attempts; attempt++)
+        {
+            var (view, seen) = CurrentSituation();
+            var next = RegistryJson.Encode(change(view, seen), RegistryJson.Default.ReplicationRecord);
+            StoreCondition record = new(RegistryKeys.Replication(role), view.Replications.GetValueOrDefault(role).Revision);
+            StoreCondition placement = new(RegistryKeys.Placement(role), view.Placements.GetValueOrDefault(role).Revision);
+            if (await TryAsync(await registry.Store.CommitAsync(new([record, placement], [new(record.Key, next)]), cancellationToken), cancellationToken)) return;
+        }
+
+        throw Contended($"database {role}");
+    }
 
     /// <summary>Moves a role.</summary>
     public async Task<string> MoveAsync(RoleName role, NodeName? to, CancellationToken cancellationToken)
@@ -80,7 +101,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         if (Situation().View.SyncsWith(endpoint => endpoint.Role == role) is [var sync, ..])
             throw new HoldfastException(ErrorKind.Conflict, "role.in-use", $"Role {role} is an endpoint of sync {sync}. Nothing was changed.", $"Remove the endpoint, or delete the sync: holdfast sync delete {sync}");
         if (Situation().View.Settings?.Maintenance?.IsInEffect(time.GetUtcNow()) == true) Planner.RequireNoMaintenance(Situation().View, role, time.GetUtcNow());
-        var kept = Situation().View.Roles.TryGetValue(role, out var declared) ? Resources.Recoveries.RecoveryResourceType.DescribeKeptState(declared.Value) : "";
+        var kept = Situation().View.Roles.TryGetValue(role, out var declared) ? Resources.Recoveries.RecoveryResourceType.DescribeKeptState(declared.Value) + Declarations.DatabaseChanges.DescribeKeptData(declared.Value, Situation().View) : "";
         await UpdateRoleAsync(role, spec => spec with { Desired = DesiredState.Offline, Deleting = true, Maintenance = null }, cancellationToken); // Its own maintenance ends with it.
         journal.Add("role.delete-asked", $"Role {role} will be stopped and deleted.", role.Value);
         return $"Role {role} will be stopped and deleted.{kept}";

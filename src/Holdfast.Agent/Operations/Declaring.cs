@@ -30,9 +30,10 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
 
     /// <summary>Applies a declaration, or only says what it would change.</summary>
     /// <exception cref="HoldfastException">Code <c>declaration.invalid</c>, naming every mistake.</exception>
-    public async Task<ApplyResponse> ApplyAsync(string yaml, bool dryRun, CancellationToken cancellationToken)
+    /// <param name="basis">The view that the declaration was derived from, so that a change made since is not overwritten.</param>
+    public async Task<ApplyResponse> ApplyAsync(string yaml, bool dryRun, CancellationToken cancellationToken, ClusterView? basis = null)
     {
-        var view = operations.Situation().View;
+        var view = basis ?? operations.Situation().View;
         var declared = DeclarationReader.Read(yaml, FileName, [.. view.Nodes.Values.Where(node => node.Value.Intent != NodeIntent.Evicted).Select(node => node.Value.Name)]);
         declared.ThrowIfInvalid();
         List<(RoleSpec? Before, RoleSpec After, long Revision)> roles = [];
@@ -60,6 +61,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         var syncs = new SyncRelations(view, after);
         if (changed.SelectMany(role => syncs.Validate(role.After)).ToList() is { Count: > 0 } unsyncable) throw DeclarationErrors.Of(unsyncable);
         if (ClientOwners.Validate(changed.Select(role => role.After), view).ToList() is { Count: > 0 } misplaced) throw DeclarationErrors.Of(misplaced);
+        if (changed.SelectMany(role => DatabaseChanges.Validate(role.Before, role.After, view)).ToList() is { Count: > 0 } refused) throw DeclarationErrors.Of(refused);
         if (judge is not null && changed.SelectMany(role => JobChecks.Problems(role.After, judge)).ToList() is { Count: > 0 } unfit) throw DeclarationErrors.Of(unfit);
         foreach (var role in changed) RecordFormat.Require(role.After, operations.Format, $"{(role.After.Sync is null ? "Role" : "Sync")} {role.After.Name}"); // Also when it is only asked what would change; and before nodes of an older build are asked, to whom it would be a mistake.
         foreach (var role in changed) ResourceTypes.RequireFormat(role.After, operations.Format);
@@ -67,8 +69,10 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         List<(RoleSpec, long)> writes = [.. changed.Select(role => (role.After, role.Revision))];
         await operations.DeclareAsync(writes, cancellationToken, changedCalendars, dryRun: true); // Refuses what exceeds one transaction, before any node is asked.
         if (changed.Count > 0) await CheckOnNodesAsync(view, [.. changed.Select(role => role.After)], cancellationToken);
+        var unverified = await new PostgresVersions(self, nodes, view).RequireSameAsync(changed.Select(role => (role.Before, role.After)), cancellationToken);
         if (!dryRun && changed.Count + changedCalendars.Count > 0) await operations.DeclareAsync(writes, cancellationToken, changedCalendars);
         List<string> warnings = [.. declared.Warnings.Select(warning => warning.ToString()), .. declared.Roles.SelectMany(syncs.Warnings)];
+        warnings.AddRange([.. unverified, .. changed.SelectMany(role => DatabaseChanges.Warnings(role.Before, role.After))]);
         return new ApplyResponse(
             [.. roles.Select(role => Describe(role.Before, role.After))],
             calendars.Count == 0 ? null : [.. calendars.Select(calendar => new CalendarChange(calendar.After.Name, calendar.Known is null ? "create" : calendar.Known.Value.Value == calendar.After ? "unchanged" : "update"))],

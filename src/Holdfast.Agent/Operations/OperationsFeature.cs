@@ -16,9 +16,8 @@ internal sealed class OperationsFeature(NodeContext node, PlanningFeature planni
     public ClusterOperations Cluster { get; } =
         new(node.Name, node.Local.RetryingRegistry, node.Feed, planning.Planner, node.Journal, node.Time);
 
-    public void MapEndpoints(NodeRoutes routes)
-    {
-        var declaring = new Declaring(
+    public Declaring Declaring =>
+        field ??= new(
             node.Name,
             Cluster,
             node.Leash,
@@ -26,6 +25,11 @@ internal sealed class OperationsFeature(NodeContext node, PlanningFeature planni
             peers.Client,
             node.Options.JudgeJob
         );
+
+    public void MapEndpoints(NodeRoutes routes)
+    {
+        var declaring = Declaring;
+        PostgresVersions.MapEndpoints(routes);
         routes.Map(ClusterApi.Apply, (http, yaml) =>
             declaring.ApplyAsync(yaml, Booleans.Parse(http.Query("dryRun")) is true, http.RequestAborted)
         );

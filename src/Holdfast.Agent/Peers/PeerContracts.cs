@@ -73,5 +73,6 @@ internal sealed record ProgressAnswer(WorkerMessage.Progress? Progress);
 [JsonSerializable(typeof(IReadOnlyList<string>))]
 [JsonSerializable(typeof(ProgressAnswer))]
 [JsonSerializable(typeof(Pulse))]
+[JsonSerializable(typeof(int?))]
 [JsonSerializable(typeof(IReadOnlyList<SpecProblem>))]
 internal sealed partial class PeerJson : JsonSerializerContext;

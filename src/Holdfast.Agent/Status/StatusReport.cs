@@ -10,15 +10,25 @@ using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Status;
 
 /// <summary>What this node knows, as the API shows it.</summary>
-internal sealed class StatusReport(LocalNode local, NodeCondition condition, LeaseKeeper keeper, LeaseModeReporter leaseMode, FailsafePathMonitor? failsafePaths, PlannerLoop planner, ClusterOperations operations)
+internal sealed class StatusReport(
+    LocalNode local,
+    NodeCondition condition,
+    LeaseKeeper keeper,
+    LeaseModeReporter leaseMode,
+    FailsafePathMonitor? failsafePaths,
+    PlannerLoop planner,
+    ClusterOperations operations
+)
 {
     private static readonly string[] Worst = ["failed", "waiting", "stopping", "starting", "offline"];
 
@@ -36,7 +46,10 @@ internal sealed class StatusReport(LocalNode local, NodeCondition condition, Lea
             Profile = view.Settings?.Profile ?? local.Identity.Profile,
             Revision = local.Feed.Position,
             AnsweredBy = local.Name.Value,
-            Store = !quorate ? "no-quorum" : voters.All(node => node.State == "up") ? "ok" : "degraded",
+            Store =
+                !quorate ? "no-quorum"
+                : voters.All(node => node.State == "up") ? "ok"
+                : "degraded",
             Lease = leaseMode.Mode,
             Nodes = nodes,
             Roles = Roles(view, seen),
@@ -51,104 +64,293 @@ internal sealed class StatusReport(LocalNode local, NodeCondition condition, Lea
     /// <summary>The nodes.</summary>
     public IReadOnlyList<NodeStatus> Nodes(ClusterView view, Observations seen, string? storeLeader)
     {
-        var owned = view.Placements.Values.Select(placement => placement.Value).Where(placement => placement is { IsFree: false, Owner: not null } && !view.IsSync(placement.Role)).ToLookup(placement => placement.Owner!.Value, placement => placement.Role.Role.Value);
+        var owned = view
+            .Placements.Values.Select(placement => placement.Value)
+            .Where(placement => placement is { IsFree: false, Owner: not null } && !view.IsSync(placement.Role))
+            .ToLookup(placement => placement.Owner!.Value, placement => placement.Role.Role.Value);
         return
         [
             .. from node in view.Nodes.Values.Select(node => node.Value)
-               where node.Intent != NodeIntent.Evicted
-               let lease = view.Leases.TryGetValue(node.Name, out var found) ? found.Value : null
-               let age = seen.Leases.TryGetValue(node.Name, out var sighting) ? seen.Now.ObservedSince(sighting.FirstSeen) : (TimeSpan?)null
-               let state = StateOf(lease, age, answers: leaseMode.IsFailsafe && node.Kind != NodeKind.Client)
-               select new NodeStatus(
-                   node.Name.Value, node.Kind, node.Voter, node.Name.Value == storeLeader, node.Address, node.Kind == NodeKind.Client && state == "down" ? "away" : state, node.Intent, lease?.Incarnation ?? 0,
-                   age is { } a ? Math.Round(a.TotalMilliseconds, 1) : null,
-                   [.. owned[node.Name]],
-                   node.Quarantine is { } quarantine && seen.Wall < quarantine.Until ? quarantine : null,
-                   [.. (view.Health.TryGetValue(node.Name, out var health) ? health.Value.Problems : []).Select(problem => problem.Sentence)],
-                   node.Settings?.Description, node.PowerTrouble),
+            where node.Intent != NodeIntent.Evicted
+            let lease = view.Leases.TryGetValue(node.Name, out var found) ? found.Value : null
+            let age = seen.Leases.TryGetValue(node.Name, out var sighting)
+                ? seen.Now.ObservedSince(sighting.FirstSeen)
+                : (TimeSpan?)null
+            let state = StateOf(lease, age, answers: leaseMode.IsFailsafe && node.Kind != NodeKind.Client)
+            select new NodeStatus(
+                node.Name.Value,
+                node.Kind,
+                node.Voter,
+                node.Name.Value == storeLeader,
+                node.Address,
+                node.Kind == NodeKind.Client && state == "down" ? "away" : state,
+                node.Intent,
+                lease?.Incarnation ?? 0,
+                age is { } a ? Math.Round(a.TotalMilliseconds, 1) : null,
+                [.. owned[node.Name].Distinct()],
+                node.Quarantine is { } quarantine && seen.Wall < quarantine.Until ? quarantine : null,
+                [
+                    .. (view.Health.TryGetValue(node.Name, out var health) ? health.Value.Problems : []).Select(
+                        problem => problem.Sentence
+                    ),
+                ],
+                node.Settings?.Description,
+                node.PowerTrouble
+            ),
         ];
     }
 
     /// <summary>The roles, except syncs.</summary>
-    public IReadOnlyList<RoleSummary> Roles(ClusterView view, Observations seen) => [.. view.Roles.Values.Where(role => role.Value.Sync is null).Select(role => Role(view, seen, role.Value))];
+    public IReadOnlyList<RoleSummary> Roles(ClusterView view, Observations seen) =>
+        [.. view.Roles.Values.Where(role => role.Value.Sync is null).Select(role => Role(view, seen, role.Value))];
 
     /// <summary>One role.</summary>
     /// <exception cref="HoldfastException">Code <c>role.not-found</c>.</exception>
     public RoleSummary Role(ClusterView view, Observations seen, RoleName name) =>
-        view.Roles.TryGetValue(name, out var role) ? Role(view, seen, role.Value)
-        : throw NearestName.NotFound("role", name.Value, view.Roles.Keys.Select(role => role.Value));
+        view.Roles.TryGetValue(name, out var role)
+            ? Role(view, seen, role.Value)
+            : throw NearestName.NotFound("role", name.Value, view.Roles.Keys.Select(role => role.Value));
 
     /// <summary>A role that runs everywhere: online when it is so on every node that is up.</summary>
     private RoleSummary Everywhere(ClusterView view, Observations seen, RoleSpec spec)
     {
-        var parts = view.Instances(spec).Select(instance => (Node: instance.Name.Node!.Value, Summary: Role(view, seen, instance))).ToList();
+        var parts = view.Instances(spec)
+            .Select(instance => (Node: instance.Name.Node!.Value, Summary: Role(view, seen, instance)))
+            .ToList();
         // On a node that is down, or given nothing, it is not expected.
-        var counted = parts.Where(part => part.Summary.Owner is not null ? IsUp(part.Node) : part.Summary.State is "waiting" or "failed" || (spec.Desired == DesiredState.Online && IsUp(part.Node) && view.Nodes[part.Node].Value.Intent == NodeIntent.Active)).ToList();
-        var worst = counted.Where(part => part.Summary.State != "online").OrderBy(part => Array.IndexOf(Worst, part.Summary.State)).ToList();
+        var counted = parts
+            .Where(part =>
+                part.Summary.Owner is not null
+                    ? IsUp(part.Node)
+                    : part.Summary.State is "waiting" or "failed"
+                        || (
+                            spec.Desired == DesiredState.Online
+                            && IsUp(part.Node)
+                            && view.Nodes[part.Node].Value.Intent == NodeIntent.Active
+                        )
+            )
+            .ToList();
+        var worst = counted
+            .Where(part => part.Summary.State != "online")
+            .OrderBy(part => Array.IndexOf(Worst, part.Summary.State))
+            .ToList();
         var online = counted.Where(part => part.Summary.State == "online").Select(part => part.Node).ToList();
-        var state = counted.Count == 0 ? "offline" : worst.Count == 0 ? "online" : worst[0].Summary.State;
-        var reason = (online.Count > 0 ? $"online on {string.Join(", ", online)}" : "not online on any node") + string.Concat(worst.Select(part => $"; on {part.Node} {part.Summary.State}: {part.Summary.Reason.TrimEnd('.')}"));
-        return new RoleSummary(spec.Name.Value, null, Epoch.None.ToString(), PlacementPhase.Released, state, reason, spec.Desired, $"It runs on every possible owner.", [],
-            parts.Any(part => part.Summary.Blocked), MaintenanceMode.Of(view, spec, seen.Wall)?.Maintenance,
-            [.. parts.Select(part => new InstanceSummary(part.Node.Value, part.Summary.Epoch, part.Summary.Phase, part.Summary.State, part.Summary.Reason, part.Summary.Resources))]);
+        var state =
+            counted.Count == 0 ? "offline"
+            : worst.Count == 0 ? "online"
+            : worst[0].Summary.State;
+        var reason =
+            (online.Count > 0 ? $"online on {string.Join(", ", online)}" : "not online on any node")
+            + string.Concat(
+                worst.Select(part => $"; on {part.Node} {part.Summary.State}: {part.Summary.Reason.TrimEnd('.')}")
+            );
+        return new RoleSummary(
+            spec.Name.Value,
+            null,
+            Epoch.None.ToString(),
+            PlacementPhase.Released,
+            state,
+            reason,
+            spec.Desired,
+            $"It runs on every possible owner.",
+            [],
+            parts.Any(part => part.Summary.Blocked),
+            MaintenanceMode.Of(view, spec, seen.Wall)?.Maintenance,
+            [
+                .. parts.Select(part => new InstanceSummary(
+                    part.Node.Value,
+                    part.Summary.Epoch,
+                    part.Summary.Phase,
+                    part.Summary.State,
+                    part.Summary.Reason,
+                    part.Summary.Resources
+                )),
+            ]
+        );
 
-        bool IsUp(NodeName node) => StateOf(view.Leases.TryGetValue(node, out var lease) ? lease.Value : null, seen.Leases.TryGetValue(node, out var sighting) ? seen.Now.ObservedSince(sighting.FirstSeen) : null, answers: leaseMode.IsFailsafe) == "up";
+        bool IsUp(NodeName node) =>
+            StateOf(
+                view.Leases.TryGetValue(node, out var lease) ? lease.Value : null,
+                seen.Leases.TryGetValue(node, out var sighting) ? seen.Now.ObservedSince(sighting.FirstSeen) : null,
+                answers: leaseMode.IsFailsafe
+            ) == "up";
     }
 
-    private RoleSummary Role(ClusterView view, Observations seen, RoleSpec spec)
+    /// <summary>A replicated database with its members.</summary>
+    public ReplicatedDatabase Database(ClusterView view, Observations seen, RoleSpec spec) =>
+        Database(view, seen, spec, Placed(view, seen, spec));
+
+    private ReplicatedDatabase Database(ClusterView view, Observations seen, RoleSpec spec, RoleSummary role) =>
+        new DatabaseStatus(
+            view,
+            seen,
+            spec,
+            role.State == "online" ? null : role.Reason,
+            isViewCurrent: local.Feed.Trouble is null && !leaseMode.IsFailsafe
+        ).Describe();
+
+    private RoleSummary Replicated(ClusterView view, Observations seen, RoleSpec spec)
     {
-        if (spec.Mode == RoleMode.Everywhere && spec.Name.Node is null) return Everywhere(view, seen, spec);
-        var placement = view.Placements.TryGetValue(spec.Name, out var placed) ? placed.Value : Placement.Unplaced(spec.Name);
-        var status = view.Statuses.TryGetValue(spec.Name, out var said) && said.Value.Epoch == placement.Epoch ? said.Value : null;
-        var (state, reason) = placement.Phase == PlacementPhase.Released && ClusterStop.Covers(view, spec.Name) ? ("offline", "the cluster is stopped") : State(spec, placement, status);
+        var role = Placed(view, seen, spec);
+        var database = Database(view, seen, spec, role);
+        var instances = view.MemberInstancesOf(spec)
+            .ToDictionary(instance => instance.Name.Node!.Value.Value, instance => Placed(view, seen, instance));
+        List<InstanceSummary> members =
+        [
+            .. from member in database.Members
+            where instances.ContainsKey(member.Node)
+            let instance = instances[member.Node]
+            select new InstanceSummary(
+                member.Node,
+                instance.Epoch,
+                instance.Phase,
+                member.State,
+                member.Problem ?? (member.IsSynchronous ? "synchronous" : ""),
+                instance.Resources
+            ),
+        ];
+        var (state, reason) = role.State switch
+        {
+            "online" when database.Problems is [var worst, ..] => (role.State, worst),
+            "online" => (
+                role.State,
+                $"standby on {string.Join(", ", members.Select(member => member.Node).Where(node => node != role.Owner))}"
+            ),
+            "offline"
+                when database.Health == DatabaseHealth.Stopped
+                    && instances.Values.Any(instance => instance.Owner is not null) => (
+                "stopping",
+                "its standbys are stopping"
+            ),
+            _ => (role.State, role.Reason),
+        };
+        return role with
+        {
+            State = state,
+            Reason = reason,
+            Health = database.Health.ToString().ToLowerInvariant(),
+            Members = members,
+        };
+    }
+
+    private RoleSummary Role(ClusterView view, Observations seen, RoleSpec spec) =>
+        spec switch
+        {
+            { Mode: RoleMode.Everywhere, Name.Node: null } => Everywhere(view, seen, spec),
+            { Replication: not null } => Replicated(view, seen, spec),
+            _ => Placed(view, seen, spec),
+        };
+
+    private RoleSummary Placed(ClusterView view, Observations seen, RoleSpec spec)
+    {
+        var placement = view.Placements.TryGetValue(spec.Name, out var placed)
+            ? placed.Value
+            : Placement.Unplaced(spec.Name);
+        var status =
+            view.Statuses.TryGetValue(spec.Name, out var said) && said.Value.Epoch == placement.Epoch
+                ? said.Value
+                : null;
+        var (state, reason) =
+            placement.Phase == PlacementPhase.Released && ClusterStop.Covers(view, spec.Name)
+                ? ("offline", "the cluster is stopped")
+                : State(spec, placement, status);
         return new RoleSummary(
-            spec.Name.Value, placement.IsFree ? null : placement.Owner?.Value, placement.Epoch.ToString(), placement.Phase, state, reason, spec.Desired,
+            spec.Name.Value,
+            placement.IsFree ? null : placement.Owner?.Value,
+            placement.Epoch.ToString(),
+            placement.Phase,
+            state,
+            reason,
+            spec.Desired,
             placement.History.FirstOrDefault()?.Because.Sentence ?? "It has not been placed yet.",
             [
-                .. spec.Resources.Select(resource => (resource, told: placement.IsFree ? null : status?.Resources.FirstOrDefault(r => r.Name == resource.Name)))
-                    .Select(r => new ResourceSummary(r.resource.Name.Value, r.resource.Type, (r.told?.State ?? OnlineState.Offline).ToString().ToLowerInvariant(), r.told?.Reason ?? "")),
+                .. spec
+                    .Resources.Select(resource =>
+                        (
+                            resource,
+                            told: placement.IsFree
+                                ? null
+                                : status?.Resources.FirstOrDefault(r => r.Name == resource.Name)
+                        )
+                    )
+                    .Select(r => new ResourceSummary(
+                        r.resource.Name.Value,
+                        r.resource.Type,
+                        (r.told?.State ?? OnlineState.Offline).ToString().ToLowerInvariant(),
+                        r.told?.Reason ?? ""
+                    )),
             ],
-            planner.Waiting.TryGetValue(spec.Name, out var waiting) && waiting.Rule is not ("start-tier" or PowerFencing.Rule),
-            MaintenanceMode.Of(view, spec, seen.Wall)?.Maintenance);
+            planner.Waiting.TryGetValue(spec.Name, out var waiting)
+                && waiting.Rule is not ("start-tier" or PowerFencing.Rule),
+            MaintenanceMode.Of(view, spec, seen.Wall)?.Maintenance
+        );
     }
 
     private (string State, string Reason) State(RoleSpec spec, Placement placement, RoleStatus? status)
     {
-        if (placement.Phase == PlacementPhase.Failed) return ("failed", placement.History.FirstOrDefault()?.Because.Sentence ?? "It exceeded its failover limit.");
-        if (planner.Waiting.TryGetValue(spec.Name, out var waiting)) return ("waiting", waiting.Sentence);
-        if (placement.Phase == PlacementPhase.Releasing) return ("stopping", status?.Reason ?? "stopping on its owner");
-        if (placement.IsFree) return ("offline", spec.Desired == DesiredState.Offline ? "its desired state is offline" : "waiting for placement");
-        return status is null ? ("starting", "its owner has not reported yet") : (status.State.ToString().ToLowerInvariant(), status.Reason);
+        if (placement.Phase == PlacementPhase.Failed)
+            return (
+                "failed",
+                placement.History.FirstOrDefault()?.Because.Sentence ?? "It exceeded its failover limit."
+            );
+        if (planner.Waiting.TryGetValue(spec.Name, out var waiting))
+            return ("waiting", waiting.Sentence);
+        if (placement.Phase == PlacementPhase.Releasing)
+            return ("stopping", status?.Reason ?? "stopping on its owner");
+        if (placement.IsFree)
+            return (
+                "offline",
+                spec.Desired == DesiredState.Offline ? "its desired state is offline" : "waiting for placement"
+            );
+        return status is null
+            ? ("starting", "its owner has not reported yet")
+            : (status.State.ToString().ToLowerInvariant(), status.Reason);
     }
 
     private static string MaintenanceWarning(string what, Maintenance maintenance, string end) =>
         $"{what} is in maintenance until {maintenance.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC{(maintenance.Reason is { } reason ? $" ({reason})" : "")}: automatic recovery is disabled. To end it: {end}";
 
     // In failsafe mode no lease is renewed in the store, so its age says nothing about a node that answers.
-    private static string StateOf(LeaseRecord? lease, TimeSpan? age, bool answers) => lease switch
-    {
-        null => "joining",
-        { State: LeaseState.Ended } => "down",
-        { State: LeaseState.Closing } => "closing",
-        _ => !answers && age >= lease.Duration + lease.Margin ? "down" : "up",
-    };
+    private static string StateOf(LeaseRecord? lease, TimeSpan? age, bool answers) =>
+        lease switch
+        {
+            null => "joining",
+            { State: LeaseState.Ended } => "down",
+            { State: LeaseState.Closing } => "closing",
+            _ => !answers && age >= lease.Duration + lease.Margin ? "down" : "up",
+        };
 
     private IEnumerable<string> Warnings(ClusterView view, Observations seen, List<NodeStatus> voters)
     {
-        if (local.Feed.Trouble is { } trouble) yield return $"The cluster store is unreachable: {trouble} Showing the last known state.";
-        if (view.Settings is { Stopped: true }) yield return "The cluster is stopped: roles and jobs, including backups, do not run. To start it: holdfast cluster start";
-        if (condition.AddressProblem is { } missing) yield return $"{missing.Message} {missing.Hint}";
-        if (condition.MemberWaits is { } waits) yield return waits;
-        foreach (var path in failsafePaths?.Warnings ?? []) yield return path;
-        if (leaseMode.Warning is { } leaseWarning) yield return leaseWarning;
-        else if (!keeper.Holds) yield return $"Node {local.Name} holds no lease: {keeper.Standing.Reason}. It runs no roles.";
+        if (local.Feed.Trouble is { } trouble)
+            yield return $"The cluster store is unreachable: {trouble} Showing the last known state.";
+        if (view.Settings is { Stopped: true })
+            yield return "The cluster is stopped: roles and jobs, including backups, do not run. To start it: holdfast cluster start";
+        if (condition.AddressProblem is { } missing)
+            yield return $"{missing.Message} {missing.Hint}";
+        if (condition.MemberWaits is { } waits)
+            yield return waits;
+        foreach (var path in failsafePaths?.Warnings ?? [])
+            yield return path;
+        if (leaseMode.Warning is { } leaseWarning)
+            yield return leaseWarning;
+        else if (!keeper.Holds)
+            yield return $"Node {local.Name} holds no lease: {keeper.Standing.Reason}. It runs no roles.";
         var down = voters.Where(node => node.State != "up").Select(node => node.Name).ToList();
-        if (down.Count > 0 && voters.Count - down.Count == (voters.Count / 2) + 1) yield return $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down: the cluster loses quorum if one more voter fails. Bring {(down.Count == 1 ? "it" : "them")} back online.";
-        if (voters.Count == 2) yield return "The cluster has two voters and loses quorum if either fails. Add a third node or a witness ('holdfast node join --witness').";
-        if (view.Settings?.Maintenance is { } all && all.IsInEffect(seen.Wall)) yield return MaintenanceWarning("The cluster", all, "holdfast cluster maintenance --end");
+        if (down.Count > 0 && voters.Count - down.Count == (voters.Count / 2) + 1)
+            yield return $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down: the cluster loses quorum if one more voter fails. Bring {(down.Count == 1 ? "it" : "them")} back online.";
+        if (voters.Count == 2)
+            yield return "The cluster has two voters and loses quorum if either fails. Add a third node or a witness ('holdfast node join --witness').";
+        if (view.Settings?.Maintenance is { } all && all.IsInEffect(seen.Wall))
+            yield return MaintenanceWarning("The cluster", all, "holdfast cluster maintenance --end");
         foreach (var role in view.Roles.Values.Select(role => role.Value))
         {
-            if (role.Maintenance is { } own && own.IsInEffect(seen.Wall)) yield return MaintenanceWarning($"Role {role.Name}", own, $"holdfast role maintenance {role.Name} --end");
+            if (role.Maintenance is { } own && own.IsInEffect(seen.Wall))
+                yield return MaintenanceWarning(
+                    $"Role {role.Name}",
+                    own,
+                    $"holdfast role maintenance {role.Name} --end"
+                );
         }
 
         foreach (var node in view.Nodes.Values.Select(node => node.Value))
@@ -157,20 +359,49 @@ internal sealed class StatusReport(LocalNode local, NodeCondition condition, Lea
                 yield return $"Node {node.Name} is in quarantine until {quarantine.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC: it {quarantine.Reason}. Fix the cause, then: holdfast node resume {node.Name}";
         }
 
-        foreach (var health in view.Health.Values.Select(health => health.Value).Where(health => view.Nodes.TryGetValue(health.Node, out var node) && node.Value.Intent != NodeIntent.Evicted))
+        foreach (
+            var health in view
+                .Health.Values.Select(health => health.Value)
+                .Where(health =>
+                    view.Nodes.TryGetValue(health.Node, out var node) && node.Value.Intent != NodeIntent.Evicted
+                )
+        )
         {
-            foreach (var problem in health.Problems) yield return $"Node {health.Node} {problem.Sentence}.";
+            foreach (var problem in health.Problems)
+                yield return $"Node {health.Node} {problem.Sentence}.";
         }
 
-        foreach (var node in view.Nodes.Values.Select(node => node.Value).Where(node => node is { PowerTrouble: not null, Intent: not NodeIntent.Evicted }))
+        foreach (
+            var node in view
+                .Nodes.Values.Select(node => node.Value)
+                .Where(node => node is { PowerTrouble: not null, Intent: not NodeIntent.Evicted })
+        )
             yield return $"The fence device of node {node.Name} {node.PowerTrouble}. If {node.Name} fails, roles with 'fence: power' will wait for manual fencing confirmation.";
-        foreach (var question in planner.Questions.Values) yield return question.Sentence;
-        var failed = view.Placements.Values.Select(placement => placement.Value).Where(placement => placement.Phase == PlacementPhase.Failed && view.Roles.ContainsKey(placement.Role.Role)).ToList();
-        foreach (var (role, because) in planner.Waiting.Where(waiting => !view.IsSync(waiting.Key) && !failed.Exists(placement => placement.Role == waiting.Key))) yield return $"Role {role} is waiting: {because.Sentence}";
+        foreach (
+            var database in view.Replicated()
+                .Select(role => Database(view, seen, role))
+                .Where(database => database.Health is DatabaseHealth.Degraded or DatabaseHealth.Blocked)
+        )
+            yield return $"Database {database.Name} is {database.Health.ToString().ToLowerInvariant()}. {string.Join(' ', database.Problems)} See: holdfast database status {database.Name}";
+        foreach (var question in planner.Questions.Values)
+            yield return question.Sentence;
+        var failed = view
+            .Placements.Values.Select(placement => placement.Value)
+            .Where(placement => placement.Phase == PlacementPhase.Failed && view.Roles.ContainsKey(placement.Role.Role))
+            .ToList();
+        foreach (
+            var (role, because) in planner.Waiting.Where(waiting =>
+                !view.IsSync(waiting.Key) && !failed.Exists(placement => placement.Role == waiting.Key)
+            )
+        )
+            yield return $"Role {role} is waiting: {because.Sentence}";
         foreach (var placement in failed)
         {
             // Most decisions that leave a role failed say themselves how it is started again.
-            var (start, why) = ($"holdfast role start {placement.Role.Role}", placement.History.FirstOrDefault()?.Because.Sentence ?? "It exceeded its failover limit.");
+            var (start, why) = (
+                $"holdfast role start {placement.Role.Role}",
+                placement.History.FirstOrDefault()?.Because.Sentence ?? "It exceeded its failover limit."
+            );
             yield return $"Role {placement.Role.Role} failed: {why}{(why.Contains(start, StringComparison.Ordinal) ? "" : $" Fix the cause, then: {start}")}";
         }
     }

@@ -11,7 +11,7 @@ public sealed record PromotionLoss(long? Bytes, string Description)
 {
     private static readonly string[] Units = ["bytes", "KiB", "MiB", "GiB", "TiB"];
 
-    internal static string Size(long bytes)
+    public static string Size(long bytes)
     {
         var (amount, unit) = ((double)bytes, 0);
         for (; amount >= 1024 && unit < Units.Length - 1; unit++)

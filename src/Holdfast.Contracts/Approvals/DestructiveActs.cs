@@ -72,6 +72,24 @@ public static class DestructiveActs
         Repeatable = false,
     };
 
+    /// <summary>Replaces a standby's data directory.</summary>
+    public static readonly DestructiveAct DatabaseReinit = new(
+        "database.reinit",
+        "Discard the data of a database standby and clone it again"
+    )
+    {
+        Repeatable = false,
+    };
+
+    /// <summary>Promotes a member that may lack acknowledged commits.</summary>
+    public static readonly DestructiveAct DatabasePromote = new(
+        "database.promote",
+        "Force the promotion of a database member, which can lose commits"
+    )
+    {
+        Repeatable = false,
+    };
+
     /// <summary>Forgets a snapshot.</summary>
     public static readonly DestructiveAct SnapshotForget = new("snapshot.forget", "Forget a snapshot")
     {

@@ -97,7 +97,9 @@ public sealed record NodeStatus(string Name, NodeKind Kind, bool Voter, bool Sto
 /// <param name="Blocked">Whether it waits for what the cluster cannot do by itself: a node that may own it, an operator's word, or the end of a maintenance.</param>
 /// <param name="Instances">Of a role that runs everywhere: what it is on each node that may own it, by name; null for others.</param>
 /// <param name="Maintenance">The maintenance that it is in, its own or the cluster's; null when in none.</param>
-public sealed record RoleSummary(string Name, string? Owner, string Epoch, PlacementPhase Phase, string State, string Reason, DesiredState Desired, string Because, IReadOnlyList<ResourceSummary> Resources, bool Blocked = false, Maintenance? Maintenance = null, IReadOnlyList<InstanceSummary>? Instances = null);
+/// <param name="Health">Of a replicated database: healthy, degraded, blocked, unavailable, stopped or unknown; null for other roles.</param>
+/// <param name="Members">Of a replicated database: its members, with states such as primary and standby; null for other roles.</param>
+public sealed record RoleSummary(string Name, string? Owner, string Epoch, PlacementPhase Phase, string State, string Reason, DesiredState Desired, string Because, IReadOnlyList<ResourceSummary> Resources, bool Blocked = false, Maintenance? Maintenance = null, IReadOnlyList<InstanceSummary>? Instances = null, string? Health = null, IReadOnlyList<InstanceSummary>? Members = null);
 
 /// <summary>One node's instance of a role that runs everywhere.</summary>
 public sealed record InstanceSummary(string Node, string Epoch, PlacementPhase Phase, string State, string Reason, IReadOnlyList<ResourceSummary> Resources);

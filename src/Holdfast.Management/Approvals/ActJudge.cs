@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Approvals;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
@@ -40,6 +41,8 @@ internal sealed class ActJudge(PolicyDesk policies, PeopleDesk people, SettingsD
             return ($"Mirror disk {mirror.Disk} of {request.Name("recovery")} to {mirror.Target}{(mirror.Overwrite ? ", overwriting it" : "")}", acts);
         if (request.BodyFor(SyncApi.Undo) is { } undo)
             return ($"Restore {undo.Path ?? "all files"} at endpoint {undo.Endpoint} of sync {request.Name("sync")}{(undo.Since is { } since ? $" as of {since:u}" : "")}", undo.DryRun ? [] : acts);
+        if (request.Is(ReplicatedDatabaseApi.Update))
+            return ($"Change the members or settings of database {request.Name("role")}", IsDryRun(request) ? [] : acts);
         if (request.BodyFor(VaultApi.Forget) is { } forget)
         {
             // Without a rule it is refused, which nobody has to approve.

@@ -56,7 +56,7 @@ internal static class StatusText
     public static TextTable RoleTable(IEnumerable<RoleSummary> roles)
     {
         var table = new TextTable("ROLE", "STATE", "OWNER", "EPOCH", "REASON");
-        foreach (var role in roles) table.Row(role.Name, role.State, Phrases.OwnersOf(role), role.Epoch, role.Reason);
+        foreach (var role in roles) table.Row(role.Name, Phrases.StateOf(role), Phrases.OwnersOf(role), role.Epoch, role.Reason);
         return table;
     }
 }

@@ -59,7 +59,7 @@ internal static class StopStartCommands
     }
 
     private static bool IsStopped(RoleSummary role) =>
-        IsFree(role.Phase) && (role.Instances ?? []).All(instance => IsFree(instance.Phase));
+        IsFree(role.Phase) && (role.Instances ?? role.Members ?? []).All(instance => IsFree(instance.Phase));
 
     private static bool IsFree(PlacementPhase phase) => phase is PlacementPhase.Released or PlacementPhase.Failed;
 

@@ -15,6 +15,7 @@ internal sealed class Palette(bool enabled)
     private static readonly Dictionary<string, Meaning> Meanings = new(StringComparer.OrdinalIgnoreCase)
     {
         ["online"] = Meaning.Good, ["up"] = Meaning.Good, ["ok"] = Meaning.Good, ["member"] = Meaning.Good,
+        ["healthy"] = Meaning.Good, ["blocked"] = Meaning.Bad, ["unavailable"] = Meaning.Bad,
         ["starting"] = Meaning.Changing, ["stopping"] = Meaning.Changing, ["waiting"] = Meaning.Changing, ["degraded"] = Meaning.Changing,
         ["joining"] = Meaning.Changing, ["closing"] = Meaning.Changing, ["paused"] = Meaning.Changing, ["draining"] = Meaning.Changing,
         ["warning"] = Meaning.Changing, ["problem"] = Meaning.Bad, ["held"] = Meaning.Bad, ["failed"] = Meaning.Bad, ["down"] = Meaning.Bad, ["no-quorum"] = Meaning.Bad, ["fenced"] = Meaning.Bad, ["evicted"] = Meaning.Bad,

@@ -34,6 +34,9 @@ internal static class Phrases
     public static string StateOf(NodeStatus node) =>
         node.State + (node.Intent == NodeIntent.Active ? "" : $", {Word(node.Intent)}") + (node.Quarantine is null ? "" : ", quarantined") + (node.Problems is { Count: > 0 } ? ", unhealthy" : "");
 
+    /// <summary>A role's state, with its database's health when it is online but not healthy.</summary>
+    public static string StateOf(RoleSummary role) => role is { State: "online", Health: not (null or "healthy") } ? $"{role.State}, {role.Health}" : role.State;
+
     /// <summary>The node that has a role, or those that do.</summary>
     public static string OwnersOf(RoleSummary role) =>
         role.Instances is { } instances ? OrNothing(string.Join(", ", instances.Where(instance => instance.State == "online").Select(instance => instance.Node))) : OrNothing(role.Owner);

@@ -10,7 +10,7 @@ internal static class RoleText
     public static void WriteHeading(RoleSummary role, Report report)
     {
         var owner = role.Owner is null ? "" : $" on {report.Palette.Bold(role.Owner)}";
-        report.Line($"Role {report.Palette.Bold(role.Name)}: {report.Palette.State(role.State)}{owner}, epoch {role.Epoch}, desired state {Phrases.Word(role.Desired)}");
+        report.Line($"Role {report.Palette.Bold(role.Name)}: {report.Palette.State(Phrases.StateOf(role))}{owner}, epoch {role.Epoch}, desired state {Phrases.Word(role.Desired)}");
         if (role.Reason.Length > 0) TextWrap.Write(report.Out, role.Reason, report.Width, indent: 2);
     }
 

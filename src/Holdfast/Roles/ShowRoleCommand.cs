@@ -25,6 +25,13 @@ internal static class ShowRoleCommand
             foreach (var resource in detail.Summary.Resources) table.Row(resource.Name, resource.Type, resource.State, resource.Reason);
             table.Write(report.Out, report.Palette, report.Width);
         }
+        if (detail.Summary.Members is { } members)
+        {
+            report.Line();
+            var table = new TextTable("MEMBER", "STATE", "DETAIL");
+            foreach (var member in members) table.Row(member.Node, member.State, member.Reason);
+            table.Write(report.Out, report.Palette, report.Width);
+        }
         report.Line();
         report.Line(report.Palette.Bold("Declaration"));
         foreach (var line in detail.Declaration.TrimEnd().Split('\n')) report.Line("  " + line.TrimEnd('\r'));

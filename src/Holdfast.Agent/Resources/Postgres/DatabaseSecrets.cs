@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Databases;
 
 namespace Holdfast.Agent.Resources.Postgres;
 
@@ -14,7 +15,7 @@ internal sealed record DatabaseSecrets(
 )
 {
     /// <summary>A superuser of its own, so that adopting a database changes no existing password.</summary>
-    public const string AdminUser = "holdfast_admin";
+    public const string AdminUser = DatabaseCredentials.AdminUser;
 
     /// <summary>The account for streaming, cloning and rewinding.</summary>
     public const string ReplicationUser = "holdfast_replication";

@@ -18,6 +18,8 @@ public static class PostgresKeys
     public const string Adopt = "adopt";
     public const string AdoptData = "adopt-data";
     public const string AdoptConfig = "adopt-config";
+    public const string Restore = "restore";
+    public const string CloneFrom = "clone-from";
     public const string Parameters = "parameters";
     public const string PgHba = "pg-hba";
 }

@@ -44,6 +44,13 @@ internal sealed record PostgresSettings
 
     public PostgresAdoption? Adopt { get; init; }
 
+    /// <summary>Gets the backup that the first primary is restored from; empty for none.</summary>
+    public ImmutableSortedDictionary<string, string> Restore { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>Gets whether a standby is cloned from the latest backup instead of the primary.</summary>
+    public bool CloneFromVault { get; init; }
+
     /// <summary>Gets the user's parameters, with lower-case names and unquoted values.</summary>
     public ImmutableSortedDictionary<string, string> Parameters { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty;
@@ -63,6 +70,7 @@ internal sealed record PostgresSettings
     public static PostgresSettings Of(RoleSpec role, ResourceSpec resource)
     {
         var data = DirectoryOf(resource, PostgresKeys.Data) ?? $"{DefaultDataRoot}/{role.Name.Role}";
+        var replication = ReplicationOf(resource);
         return new()
         {
             Role = role.Name.Role,
@@ -70,17 +78,16 @@ internal sealed record PostgresSettings
             Data = data,
             User = resource.Text(PostgresKeys.User) ?? DefaultUser,
             Bin = DirectoryOf(resource, PostgresKeys.Bin),
-            Replication = ReplicationOf(resource),
+            Replication = replication,
             MaxSlotWalBytes = SizeOf(resource, PostgresKeys.MaxSlotWal) ?? DefaultMaxSlotWalBytes,
             HealthPort = NumberOf(resource, PostgresKeys.HealthPort),
-            Adopt =
-                resource.Text(PostgresKeys.Adopt) is { } node && EntityName.IsValid(NodeName.Normalize(node))
-                    ? new(
-                        new NodeName(node),
-                        DirectoryOf(resource, PostgresKeys.AdoptData) ?? data,
-                        DirectoryOf(resource, PostgresKeys.AdoptConfig)
-                    )
-                    : null,
+            Adopt = replication.Adopt is { } node
+                ? new(
+                    node,
+                    DirectoryOf(resource, PostgresKeys.AdoptData) ?? data,
+                    DirectoryOf(resource, PostgresKeys.AdoptConfig)
+                )
+                : null,
             Parameters = resource
                 .Map(PostgresKeys.Parameters)
                 .DistinctBy(parameter => parameter.Key, StringComparer.OrdinalIgnoreCase)
@@ -90,6 +97,8 @@ internal sealed record PostgresSettings
                     StringComparer.Ordinal
                 ),
             PgHba = resource.Phrases(PostgresKeys.PgHba),
+            Restore = resource.Map(PostgresKeys.Restore),
+            CloneFromVault = resource.Text(PostgresKeys.CloneFrom) == "vault",
             RestartRequests = resource.RestartRequests,
         };
     }
@@ -122,5 +131,10 @@ internal sealed record PostgresSettings
                     : StandbyLossPolicy.Block,
             SynchronousStandbys = NumberOf(resource, PostgresKeys.SynchronousStandbys) ?? 1,
             MaxLagBytes = SizeOf(resource, PostgresKeys.MaxLag) ?? ReplicationSpec.DefaultMaxLagBytes,
+            Adopt =
+                resource.Text(PostgresKeys.Adopt) is { } node && EntityName.IsValid(NodeName.Normalize(node))
+                    ? new NodeName(node)
+                    : null,
+            IsRestored = resource.Map(PostgresKeys.Restore).Count > 0,
         };
 }

@@ -1,0 +1,84 @@
+using Holdfast.Agent.Features;
+using Holdfast.Agent.Membership;
+using Holdfast.Agent.Operations;
+using Holdfast.Agent.Resources.Postgres;
+using Holdfast.Agent.Status;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Databases;
+using Microsoft.AspNetCore.Http;
+
+namespace Holdfast.Agent.Databases;
+
+/// <summary>Serves the operations on replicated databases, and this node's health endpoints.</summary>
+internal sealed class DatabaseFeature(
+    NodeContext node,
+    OperationsFeature operations,
+    MembershipFeature membership,
+    StatusFeature status
+) : IAgentFeature
+{
+    private readonly DatabaseSecretStore _secrets = new(
+        node.Local.RetryingRegistry,
+        stop =>
+            node.Local.Keys is null
+                ? Task.FromResult((node.Local.SealingKey, 0L))
+                : membership.ClusterKeys.CurrentAsync(stop),
+        node.Time
+    );
+
+    public void MapEndpoints(NodeRoutes routes)
+    {
+        var service = new DatabaseService(operations.Cluster, operations.Declaring, node.Journal);
+        routes.Map(ReplicatedDatabaseApi.List, _ => List());
+        routes.Map(ReplicatedDatabaseApi.Get, http => Describe(http.Role()));
+        routes.Map(ReplicatedDatabaseApi.GetCredentials, http => CredentialsAsync(http));
+        routes.Map(ReplicatedDatabaseApi.Create, (http, request) =>
+            service.CreateAsync(request, IsDryRun(http), http.RequestAborted)
+        );
+        routes.Map(ReplicatedDatabaseApi.Update, (http, request) =>
+            service.UpdateAsync(http.Role(), request, IsDryRun(http), http.RequestAborted)
+        );
+        routes.Map(ReplicatedDatabaseApi.Restart, http => service.RestartAsync(http.Role(), http.RequestAborted));
+        routes.Map(ReplicatedDatabaseApi.Reinit, http =>
+            service.ReinitAsync(http.Role(), http.Node(), http.RequestAborted)
+        );
+        routes.Map(ReplicatedDatabaseApi.Promote, http =>
+            service.PromoteAsync(http.Role(), http.Node(), http.RequestAborted)
+        );
+        routes.Map(ReplicatedDatabaseApi.PreviewPromotion, http => Preview(http));
+    }
+
+    private static bool IsDryRun(HttpContext http) => Booleans.Parse(http.Query("dryRun")) is true;
+
+    private ReplicatedDatabaseList List()
+    {
+        var (view, seen) = operations.Cluster.Situation();
+        return new([.. view.Replicated().Select(role => status.Report.Database(view, seen, role))]);
+    }
+
+    private ReplicatedDatabase Describe(RoleName name)
+    {
+        var (view, seen) = operations.Cluster.Situation();
+        return status.Report.Database(view, seen, MemberRequests.Find(view, name));
+    }
+
+    private PromotionPreview Preview(HttpContext http)
+    {
+        var (view, seen) = operations.Cluster.CurrentSituation();
+        return MemberRequests.Preview(view, seen, http.Role(), http.Node());
+    }
+
+    private async Task<DatabaseCredentials> CredentialsAsync(HttpContext http)
+    {
+        var database = Describe(http.Role());
+        var secrets = await _secrets.GetOrCreateAsync(http.Role(), http.RequestAborted);
+        http.Response.Headers.CacheControl = "no-store";
+        return new(
+            DatabaseSecrets.AdminUser,
+            secrets.AdminPassword,
+            $"{database.ConnectionString} user={DatabaseSecrets.AdminUser}",
+            secrets.CaCertificate
+        );
+    }
+}

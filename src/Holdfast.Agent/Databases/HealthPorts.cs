@@ -1,0 +1,94 @@
+using System.Net.Sockets;
+using Holdfast.Agent.Events;
+using Holdfast.Agent.Resources.Postgres;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Replication;
+using Holdfast.Store.Registry;
+using Microsoft.AspNetCore.Builder;
+
+namespace Holdfast.Agent.Databases;
+
+/// <summary>Keeps a <see cref="HealthServer"/> on the <c>health-port</c> of every database that this node is a member of.</summary>
+/// <param name="liveState">Returns a local member's live state.</param>
+internal sealed class HealthPorts(
+    NodeName self,
+    ClusterFeed feed,
+    Func<RoleName, MemberReport?> liveState,
+    EventJournal journal,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    private readonly Dictionary<(RoleName Role, int Port), WebApplication> _servers = [];
+    private readonly HashSet<(RoleName Role, int Port)> _failing = [];
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            while (!cancellationToken.IsCancellationRequested)
+            {
+                var wanted = Wanted();
+                await CloseAsync([.. _servers.Keys.Except(wanted)]);
+                foreach (var (role, port) in wanted.Except(_servers.Keys).ToList())
+                    await OpenAsync(role, port, cancellationToken);
+                await Task.Delay(Interval, time, cancellationToken);
+            }
+        }
+        finally
+        {
+            await CloseAsync([.. _servers.Keys]);
+        }
+    }
+
+    private List<(RoleName Role, int Port)> Wanted() =>
+        [
+            .. from role in feed.Current?.View.Replicated() ?? []
+            where role.PossibleOwners.Contains(self)
+            let port = PostgresSettings.Find(role)?.HealthPort
+            where port is not null
+            select (role.Name, port.Value),
+        ];
+
+    private async Task OpenAsync(RoleName role, int port, CancellationToken cancellationToken)
+    {
+        try
+        {
+            _servers[(role, port)] = await HealthServer.StartAsync(null, port, () => Observe(role), cancellationToken);
+            _failing.Remove((role, port));
+        }
+        catch (Exception exception) when (exception is IOException or SocketException)
+        {
+            if (_failing.Add((role, port)))
+            {
+                var message = $"Node {self} cannot open health-port {port} of database {role}, and will retry";
+                journal.Add("database.health-port-failed", $"{message}: {exception.Message}", role.Value);
+            }
+        }
+    }
+
+    private async Task CloseAsync(List<(RoleName, int)> keys)
+    {
+        foreach (var key in keys)
+        {
+            _servers.Remove(key, out var server);
+            await server!.DisposeAsync();
+        }
+    }
+
+    private LocalMember Observe(RoleName role)
+    {
+        var report = liveState(role);
+        if (feed.Current?.View is not { } view || view.ReplicationOf(role) is not { } record)
+            return new(report, IsSynchronous: false, PrimaryLsn: null);
+
+        // Without the store, the primary's position is too old to measure lag by.
+        var primary = feed.Trouble is null ? view.ReportOf(role, record.Primary.Node)?.Position : null;
+        return new(
+            report,
+            report is { CopyId: { } copy, Upstream: not null } && record.Synchronous.Contains(new(self, copy)),
+            primary?.Timeline == report?.Position?.Timeline ? primary?.Lsn : null
+        );
+    }
+}

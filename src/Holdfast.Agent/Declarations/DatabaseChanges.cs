@@ -1,0 +1,116 @@
+using Holdfast.Agent.Resources.Postgres;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Replication;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+
+namespace Holdfast.Agent.Declarations;
+
+/// <summary>What may change in a replicated database, and what a change does.</summary>
+internal static class DatabaseChanges
+{
+    public static IEnumerable<SpecProblem> Validate(RoleSpec? before, RoleSpec after, ClusterView view)
+    {
+        var root = $"roles.{after.Name}";
+        var (old, next) = (before is null ? null : PostgresSettings.Find(before), PostgresSettings.Find(after));
+        foreach (var node in next is null ? [] : after.PossibleOwners)
+        {
+            if (view.Nodes.GetValueOrDefault(node).Value is { Kind: NodeKind.Witness })
+                yield return new($"{root}.possible-owners", $"names {node}, a witness, which cannot run a database.");
+        }
+
+        if (before is not null && old?.Replication.Resource != next?.Replication.Resource)
+        {
+            yield return new(
+                $"{root}.resources",
+                "a postgresql resource cannot be added to, renamed in or removed from an existing role. "
+                    + "Delete the role, which keeps its data, and create it again."
+            );
+            yield break;
+        }
+
+        if (before is null || old is null || next is null)
+            yield break;
+
+        foreach (var (key, value) in FixedKeysChanged(old, next, before.PossibleOwners.Intersect(after.PossibleOwners)))
+        {
+            yield return new(
+                $"{root}.resources.{next.Replication.Resource}.{key}",
+                $"cannot change after the database is created; it is {value}."
+            );
+        }
+
+        if (view.ReplicationOf(after.Name)?.Primary.Node is { } primary && Removed(before, after).Contains(primary))
+        {
+            yield return new(
+                $"{root}.possible-owners",
+                $"omits {primary}, the primary. Move the role first: holdfast role move {after.Name}"
+            );
+        }
+    }
+
+    /// <summary>The effects that the changed keys alone do not show.</summary>
+    public static IEnumerable<string> Warnings(RoleSpec? before, RoleSpec after)
+    {
+        if (
+            before is null
+            || PostgresSettings.Find(before) is not { } old
+            || PostgresSettings.Find(after) is not { } next
+        )
+            yield break;
+
+        var name = $"Database {after.Name}";
+        if (PostgresParameters.NeedingRestart(old.Parameters, next.Parameters) is { Count: > 0 } parameters)
+        {
+            yield return $"{name}: changing {string.Join(", ", parameters)} needs a rolling restart. "
+                + "The members restart one at a time, which disconnects their clients.";
+        }
+
+        if (old.Bin != next.Bin)
+            yield return $"{name}: the new 'bin' applies after 'holdfast database restart {after.Name}'.";
+        if (old.Replication.Mode != next.Replication.Mode && next.Replication.Mode == ReplicationMode.Asynchronous)
+            yield return $"{name}: with asynchronous replication, a failover can lose acknowledged commits.";
+        foreach (var node in Removed(before, after))
+            yield return $"{name}: the server on {node} stops. Its data stays in {old.DataOn(node)}.";
+    }
+
+    /// <summary>What remains of a database after its role is deleted, as sentences to append; empty for other roles.</summary>
+    public static string DescribeKeptData(RoleSpec role, ClusterView view)
+    {
+        if (PostgresSettings.Find(role) is not { } settings)
+            return "";
+
+        var places = role
+            .PossibleOwners.GroupBy(settings.DataOn)
+            .Select(nodes => $"{nodes.Key} on {string.Join(", ", nodes)}");
+        var readers = view
+            .Roles.Values.Select(other => other.Value)
+            .Where(other => other.StandbyOf == role.Name && !other.Deleting);
+        return $" Its data stays in {string.Join(" and in ", places)}."
+            + (view.ReplicationOf(role.Name) is { } record ? $" The last primary was {record.Primary.Node}." : "")
+            + string.Concat(readers.Select(reader => $" Role {reader.Name} depends on it; delete that too."));
+    }
+
+    private static IEnumerable<NodeName> Removed(RoleSpec before, RoleSpec after) =>
+        before.PossibleOwners.Except(after.PossibleOwners);
+
+    private static IEnumerable<(string Key, string Value)> FixedKeysChanged(
+        PostgresSettings old,
+        PostgresSettings next,
+        IEnumerable<NodeName> staying
+    )
+    {
+        if (old.Port != next.Port)
+            yield return (PostgresKeys.Port, $"{old.Port}");
+        if (old.User != next.User)
+            yield return (PostgresKeys.User, old.User);
+        if (old.Data != next.Data)
+            yield return (PostgresKeys.Data, old.Data);
+        else if (old.Adopt is { } adopt && staying.Contains(adopt.Node) && next.DataOn(adopt.Node) != adopt.Data)
+            yield return (PostgresKeys.AdoptData, $"{adopt.Data} on node {adopt.Node}");
+        else if (next.Adopt is not null && next.Adopt.Node != old.Adopt?.Node)
+            yield return (PostgresKeys.Adopt, old.Adopt?.Node.Value ?? "not set");
+    }
+}

@@ -1,0 +1,170 @@
+using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.Postgres.Archiving;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Replication;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using static Holdfast.Agent.Resources.Postgres.PostgresKeys;
+
+namespace Holdfast.Agent.Resources.Postgres;
+
+/// <summary>Checks a <c>postgresql</c> resource and its role without a node.</summary>
+internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
+{
+    private const long MinSlotWalBytes = 64 << 20;
+
+    private readonly PostgresSettings _settings = PostgresSettings.Of(role, resource);
+
+    public IEnumerable<SpecProblem> Validate() =>
+        [.. CheckRole(), .. CheckPlaces(), .. CheckReplication(), .. CheckOrigin(), .. CheckConfiguration()];
+
+    private SpecProblem At(string key, string message) => new(ResourceProperties.PathOf(role, resource, key), message);
+
+    private IEnumerable<SpecProblem> CheckRole()
+    {
+        var root = $"roles.{role.Name}";
+        if (role.Resources.First(other => other.Type == resource.Type).Name != resource.Name)
+            yield return At("type", "a role can have only one postgresql resource; declare another role for this one.");
+        if (role.PossibleOwners.Length < 2)
+            yield return new($"{root}.possible-owners", "must name the database's members: at least two nodes.");
+        if (role.Mode == RoleMode.Everywhere)
+            yield return new($"{root}.mode", "cannot be everywhere; a postgresql resource runs on all members anyway.");
+        if (role.StandbyOf is not null)
+            yield return new($"{root}.standby-of", "cannot be used in a role with a postgresql resource.");
+        if (!resource.DependsOn.IsEmpty)
+        {
+            yield return At(
+                "depends-on",
+                "cannot be used: standbys run without the role's other resources. Make those depend on this one."
+            );
+        }
+
+        if (resource.NonCritical)
+            yield return At("critical", "cannot be false: a failed primary must fail over.");
+        if (!resource.Probes.IsEmpty)
+            yield return At("probes", "cannot be used: each member checks its own server.");
+    }
+
+    private IEnumerable<SpecProblem> CheckPlaces()
+    {
+        foreach (var problem in ResourceProperties.CheckPort(role, resource))
+            yield return problem;
+        if (resource.Text(HealthPort) is { } port && _settings.HealthPort is not (> 0 and <= ushort.MaxValue))
+            yield return At(HealthPort, $"'{port}' is not a port from 1 to 65535.");
+        else if (_settings.HealthPort == _settings.Port)
+            yield return At(HealthPort, "is the database's own port; choose another.");
+        if (_settings.User == "root" && resource.Text(User) is not null)
+            yield return At(User, "cannot be root, because PostgreSQL refuses to run as root.");
+
+        foreach (var key in (string[])[Data, Bin, AdoptData, AdoptConfig])
+        {
+            if (resource.Text(key) is not { } path)
+                continue;
+            if (!IsPlainPath(path))
+                yield return At(key, $"is '{path}'; it must be an absolute path below /, without '.', '..' or '//'.");
+            else if (role.Resources.FirstOrDefault(other => IsOnDisk(path, other)) is { } disk)
+                yield return At(key, $"is on disk {disk.Name}, which only the primary mounts; use local storage.");
+        }
+
+        if (resource.Text(Data) is null && role.Resources.Any(other => IsOnDisk(_settings.Data, other)))
+            yield return At(Data, $"defaults to {_settings.Data}, which is on a disk of the role; use local storage.");
+    }
+
+    private IEnumerable<SpecProblem> CheckReplication()
+    {
+        IEnumerable<SpecProblem> choices =
+        [
+            .. ResourceProperties.CheckChoice(role, resource, PostgresKeys.Replication, "synchronous", "asynchronous"),
+            .. ResourceProperties.CheckChoice(role, resource, OnStandbyLoss, "block", "continue"),
+            .. ResourceProperties.CheckChoice(role, resource, CloneFrom, "primary", "vault"),
+        ];
+        foreach (var problem in choices)
+            yield return problem;
+
+        var members = role.PossibleOwners.Length;
+        if (_settings.Replication.Mode == ReplicationMode.Asynchronous)
+        {
+            foreach (var key in (string[])[OnStandbyLoss, SynchronousStandbys])
+            {
+                if (resource.Text(key) is not null)
+                    yield return At(key, "applies only to synchronous replication; remove it.");
+            }
+        }
+        else if (members == 2 && resource.Text(OnStandbyLoss) is null)
+        {
+            // Replication rule 5.
+            yield return At(
+                OnStandbyLoss,
+                "is required with two members. With block, writes wait while either member is down. With continue, "
+                    + "the primary commits alone, and there is no automatic failover until the standby has caught up."
+            );
+        }
+
+        var standbys = Math.Max(members - 1, 1);
+        if (
+            resource.Text(SynchronousStandbys) is { } count
+            && !(PostgresSettings.NumberOf(resource, SynchronousStandbys) is > 0 and var number && number <= standbys)
+        )
+            yield return At(SynchronousStandbys, $"is '{count}'; it must be from 1 to the {standbys} standbys.");
+        if (resource.Text(MaxLag) is { } lag && PostgresSettings.SizeOf(resource, MaxLag) is not > 0)
+            yield return At(MaxLag, $"'{lag}' is not a size above 0, such as 16MiB.");
+        if (
+            resource.Text(MaxSlotWal) is { } wal
+            && PostgresSettings.SizeOf(resource, MaxSlotWal) is not >= MinSlotWalBytes
+        )
+            yield return At(MaxSlotWal, $"'{wal}' is not a size of at least 64MiB, such as 4GiB.");
+    }
+
+    private IEnumerable<SpecProblem> CheckOrigin()
+    {
+        foreach (
+            var problem in resource.Properties.ContainsKey(Restore) ? RestoreSource.Validate(_settings.Restore) : []
+        )
+            yield return At(Restore, problem);
+        if (resource.Text(Adopt) is not { } node)
+        {
+            foreach (var key in (string[])[AdoptData, AdoptConfig])
+            {
+                if (resource.Text(key) is not null)
+                    yield return At(key, "requires adopt, the node that has the database.");
+            }
+
+            yield break;
+        }
+
+        if (role.PossibleOwners.All(owner => owner.Value != NodeName.Normalize(node)))
+            yield return At(Adopt, $"is '{node}'; it must be one of the possible-owners.");
+        if (resource.Properties.ContainsKey(Restore))
+            yield return At(Restore, "cannot be used with adopt; remove one of them.");
+    }
+
+    private IEnumerable<SpecProblem> CheckConfiguration()
+    {
+        var parameters = resource.Map(Parameters);
+        foreach (var (name, value) in parameters)
+        {
+            if (PostgresParameters.WhyRefused(name, value) is { } reason)
+                yield return At($"{Parameters}.{name}", reason);
+        }
+
+        foreach (var twins in parameters.Keys.GroupBy(name => name, StringComparer.OrdinalIgnoreCase))
+        {
+            if (twins.Count() > 1)
+                yield return At($"{Parameters}.{twins.Key}", "is set more than once; names are case-insensitive.");
+        }
+
+        foreach (var (index, line) in resource.Phrases(PgHba).Index())
+        {
+            if (PgHbaLine.WhyInvalid(line) is { } reason)
+                yield return At(PgHba, $"line {index + 1} {reason}");
+        }
+    }
+
+    private static bool IsOnDisk(string path, ResourceSpec disk) =>
+        RoleDisks.FolderOf(disk) is { } mount && RoleDisks.IsWithin(path, mount);
+
+    private static bool IsPlainPath(string path) =>
+        !path.Any(char.IsControl)
+        && Path.TrimEndingDirectorySeparator(path).Split('/') is ["", .. { Length: > 0 } parts]
+        && parts.All(part => part is not ("" or "." or ".."));
+}

@@ -1,0 +1,192 @@
+using Holdfast.Agent.Resources.Addresses;
+using Holdfast.Agent.Resources.Postgres;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Replication;
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Databases;
+
+namespace Holdfast.Agent.Status;
+
+/// <summary>Describes a replicated database from the cluster view, without I/O.</summary>
+/// <param name="roleProblem">Why its role is not online; null if it is.</param>
+/// <param name="isViewCurrent">Whether this node reaches the cluster store.</param>
+internal sealed class DatabaseStatus(
+    ClusterView view,
+    Observations seen,
+    RoleSpec role,
+    string? roleProblem,
+    bool isViewCurrent
+)
+{
+    private readonly PostgresSettings _settings = PostgresSettings.Find(role)!;
+    private readonly ReplicationRecord? _record = view.ReplicationOf(role.Name);
+    private readonly MemberReport? _primary =
+        isViewCurrent && view.ReplicationOf(role.Name) is { } record && Planner.IsUp(view, seen, record.Primary.Node)
+            ? view.PrimaryReportOf(role.Name)
+            : null;
+
+    public ReplicatedDatabase Describe()
+    {
+        List<DatabaseMember> members = [.. role.PossibleOwners.Select(Describe)];
+        var noFailover = WhyNoFailover(members);
+        var (health, problems) = Judge(members, noFailover);
+        var addresses = AddressesOf(role).ToList();
+        return new()
+        {
+            Name = role.Name.Value,
+            Health = health,
+            Problems = problems,
+            Primary = _primary is null ? null : _record!.Primary.Node.Value,
+            Timeline = _record?.Timeline,
+            AcceptsWrites = _primary is { AdmitsClients: true, WritesBlocked: false },
+            WritesBlocked = _primary is { WritesBlocked: true },
+            CanFailOver = _primary is not null && noFailover is null,
+            Replication = _settings.Replication.Mode,
+            OnStandbyLoss = _settings.Replication.OnStandbyLoss,
+            SynchronousStandbys = _settings.Replication.SynchronousStandbys,
+            MaxLagBytes = _settings.Replication.MaxLagBytes,
+            Port = _settings.Port,
+            HealthPort = _settings.HealthPort,
+            Addresses = addresses,
+            ReadAddresses =
+            [
+                .. view
+                    .Roles.Values.Where(other => other.Value.StandbyOf == role.Name)
+                    .SelectMany(other => AddressesOf(other.Value)),
+            ],
+            ConnectionString = ConnectionString(addresses),
+            Parameters = _settings.Parameters,
+            PgHba = _settings.PgHba,
+            Members = members,
+            Promotions = [.. (_record?.Promotions ?? []).Select(Describe)],
+        };
+    }
+
+    private static IEnumerable<string> AddressesOf(RoleSpec owner) =>
+        owner
+            .Resources.Where(resource => resource.Type == AddressResourceType.TypeName)
+            .Select(resource => AddressResourceType.PrefixOf(resource).Address.ToString());
+
+    private static DatabasePromotion Describe(Promotion promotion) =>
+        new(
+            promotion.At,
+            promotion.Kind,
+            promotion.From?.Value,
+            promotion.To.Value,
+            promotion.Timeline,
+            WalPosition.Format(promotion.Fork.Lsn),
+            promotion.LostBytes,
+            promotion.Kind is PromotionKind.AsynchronousFailover or PromotionKind.Forced
+        );
+
+    private string ConnectionString(List<string> addresses)
+    {
+        var common = $"port={_settings.Port} dbname=postgres sslmode=verify-full";
+        var hosts = role.PossibleOwners.Select(node => view.Nodes.GetValueOrDefault(node).Value?.Address ?? node.Value);
+        return addresses is [var address, ..]
+            ? $"host={address} {common}"
+            : $"host={string.Join(',', hosts)} {common} target_session_attrs=read-write";
+    }
+
+    private DatabaseMember Describe(NodeName node)
+    {
+        var isUp = Planner.IsUp(view, seen, node);
+        var current = isViewCurrent && isUp ? view.CurrentReportOf(role.Name, node) : null;
+        var last = view.ReportOf(role.Name, node);
+        var lag = _primary is null || current is null ? null : view.StreamingLag(role.Name, node);
+        var link = lag is null ? null : _primary!.Standbys.First(standby => standby.Node == node);
+        return new()
+        {
+            Node = node.Value,
+            State =
+                current is not null ? current.State.ToString().ToLowerInvariant()
+                : !isViewCurrent ? "unknown"
+                : !isUp ? "down"
+                : InstanceState(node),
+            IsStale = current is null,
+            DataDirectory = _settings.DataOn(node),
+            ReportedAt = last?.At,
+            Version = last?.Version,
+            Timeline = last?.Position?.Timeline,
+            Lsn = (link?.FlushLsn ?? last?.Position?.Lsn) is { } lsn ? WalPosition.Format(lsn) : null,
+            IsStreaming = link is not null,
+            LagBytes = lag,
+            ReplayLagBytes = link is null ? null : Math.Max(0, _primary!.Position!.Value.Lsn - link.ReplayLsn),
+            ReplayLagSeconds = link?.ReplayLag?.TotalSeconds,
+            IsSynchronous = last?.CopyId is { } id && _record?.Synchronous.Contains(new(node, id)) == true,
+            CanTakeOver = current is { State: MemberState.Standby } && CanTakeOver(node),
+            PendingRestart = current?.PendingRestart ?? [],
+            Problem = current?.Problem ?? (current is null ? InstanceFailure(node) : null),
+            DivergedWal = last?.Diverged is { } wal
+                ? new(wal.Path, wal.Bytes, wal.Fork.Timeline, WalPosition.Format(wal.Fork.Lsn), wal.At)
+                : null,
+        };
+    }
+
+    private string InstanceState(NodeName node) =>
+        view.Placements.GetValueOrDefault(role.Name.On(node)).Value switch
+        {
+            { Phase: PlacementPhase.Failed } => "failed",
+            null or { IsFree: true } => "stopped",
+            { Phase: PlacementPhase.Releasing } => "stopping",
+            _ => "starting",
+        };
+
+    private string? InstanceFailure(NodeName node) =>
+        view.Placements.GetValueOrDefault(role.Name.On(node)).Value is { Phase: PlacementPhase.Failed } failed
+            ? failed.History.FirstOrDefault()?.Because.Sentence
+            : null;
+
+    private bool CanTakeOver(NodeName node) =>
+        Planner.WhyUnavailable(view, seen, node) is null
+        && view.CopyOn(role.Name, node) is { } copy
+        && PromotionRules.Judge(view, role.Name, copy, ChangeKind.NodeLost).Kind is not (null or PromotionKind.Forced);
+
+    private string? WhyNoFailover(List<DatabaseMember> members) =>
+        _primary is null ? null
+        : !members.Exists(member => member.CanTakeOver) ? "no standby can take over"
+        : MaintenanceMode.Of(view, role, seen.Wall) is not null ? "the role is in maintenance"
+        : !StoreQuorum.Of(view, _record!.Primary.Node).Holds ? "the cluster would lose quorum with the primary"
+        : null;
+
+    private (DatabaseHealth, List<string>) Judge(List<DatabaseMember> members, string? noFailover)
+    {
+        if (!isViewCurrent)
+            return (DatabaseHealth.Unknown, ["The cluster store is unreachable, so the members' state is unknown."]);
+        if (_primary is null && (role.Desired == DesiredState.Offline || ClusterStop.Covers(view, role.Name)))
+            return (DatabaseHealth.Stopped, []);
+
+        List<string> problems = [];
+        if (_primary is { WritesBlocked: true })
+            problems.Add("Writes are blocked until a synchronous standby is connected.");
+        else if (_primary is not { AdmitsClients: true })
+            problems.Add($"No primary admits clients{(roleProblem is null ? "" : $": {roleProblem.TrimEnd('.')}")}.");
+        else if (roleProblem is not null)
+            problems.Add($"The role is not online: {roleProblem.TrimEnd('.')}.");
+        if (noFailover is not null)
+            problems.Add($"Automatic failover is not possible: {noFailover}.");
+        problems.AddRange(members.Select(ProblemOf).OfType<string>());
+
+        var health = _primary switch
+        {
+            { WritesBlocked: true } => DatabaseHealth.Blocked,
+            not { AdmitsClients: true } => DatabaseHealth.Unavailable,
+            _ => problems.Count == 0 ? DatabaseHealth.Healthy : DatabaseHealth.Degraded,
+        };
+        return (health, problems);
+    }
+
+    private string? ProblemOf(DatabaseMember member) =>
+        member switch
+        {
+            { Problem: { } problem } => $"Member {member.Node}: {problem.TrimEnd('.')}.",
+            { State: "failed" } => $"Member {member.Node} has failed.",
+            { State: not ("primary" or "standby") } => $"Member {member.Node} is {member.State}.",
+            { State: "standby", IsStreaming: false } when _primary is not null =>
+                $"Member {member.Node} is not streaming from the primary.",
+            { LagBytes: { } lag } when lag > _settings.Replication.MaxLagBytes =>
+                $"Member {member.Node} is {PromotionLoss.Size(lag)} behind, more than max-lag.",
+            _ => null,
+        };
+}

@@ -1,0 +1,17 @@
+namespace Holdfast.Contracts.Databases;
+
+/// <summary>How to connect as a database's administrator.</summary>
+/// <param name="ConnectionString">A libpq connection string that reaches the primary, without the password.</param>
+/// <param name="CaCertificate">The PEM certificate that signs the members' certificates.</param>
+public sealed record DatabaseCredentials(string User, string Password, string ConnectionString, string CaCertificate)
+{
+    public const string AdminUser = "holdfast_admin";
+
+    public override string ToString() => nameof(DatabaseCredentials);
+}
+
+/// <summary>What a forced promotion would do.</summary>
+/// <param name="CanForce">Whether it can be forced now.</param>
+/// <param name="LostBytes">The WAL known to be lost; null if unknown. Later commits may be lost too.</param>
+/// <param name="Explanation">The loss, or why it cannot or need not be forced.</param>
+public sealed record PromotionPreview(string Database, string Node, bool CanForce, long? LostBytes, string Explanation);

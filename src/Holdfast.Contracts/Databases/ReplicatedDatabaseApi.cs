@@ -1,0 +1,73 @@
+using Holdfast.Contracts.Nodes;
+using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Approvals.DestructiveActs;
+
+namespace Holdfast.Contracts.Databases;
+
+/// <summary>
+/// The operations on replicated databases. Each is a role, so <see cref="RoleApi"/> moves, stops and deletes it.
+/// </summary>
+public static class ReplicatedDatabaseApi
+{
+    private static readonly ApiGroup Group = new(ApiArea.Cluster, ApiServers.All);
+
+    public static Contract<ReplicatedDatabaseList> List =>
+        new(Group, "/replicated-databases", "Lists replicated databases with their members.");
+
+    public static Contract<ReplicatedDatabase> Get =>
+        new(Group, "/replicated-databases/{role}", "Returns a replicated database with its members.");
+
+    public static Contract<DatabaseCreateRequest, DatabaseChange> Create =>
+        new(Group, "POST /replicated-databases", Admin, [], "Creates a replicated PostgreSQL database.")
+        {
+            Query = [("dryRun", "Set to true to validate it and return its YAML without creating it.")],
+        };
+
+    public static Contract<DatabaseUpdateRequest, DatabaseChange> Update =>
+        new(
+            Group,
+            "POST /replicated-databases/{role}/settings",
+            Admin,
+            [DeclarationChange],
+            "Changes a replicated database's members or settings."
+        )
+        {
+            Query = [("dryRun", "Set to true to preview the changes without applying them.")],
+        };
+
+    public static Contract<DatabaseCredentials> GetCredentials =>
+        new(
+            Group,
+            "/replicated-databases/{role}/credentials",
+            "Returns the administrator's password and the CA certificate.",
+            Admin
+        );
+
+    public static Contract<Done> Restart =>
+        new(Group, "POST /replicated-databases/{role}/restart", Operator, [], "Restarts the members one at a time.");
+
+    public static Contract<Done> Reinit =>
+        new(
+            Group,
+            "POST /replicated-databases/{role}/members/{node}/reinit",
+            Admin,
+            [DatabaseReinit],
+            "Discards a standby's data and clones it again."
+        );
+
+    public static Contract<PromotionPreview> PreviewPromotion =>
+        new(
+            Group,
+            "/replicated-databases/{role}/members/{node}/promotion",
+            "Explains what a forced promotion of a member would lose."
+        );
+
+    public static Contract<Done> Promote =>
+        new(
+            Group,
+            "POST /replicated-databases/{role}/members/{node}/promotion",
+            Admin,
+            [DatabasePromote],
+            "Forces the promotion of a member, although commits may be lost."
+        );
+}

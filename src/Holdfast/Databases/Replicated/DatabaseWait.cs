@@ -1,0 +1,66 @@
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Databases;
+
+namespace Holdfast.Cli.Databases.Replicated;
+
+/// <summary>Waits for a replicated database, and shows each member's progress.</summary>
+internal static class DatabaseWait
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+
+    // Members retry by themselves, so only a lasting failure ends the wait.
+    private static readonly TimeSpan FailureLimit = TimeSpan.FromSeconds(30);
+
+    /// <exception cref="HoldfastException">Codes <c>wait.timed-out</c> and <c>database.member-failed</c>.</exception>
+    public static async Task<ReplicatedDatabase> UntilHealthyAsync(
+        Invocation run,
+        string name,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    )
+    {
+        var time = run.Surroundings.Time;
+        var hint = $"The members keep trying; see 'holdfast database status {name}'.";
+        var (started, failures) = (time.GetTimestamp(), new Dictionary<string, long>());
+        HashSet<string> shown = [];
+        ReplicatedDatabase? database = null;
+        await ProgressView.RunAsync(run.Report, $"Creating database {name}…", async say =>
+        {
+            while (true)
+            {
+                database = await run.Agent.CallAsync(ReplicatedDatabaseApi.Get.At(name), cancellationToken);
+                foreach (var member in database.Members)
+                {
+                    var line = $"{member.Node}: {member.State}{(member.Problem is { } text ? $": {text}" : "")}";
+                    if (shown.Add(line))
+                        say(line);
+                    if (member.State is "failed" or "down" && !failures.TryAdd(member.Node, time.GetTimestamp()))
+                    {
+                        if (time.GetElapsedTime(failures[member.Node]) > FailureLimit)
+                        {
+                            throw new HoldfastException(
+                                ErrorKind.Conflict,
+                                "database.member-failed",
+                                $"Database {name} was created, but is not ready. Member {line}",
+                                hint
+                            );
+                        }
+                    }
+                }
+
+                if (database.Health == DatabaseHealth.Healthy)
+                    return;
+                if (time.GetElapsedTime(started) > limit)
+                {
+                    var problems = string.Join(' ', database.Problems);
+                    throw new WaitTimeoutException($"Timed out after {Durations.Format(limit)}. {problems}", hint);
+                }
+
+                await Task.Delay(PollInterval, time, cancellationToken);
+            }
+        });
+        return database!;
+    }
+}
