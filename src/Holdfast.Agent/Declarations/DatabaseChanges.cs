@@ -68,6 +68,8 @@ internal static class DatabaseChanges
                 + "The members restart one at a time, which disconnects their clients.";
         }
 
+        foreach (var parameter in PostgresParameters.NotLowerable(old.Parameters, next.Parameters))
+            yield return $"{name}: {parameter} cannot be lowered, and keeps the highest value that a primary has run with.";
         if (old.Bin != next.Bin)
             yield return $"{name}: the new 'bin' applies after 'holdfast database restart {after.Name}'.";
         if (old.Replication.Mode != next.Replication.Mode && next.Replication.Mode == ReplicationMode.Asynchronous)

@@ -107,11 +107,7 @@ internal sealed class PostgresNodeCheck(RoleSpec role, ResourceSpec resource, No
 
         try
         {
-            if (
-                Directory
-                    .EnumerateFileSystemEntries(DataDirectory)
-                    .All(entry => Path.GetFileName(entry) == "lost+found")
-            )
+            if (!Directory.EnumerateFileSystemEntries(DataDirectory).Any())
                 return [];
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -119,7 +115,9 @@ internal sealed class PostgresNodeCheck(RoleSpec role, ResourceSpec resource, No
             return [At(Data, $"{DataDirectory} cannot be listed on {Here}: {exception.Message}")];
         }
 
-        var next = dataMajor is null ? "choose another directory" : "adopt that database or choose another directory";
+        var next = dataMajor is null
+            ? "choose another directory, such as a new one below it"
+            : "adopt that database or choose another directory";
         return [At(Data, $"{DataDirectory} on {Here} is not empty, and Holdfast never overwrites it; {next}.")];
     }
 

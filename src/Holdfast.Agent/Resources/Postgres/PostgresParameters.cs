@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Holdfast.Agent.Resources.Postgres;
@@ -20,6 +21,15 @@ internal static partial class PostgresParameters
         track_activity_query_size track_commit_timestamp transaction_buffers wal_buffers wal_decode_buffer_size
         wal_level
         """.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).ToFrozenSet(StringComparer.Ordinal);
+
+    private static readonly string[] StandbyFloors =
+    [
+        "max_connections",
+        "max_locks_per_transaction",
+        "max_prepared_transactions",
+        "max_wal_senders",
+        "max_worker_processes",
+    ];
 
     /// <summary>Why a parameter cannot be set, with what to use instead; null if it can.</summary>
     public static string? WhyRefused(string name, string value)
@@ -49,6 +59,16 @@ internal static partial class PostgresParameters
                 .Where(name => before.GetValueOrDefault(name) != after.GetValueOrDefault(name))
                 .Order(StringComparer.Ordinal),
         ];
+
+    /// <summary>The lowered parameters that stay as they are, because every member starts as a hot standby.</summary>
+    public static IEnumerable<string> NotLowerable(
+        IReadOnlyDictionary<string, string> before,
+        IReadOnlyDictionary<string, string> after
+    ) =>
+        StandbyFloors.Where(name =>
+            int.TryParse(before.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var old)
+            && !(int.TryParse(after.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var next) && next >= old)
+        );
 
     private static string? Alternative(string name) =>
         name switch
