@@ -182,12 +182,7 @@ public sealed class WalArchivingTests
             Epoch = default,
             Timeline = 3,
         };
-        var view = new ClusterView
-        {
-            Revision = 1,
-            Now = default,
-            Wall = default,
-        };
+        var view = new ClusterView { Revision = 1 };
         return view with
         {
             Roles = jobs.Append(Orders)
