@@ -7,7 +7,7 @@ namespace Holdfast.Protection.Databases.Postgres;
 /// <summary>Merges a PostgreSQL configuration file and everything it includes into one text.</summary>
 /// <param name="read">Reads a file; null if it is missing.</param>
 /// <param name="list">Lists the file names in a directory; null if it is missing.</param>
-internal sealed partial class ConfigIncludes(Func<string, Task<byte[]?>> read, Func<string, Task<string[]?>> list)
+public sealed partial class ConfigIncludes(Func<string, Task<byte[]?>> read, Func<string, Task<string[]?>> list)
 {
     private const int MaxDepth = 10; // PostgreSQL's own limit.
 

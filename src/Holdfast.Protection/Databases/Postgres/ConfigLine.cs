@@ -5,7 +5,7 @@ namespace Holdfast.Protection.Databases.Postgres;
 /// <summary>A setting or include directive of a PostgreSQL configuration file.</summary>
 /// <param name="Name">Its name in lower case.</param>
 /// <param name="Value">Its value, unquoted.</param>
-internal sealed partial record ConfigLine(string Name, string Value)
+public sealed partial record ConfigLine(string Name, string Value)
 {
     /// <summary>Parses a line; null for a comment or a blank line.</summary>
     public static ConfigLine? Parse(string line) =>

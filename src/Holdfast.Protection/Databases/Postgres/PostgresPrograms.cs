@@ -1,7 +1,7 @@
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>Where the programs of a version are.</summary>
-internal static class PostgresPrograms
+public static class PostgresPrograms
 {
     /// <summary>The folder of a major version's programs.</summary>
     /// <param name="major">Such as <c>15</c>: a data folder can be used only by its own version.</param>

@@ -17,6 +17,10 @@ public interface IPostgresServer : IAsyncDisposable
     /// <summary>Creates a new database in an empty directory, or repeats an interrupted initialization.</summary>
     Task<DataDirectory> InitializeAsync(CancellationToken cancellationToken);
 
+    /// <summary>Like <see cref="InitializeAsync"/>, but adopts the stopped database that a caller restores.</summary>
+    /// <param name="fill">Fills an empty directory, which is moved afterwards.</param>
+    Task<DataDirectory> RestoreAsync(Func<string, CancellationToken, Task> fill, CancellationToken cancellationToken);
+
     /// <summary>Takes over the stopped database in the data directory.</summary>
     /// <param name="configDirectory">The directory of its configuration files, if that is not the data directory.</param>
     Task<DataDirectory> AdoptAsync(string? configDirectory, CancellationToken cancellationToken);
@@ -35,7 +39,7 @@ public interface IPostgresServer : IAsyncDisposable
 
     /// <summary>
     /// Starts the postmaster as a standby and returns once the process exists. <see cref="SampleAsync"/> tells when it
-    /// accepts connections.
+    /// accepts connections. Clients are kept out until <see cref="ConfigureAsync"/> admits them.
     /// </summary>
     Task StartAsync(ServerConfiguration configuration, CancellationToken cancellationToken);
 

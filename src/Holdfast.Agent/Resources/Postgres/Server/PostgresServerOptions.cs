@@ -21,6 +21,9 @@ public sealed record PostgresServerOptions
     /// <summary>Gets <c>listen_addresses</c>.</summary>
     public string ListenAddresses { get; init; } = "*";
 
+    /// <summary>Gets where local clients expect a socket. It is used if the account may write there.</summary>
+    public string? ClientSocketDirectory { get; init; } = "/run/postgresql";
+
     /// <summary>Gets the operating system account.</summary>
     public required string User { get; init; }
 
@@ -37,7 +40,7 @@ public sealed record PostgresServerOptions
     /// <summary>Gets the member instance's warrant.</summary>
     public required Warrant Warrant { get; init; }
 
-    /// <summary>Gets the agent's directory of this boot. The configuration files and the socket go below it.</summary>
+    /// <summary>Gets the agent's directory of this boot. See <see cref="RuntimeFiles"/>.</summary>
     public required string RunDirectory { get; init; }
 
     public required string LogFile { get; init; }

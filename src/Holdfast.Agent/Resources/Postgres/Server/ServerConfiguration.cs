@@ -29,6 +29,9 @@ public sealed record ServerConfiguration
     /// <summary>Gets <c>max_slot_wal_keep_size</c>.</summary>
     public long MaxSlotWalBytes { get; init; } = 4L << 30;
 
+    /// <summary>Gets the tag with which the leash holds a postmaster that is started with this configuration.</summary>
+    public string Tag { get; init; } = "";
+
     /// <summary>Gets the server's certificate and key as PEM.</summary>
     public required ServerCertificate Certificate { get; init; }
 }

@@ -3,7 +3,11 @@ using Holdfast.Cluster.Naming;
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>The primary to copy from, as the cluster store records it. A server that differs is not used.</summary>
-public sealed record SourceServer(NodeName Node, string Host, string SystemId, int Timeline);
+public sealed record SourceServer(NodeName Node, string Host, string SystemId, int Timeline)
+{
+    /// <summary>Gets what fills an empty directory with a base backup, in place of <c>pg_basebackup</c>.</summary>
+    public Func<string, CancellationToken, Task>? Fill { get; init; }
+}
 
 /// <summary>How a data directory relates to the primary.</summary>
 public enum Lineage

@@ -1,0 +1,127 @@
+using System.Data;
+using Npgsql;
+using Npgsql.Replication;
+
+namespace Holdfast.Agent.Resources.Postgres.Server;
+
+/// <summary>The agent's session on the server's Unix socket. It connects when needed.</summary>
+internal sealed class LocalConnection(PostgresServerOptions options, string socketDirectory) : IAsyncDisposable
+{
+    private const int TimeoutSeconds = 10;
+
+    private readonly string _connectionString = new NpgsqlConnectionStringBuilder
+    {
+        Host = socketDirectory,
+        Port = options.Port,
+        Username = options.Credentials.Administrator,
+        Database = "postgres",
+        ApplicationName = "holdfast",
+        Pooling = false,
+        SslMode = SslMode.Disable,
+        GssEncryptionMode = GssEncryptionMode.Disable,
+        Timeout = TimeoutSeconds,
+        CommandTimeout = TimeoutSeconds,
+        CancellationTimeout = -1,
+        Options = "-c search_path=pg_catalog -c statement_timeout=0 -c log_statement=none -c jit=off",
+    }.ConnectionString;
+
+    private NpgsqlConnection? _session;
+    private PhysicalReplicationConnection? _replication;
+
+    private NpgsqlDataSource Source =>
+        field ??= new NpgsqlSlimDataSourceBuilder(_connectionString)
+            .EnableArrays()
+            .ConfigureTypeLoading(types => types.EnableTypeLoading(false))
+            .Build();
+
+    /// <summary>Runs a statement that may be repeated, with the arguments <c>$1</c>, <c>$2</c> and so on.</summary>
+    /// <exception cref="NpgsqlException">The server refused it or cannot be reached.</exception>
+    public async Task<List<T>> QueryAsync<T>(
+        string sql,
+        object[] arguments,
+        Func<NpgsqlDataReader, T> read,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_session is { State: ConnectionState.Open })
+        {
+            try
+            {
+                return await ReadAsync(_session);
+            }
+            catch (NpgsqlException) when (_session.State != ConnectionState.Open)
+            {
+                // The session was ended, which says nothing about the server.
+            }
+        }
+
+        await CloseAsync();
+        return await ReadAsync(_session = await Source.OpenConnectionAsync(cancellationToken));
+
+        async Task<List<T>> ReadAsync(NpgsqlConnection session)
+        {
+            await using var command = new NpgsqlCommand(sql, session);
+            foreach (var argument in arguments)
+                command.Parameters.Add(new() { Value = argument });
+            await using var reader = await command.ExecuteReaderAsync(cancellationToken);
+            List<T> rows = [];
+            while (await reader.ReadAsync(cancellationToken))
+                rows.Add(read(reader));
+            return rows;
+        }
+    }
+
+    public async Task<T> ScalarAsync<T>(string sql, object[] arguments, CancellationToken cancellationToken) =>
+        (await QueryAsync(sql, arguments, row => row.GetFieldValue<T>(0), cancellationToken))[0];
+
+    public Task ExecuteAsync(string sql, object[] arguments, CancellationToken cancellationToken) =>
+        QueryAsync(sql, arguments, _ => 0, cancellationToken);
+
+    /// <summary>Runs a checkpoint in a session of its own, without a time limit.</summary>
+    public async Task CheckpointAsync(CancellationToken cancellationToken)
+    {
+        await using var command = Source.CreateCommand("CHECKPOINT");
+        command.CommandTimeout = 0;
+        await command.ExecuteNonQueryAsync(cancellationToken);
+    }
+
+    /// <summary>A standby's timeline and flushed position, which no SQL function returns as a pair.</summary>
+    public async Task<ReplicationSystemIdentification> IdentifyAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (_replication is null)
+            {
+                var opened = new PhysicalReplicationConnection(_connectionString);
+                await opened.Open(cancellationToken);
+                _replication = opened;
+            }
+
+            return await _replication.IdentifySystem(cancellationToken);
+        }
+        catch
+        {
+            await CloseReplicationAsync();
+            throw;
+        }
+    }
+
+    public async Task CloseReplicationAsync()
+    {
+        if (Interlocked.Exchange(ref _replication, null) is { } replication)
+            await replication.DisposeAsync();
+    }
+
+    public async Task CloseAsync()
+    {
+        await CloseReplicationAsync();
+        if (Interlocked.Exchange(ref _session, null) is { } session)
+            await session.DisposeAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await CloseAsync();
+        await Source.DisposeAsync();
+    }
+}

@@ -1,0 +1,85 @@
+using System.Text.Json.Serialization;
+
+namespace Holdfast.Agent.Resources.Postgres.Server;
+
+/// <summary>What <c>holdfast database member</c> does to a data directory.</summary>
+public enum MemberStep
+{
+    Inspect,
+    Initialize,
+    Adopt,
+    Compare,
+    Rewind,
+
+    /// <summary>Prepares an empty staging directory that the caller fills.</summary>
+    Stage,
+    Clone,
+}
+
+/// <summary>The input of <c>holdfast database member</c>. It holds passwords, so it travels in the environment.</summary>
+public sealed record MemberRequest
+{
+    public const string Variable = "HOLDFAST_MEMBER_REQUEST";
+
+    /// <summary>The marker's name in the data directory.</summary>
+    public const string MarkerFile = "holdfast_member.json";
+
+    /// <summary>The directory within the data directory in which a new copy is built.</summary>
+    public const string StagingDirectory = "holdfast_new";
+
+    /// <summary>What is appended to the data directory's path to name the directory for diverged WAL.</summary>
+    public const string SideSuffix = ".holdfast";
+
+    public required MemberStep Step { get; init; }
+
+    public required string Cluster { get; init; }
+
+    public required string Role { get; init; }
+
+    public required string Node { get; init; }
+
+    public required string Data { get; init; }
+
+    public required ServerCredentials Credentials { get; init; }
+
+    public string? Bin { get; init; }
+
+    public string? ConfigDirectory { get; init; }
+
+    public MemberSource? Source { get; init; }
+
+    /// <summary>Gets whether the caller has filled the staging directory.</summary>
+    public bool IsStaged { get; init; }
+}
+
+/// <param name="Connection">A libpq connection string without a password.</param>
+/// <param name="Slot">This member's replication slot there.</param>
+public sealed record MemberSource(string Node, string Connection, string Slot, string SystemId, int Timeline);
+
+/// <summary>The last line that <c>holdfast database member</c> prints.</summary>
+public sealed record MemberAnswer
+{
+    public DataDirectory? Directory { get; init; }
+
+    /// <summary>Gets the directory of the programs that fit a ready data directory.</summary>
+    public string? Bin { get; init; }
+
+    /// <summary>Gets how the directory relates to the source after the step.</summary>
+    public Lineage? Lineage { get; init; }
+
+    public MemberError? Error { get; init; }
+}
+
+public sealed record MemberError(ErrorKind Kind, string Code, string Message, string? Hint)
+{
+    /// <summary>The code for a directory that the database's account may not create or write.</summary>
+    public const string DirectoryDenied = "database.directory-denied";
+}
+
+[JsonSourceGenerationOptions(
+    UseStringEnumConverter = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull
+)]
+[JsonSerializable(typeof(MemberRequest))]
+[JsonSerializable(typeof(MemberAnswer))]
+public sealed partial class MemberJson : JsonSerializerContext;

@@ -1,0 +1,117 @@
+using System.Collections.Immutable;
+
+namespace Holdfast.Agent.Resources.Postgres.Server;
+
+// The steps that change the data directory. They run in `holdfast database member`.
+public sealed partial class PostgresServer
+{
+    private static readonly TimeSpan StopBeforeStep = TimeSpan.FromMinutes(1);
+
+    private MemberAnswer? _inspected;
+
+    private string Staging => Path.Combine(_options.DataDirectory, MemberRequest.StagingDirectory);
+
+    public async Task<DataDirectory> InspectAsync(CancellationToken cancellationToken) =>
+        (_inspected = await _unit.StepAsync(Request(MemberStep.Inspect), cancellationToken)).Directory!;
+
+    public Task<DataDirectory> InitializeAsync(CancellationToken cancellationToken) =>
+        ChangeAsync(Request(MemberStep.Initialize), cancellationToken);
+
+    public async Task<DataDirectory> RestoreAsync(
+        Func<string, CancellationToken, Task> fill,
+        CancellationToken cancellationToken
+    )
+    {
+        await ChangeAsync(Request(MemberStep.Stage), cancellationToken);
+        await fill(Staging, cancellationToken);
+        return await ChangeAsync(Request(MemberStep.Initialize) with { IsStaged = true }, cancellationToken);
+    }
+
+    public Task<DataDirectory> AdoptAsync(string? configDirectory, CancellationToken cancellationToken) =>
+        ChangeAsync(Request(MemberStep.Adopt) with { ConfigDirectory = configDirectory }, cancellationToken);
+
+    public async Task<Lineage> CompareAsync(SourceServer source, CancellationToken cancellationToken) =>
+        (await _unit.StepAsync(Request(MemberStep.Compare, source), cancellationToken)).Lineage!.Value;
+
+    public async Task<DataDirectory> RejoinAsync(SourceServer source, CancellationToken cancellationToken)
+    {
+        var rewound = await ChangeAsync(Request(MemberStep.Rewind, source), cancellationToken);
+        return _inspected!.Lineage is Lineage.Follows or Lineage.NeedsRestart
+            ? rewound
+            : WithEarlierNotes(await CloneAsync(source, cancellationToken), rewound.Notes);
+    }
+
+    public async Task<DataDirectory> CloneAsync(SourceServer source, CancellationToken cancellationToken)
+    {
+        var clone = Request(MemberStep.Clone, source);
+        if (source.Fill is null)
+            return await ChangeAsync(clone, cancellationToken);
+
+        var notes = (await ChangeAsync(Request(MemberStep.Stage, source), cancellationToken)).Notes;
+        try
+        {
+            await source.Fill(Staging, cancellationToken);
+            return WithEarlierNotes(await ChangeAsync(clone with { IsStaged = true }, cancellationToken), notes);
+        }
+        catch (HoldfastException failure)
+        {
+            notes = notes.Add($"The backup could not be used, so {source.Node} was copied: {failure.Message}");
+            return WithEarlierNotes(await ChangeAsync(clone, cancellationToken), notes);
+        }
+    }
+
+    private static DataDirectory WithEarlierNotes(DataDirectory directory, ImmutableArray<string> notes) =>
+        directory with
+        {
+            Notes = notes.AddRange(directory.Notes),
+        };
+
+    private async Task<DataDirectory> ChangeAsync(MemberRequest request, CancellationToken cancellationToken)
+    {
+        await StopAsync(StopBeforeStep, cancellationToken);
+        (_inspected, _control, _isStarting) = (null, null, false);
+        _parameters.Retry();
+        _inspected = await _unit.StepAsync(request, cancellationToken);
+        return _inspected.Directory!;
+    }
+
+    /// <summary>The programs and the copy of a directory that may be started.</summary>
+    private async Task<(string Bin, string CopyId)> ReadyAsync(CancellationToken cancellationToken)
+    {
+        if (_inspected?.Directory?.State != DataDirectoryState.Ready)
+            await InspectAsync(cancellationToken);
+        return _inspected is { Bin: { } bin, Directory: { State: DataDirectoryState.Ready, CopyId: { } copy } }
+            ? (bin, copy)
+            : throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.directory-not-ready",
+                _inspected!.Directory!.Problem ?? $"The data directory '{_options.DataDirectory}' is empty."
+            );
+    }
+
+    private MemberRequest Request(MemberStep step, SourceServer? source = null)
+    {
+        if (source is not null)
+            _files.Prepare();
+        return new()
+        {
+            Step = step,
+            Cluster = _options.Cluster,
+            Role = _options.Role.ToString(),
+            Node = _options.Node.Value,
+            Data = _options.DataDirectory,
+            Bin = _options.BinDirectory,
+            Credentials = _options.Credentials,
+            Source = source is null
+                ? null
+                : new(
+                    source.Node.Value,
+                    // Under the standby's name, pg_basebackup would confirm commits.
+                    _settings.ConnectionTo(source.Host, "holdfast copy"),
+                    MemberNames.Slot(_options.Node),
+                    source.SystemId,
+                    source.Timeline
+                ),
+        };
+    }
+}

@@ -1,0 +1,84 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using Holdfast.Linux.Accounts;
+using Holdfast.Linux.Native;
+using static System.IO.UnixFileMode;
+
+namespace Holdfast.Agent.Resources.Postgres.Server;
+
+/// <summary>
+/// A server's managed configuration, secrets and socket, in <c>/run/holdfast-postgresql/ROLE</c>. There no clone or
+/// rewind copies them, and a full data disk cannot block a change. Only the agent may create files in the directory.
+/// </summary>
+internal sealed class RuntimeFiles(PostgresServerOptions options)
+{
+    public const string Settings = "postgresql.conf";
+    public const string Hba = "pg_hba.conf";
+    public const string Ident = "pg_ident.conf";
+    public const string Certificate = "server.crt";
+    public const string Key = "server.key";
+    public const string Authority = "ca.crt";
+    public const string Passwords = "pgpass";
+
+    private const int MaxRoleLength = 40; // A socket's path has at most 107 bytes.
+    private const UnixFileMode Searchable =
+        UserRead | UserWrite | UserExecute | GroupRead | GroupExecute | OtherRead | OtherExecute;
+
+    // The agent's own directory is closed to other accounts.
+    private readonly string _directory = Path.Combine(
+        Path.TrimEndingDirectorySeparator(options.RunDirectory)
+            + (Environment.IsPrivilegedProcess ? "-postgresql" : "/postgresql"),
+        MemberNames.Shorten(options.Role.ToString(), MaxRoleLength)
+    );
+
+    public string SocketDirectory => PathOf("socket");
+
+    private Account Owner =>
+        field ??= Account.Find(options.User)
+            ?? throw new HoldfastException(
+                ErrorKind.NotFound,
+                "database.user-missing",
+                $"The account '{options.User}' does not exist on {options.Node}.",
+                "Install PostgreSQL there, or set 'user'."
+            );
+
+    public string PathOf(string name) => Path.Combine(_directory, name);
+
+    public string? Read(string name) => File.Exists(PathOf(name)) ? File.ReadAllText(PathOf(name)) : null;
+
+    /// <summary>Creates the directories and what a connection to another member needs.</summary>
+    public void Prepare()
+    {
+        foreach (var directory in new[] { Path.GetDirectoryName(_directory)!, _directory, SocketDirectory })
+            Directory.CreateDirectory(directory).UnixFileMode = Searchable;
+        GiveToOwner(SocketDirectory);
+        var credentials = options.Credentials;
+        var password = credentials.ReplicationPassword.Replace(@"\", @"\\").Replace(":", @"\:");
+        Write(Authority, credentials.AuthorityPem);
+        Write(Passwords, $"*:*:*:{credentials.ReplicationUser}:{password}\n");
+    }
+
+    /// <summary>Replaces a file atomically, unless it has this content.</summary>
+    public void Write(string name, string content)
+    {
+        if (Read(name) == content)
+            return;
+        var next = PathOf(name + ".new");
+        var create = new FileStreamOptions
+        {
+            Mode = FileMode.Create,
+            Access = FileAccess.Write,
+            UnixCreateMode = UserRead | UserWrite,
+        };
+        using (var file = new FileStream(next, create))
+            file.Write(Encoding.UTF8.GetBytes(content));
+        GiveToOwner(next);
+        File.Move(next, PathOf(name), overwrite: true);
+    }
+
+    private void GiveToOwner(string path)
+    {
+        if (Environment.IsPrivilegedProcess && LibC.chown(path, Owner.UserId, Owner.Groups[0]) != 0)
+            throw new IOException($"Cannot change the owner of '{path}': {Marshal.GetLastPInvokeErrorMessage()}");
+    }
+}

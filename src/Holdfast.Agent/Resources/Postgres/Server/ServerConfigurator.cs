@@ -1,0 +1,220 @@
+namespace Holdfast.Agent.Resources.Postgres.Server;
+
+/// <summary>Writes a server's configuration files and verifies that it has loaded them.</summary>
+internal sealed class ServerConfigurator(
+    PostgresServerOptions options,
+    RuntimeFiles files,
+    ServerSettings settings,
+    LocalConnection connection
+)
+{
+    private const string ValidRulesFile = "clients.valid";
+
+    private const string ReadState = """
+        SELECT coalesce(current_setting($1, true), ''), current_setting('synchronous_standby_names'), pg_is_in_recovery(),
+            coalesce(pg_read_file('pg_hba.conf', 0, 16777216, true), ''),
+            coalesce(pg_read_file('pg_ident.conf', 0, 16777216, true), ''),
+            ARRAY(SELECT DISTINCT lower(name) FROM pg_file_settings
+                WHERE sourcefile LIKE '%/postgresql.auto.conf' AND name IS NOT NULL),
+            ARRAY(SELECT lower(name) FROM pg_settings WHERE sourcefile LIKE '%/postgresql.auto.conf' AND context <> 'postmaster'),
+            ARRAY(SELECT current_setting(name)::int4 FROM unnest($2) name)
+        """;
+
+    private const string IsLoaded = """
+        SELECT current_setting($1, true) IS NOT DISTINCT FROM $2 AND NOT EXISTS (SELECT FROM pg_settings
+            WHERE sourcefile LIKE '%/postgresql.auto.conf' AND context <> 'postmaster' AND lower(name) = ANY($3))
+        """;
+
+    private const string EndClientSessions = """
+        SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+        WHERE backend_type IN ('client backend', 'walsender') AND usename <> $1
+            AND NOT (client_port = -1 AND usename IN ($2, $3))
+        """;
+
+    private static readonly TimeSpan ReloadLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
+
+    private (string Declared, string[] Valid, string? Problem)? _rules;
+    private bool _waitsForStandbys;
+
+    /// <summary>Writes the files for a start, with the gate closed.</summary>
+    public void WriteForStart(
+        ServerConfiguration configuration,
+        IReadOnlyDictionary<string, string> parameters,
+        IReadOnlyDictionary<string, int> floors
+    )
+    {
+        Write(configuration, parameters, settings.Managed(configuration, parameters, floors, []), [], "");
+        _waitsForStandbys = configuration.SynchronousStandbys.Length > 0;
+    }
+
+    public async Task ApplyAsync(
+        ServerConfiguration configuration,
+        IReadOnlyDictionary<string, string> parameters,
+        List<string> problems,
+        CancellationToken cancellationToken
+    )
+    {
+        var state = await ReadStateAsync(cancellationToken);
+        var managed = settings.Managed(configuration, parameters, state.Limits, problems);
+        string[] owned = [.. managed.Keys, .. ServerSettings.Forbidden, ServerSettings.DigestSetting];
+        foreach (var name in state.Altered.Intersect(owned))
+            await connection.ExecuteAsync($"ALTER SYSTEM RESET {name}", [], cancellationToken);
+        problems.AddRange(
+            state
+                .Altered.Intersect(parameters.Keys.Except(owned))
+                .Select(name => $"ALTER SYSTEM overrides the parameter {name} here. Run: ALTER SYSTEM RESET {name}")
+        );
+
+        var rules = configuration.AdmitsClients
+            ? await ValidRulesAsync(
+                AccessRules.ForClients(options, configuration.HbaLines, state.Hba),
+                problems,
+                cancellationToken
+            )
+            : [];
+        var digest = Write(configuration, parameters, managed, rules, state.Ident);
+        if (digest != state.Digest || state.AlteredInEffect.Intersect(owned).Any())
+            await ReloadAsync(digest, owned, cancellationToken);
+
+        // Commits wait only once the checkpointer has seen a list of standbys, and it does not look while it syncs files.
+        var hasStandbys = configuration.SynchronousStandbys.Length > 0;
+        _waitsForStandbys &= hasStandbys && state.SynchronousSetting.Length > 0;
+        if (hasStandbys && !_waitsForStandbys && !state.IsStandby)
+            await connection.CheckpointAsync(cancellationToken);
+        _waitsForStandbys = hasStandbys;
+
+        if (!configuration.AdmitsClients)
+        {
+            object[] exempt = [options.Credentials.ReplicationUser, options.Credentials.Administrator, options.User];
+            await connection.ExecuteAsync(EndClientSessions, exempt, cancellationToken);
+        }
+    }
+
+    private string Write(
+        ServerConfiguration configuration,
+        IReadOnlyDictionary<string, string> parameters,
+        IReadOnlyDictionary<string, string> managed,
+        string[] clientRules,
+        string ownIdent
+    )
+    {
+        var (text, hba, ident) = (
+            settings.Render(parameters, managed),
+            Hba(clientRules),
+            AccessRules.Ident(options, ownIdent)
+        );
+        var digest = MemberNames.Digest(text + hba + ident + configuration.Certificate.CertificatePem);
+        files.Write(RuntimeFiles.Key, configuration.Certificate.KeyPem);
+        files.Write(RuntimeFiles.Certificate, configuration.Certificate.CertificatePem);
+        files.Write(RuntimeFiles.Hba, hba);
+        files.Write(RuntimeFiles.Ident, ident);
+        files.Write(RuntimeFiles.Settings, text + ServerSettings.Line(ServerSettings.DigestSetting, digest) + "\n");
+        return digest;
+    }
+
+    private string Hba(string[] clientRules) =>
+        string.Join('\n', [.. AccessRules.ForMembers(options), .. clientRules, ""]);
+
+    /// <summary>
+    /// The declared rules if all are valid, or else the last valid set, or else those before the first invalid one.
+    /// Leaving out only the invalid rule could admit a client that it was meant to reject.
+    /// </summary>
+    private async Task<string[]> ValidRulesAsync(
+        string[] rules,
+        List<string> problems,
+        CancellationToken cancellationToken
+    )
+    {
+        var declared = string.Join('\n', rules);
+        if (_rules?.Declared != declared)
+        {
+            files.Write(RuntimeFiles.Hba, Hba(rules));
+            var errors = await connection.QueryAsync(
+                "SELECT line_number, coalesce(error, 'it is invalid') FROM pg_hba_file_rules WHERE type IS NULL OR error IS NOT NULL ORDER BY 1",
+                [],
+                row => (Index: row.GetInt32(0) - 1 - AccessRules.ForMembers(options).Length, Cause: row.GetString(1)),
+                cancellationToken
+            );
+            if (errors is [var (index, cause), ..])
+            {
+                // The rule's options are left out, because they may hold an LDAP password.
+                var rule = rules.ElementAtOrDefault(index)?.Split('=')[0];
+                var problem = $"The pg-hba rules were not applied, because of '{rule}': {cause}";
+                _rules = (declared, files.Read(ValidRulesFile)?.Split('\n') ?? rules[..Math.Max(index, 0)], problem);
+            }
+            else
+            {
+                files.Write(ValidRulesFile, declared);
+                _rules = (declared, rules, null);
+            }
+        }
+
+        if (_rules.Value.Problem is { } known)
+            problems.Add(known);
+        return _rules.Value.Valid;
+    }
+
+    private async Task ReloadAsync(string digest, string[] owned, CancellationToken cancellationToken)
+    {
+        await connection.ExecuteAsync("SELECT pg_reload_conf()", [], cancellationToken);
+        var began = options.Time.GetTimestamp();
+        while (
+            !await connection.ScalarAsync<bool>(
+                IsLoaded,
+                [ServerSettings.DigestSetting, digest, owned],
+                cancellationToken
+            )
+        )
+        {
+            if (options.Time.GetElapsedTime(began) > ReloadLimit)
+            {
+                const string Errors =
+                    "SELECT coalesce(string_agg(format('%s, line %s: %s', sourcefile, sourceline, error), '; '), 'no error is shown') FROM pg_file_settings WHERE error IS NOT NULL";
+                throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "database.reload-failed",
+                    $"PostgreSQL on {options.Node} did not load its configuration: "
+                        + await connection.ScalarAsync<string>(Errors, [], cancellationToken),
+                    "Correct that file."
+                );
+            }
+
+            await Task.Delay(Pause, options.Time, cancellationToken);
+        }
+    }
+
+    private async Task<State> ReadStateAsync(CancellationToken cancellationToken)
+    {
+        string[] limits = [.. ControlData.LimitLabels.Keys];
+        var rows = await connection.QueryAsync(
+            ReadState,
+            [ServerSettings.DigestSetting, limits],
+            row => new State(
+                row.GetString(0),
+                row.GetString(1),
+                row.GetBoolean(2),
+                row.GetString(3),
+                row.GetString(4),
+                row.GetFieldValue<string[]>(5),
+                row.GetFieldValue<string[]>(6),
+                limits.Zip(row.GetFieldValue<int[]>(7)).ToDictionary()
+            ),
+            cancellationToken
+        );
+        return rows[0];
+    }
+
+    /// <param name="Hba">The data directory's own <c>pg_hba.conf</c>.</param>
+    /// <param name="Altered">The settings in <c>postgresql.auto.conf</c>.</param>
+    private sealed record State(
+        string Digest,
+        string SynchronousSetting,
+        bool IsStandby,
+        string Hba,
+        string Ident,
+        string[] Altered,
+        string[] AlteredInEffect,
+        Dictionary<string, int> Limits
+    );
+}

@@ -1,0 +1,136 @@
+using System.Globalization;
+
+namespace Holdfast.Agent.Resources.Postgres.Server;
+
+/// <summary>Renders a server's command line and <c>postgresql.conf</c>.</summary>
+internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles files)
+{
+    /// <summary>The setting that tells which version of the files a server has loaded.</summary>
+    public const string DigestSetting = "holdfast.configuration";
+
+    private const int LeastWalSenders = 10;
+
+    // The data directory's postgresql.conf and the user's parameters may override these.
+    private const string Defaults = """
+        wal_keep_size = '256MB'
+        wal_sender_timeout = '5s'
+        wal_receiver_timeout = '5s'
+        wal_receiver_status_interval = '1s'
+        wal_retrieve_retry_interval = '100ms'
+        """;
+
+    /// <summary>Gets settings that no file may hold, because they could end recovery without a warrant.</summary>
+    public static string[] Forbidden { get; } =
+    [
+        "promote_trigger_file",
+        "recovery_target",
+        "recovery_target_lsn",
+        "recovery_target_name",
+        "recovery_target_time",
+        "recovery_target_xid",
+    ];
+
+    /// <summary>Gets the settings of the command line, which neither a file nor <c>ALTER SYSTEM</c> overrides.</summary>
+    public IReadOnlyDictionary<string, string> Fixed { get; } =
+        new Dictionary<string, string>
+        {
+            ["config_file"] = files.PathOf(RuntimeFiles.Settings),
+            ["hba_file"] = files.PathOf(RuntimeFiles.Hba),
+            ["ident_file"] = files.PathOf(RuntimeFiles.Ident),
+            ["data_directory"] = options.DataDirectory,
+            ["port"] = options.Port.ToString(CultureInfo.InvariantCulture),
+            ["listen_addresses"] = options.ListenAddresses,
+            ["ssl"] = "on",
+            ["ssl_cert_file"] = files.PathOf(RuntimeFiles.Certificate),
+            ["ssl_key_file"] = files.PathOf(RuntimeFiles.Key),
+            ["hot_standby"] = "on",
+            ["restart_after_crash"] = "off",
+            ["fsync"] = "on",
+            ["full_page_writes"] = "on",
+            ["wal_log_hints"] = "on",
+            ["recovery_target_timeline"] = "latest",
+            ["recovery_min_apply_delay"] = "0",
+        };
+
+    public static string Line(string name, string value) =>
+        $"{name} = '{value.Replace(@"\", @"\\").Replace("'", "''").Replace("\n", @"\n").Replace("\r", @"\r")}'";
+
+    /// <summary>The libpq connection string for another member. Only members have certificates of this CA.</summary>
+    public string ConnectionTo(string host, string applicationName)
+    {
+        (string Key, string Value)[] parts =
+        [
+            ("host", host),
+            ("port", Fixed["port"]),
+            ("user", options.Credentials.ReplicationUser),
+            ("passfile", files.PathOf(RuntimeFiles.Passwords)),
+            ("sslmode", "verify-ca"),
+            ("sslrootcert", files.PathOf(RuntimeFiles.Authority)),
+            ("gssencmode", "disable"),
+            ("application_name", applicationName),
+            ("connect_timeout", "10"),
+            ("keepalives_idle", "5"),
+            ("keepalives_interval", "2"),
+            ("tcp_user_timeout", "15000"),
+        ];
+        return string.Join(
+            ' ',
+            parts.Select(part => $"{part.Key}='{part.Value.Replace(@"\", @"\\").Replace("'", @"\'")}'")
+        );
+    }
+
+    /// <summary>The settings that follow the user's in the file.</summary>
+    /// <param name="parameters">The user's accepted parameters.</param>
+    /// <param name="floors">The values below which a hot standby refuses to start.</param>
+    /// <param name="problems">Receives each parameter that had to be raised.</param>
+    public SortedDictionary<string, string> Managed(
+        ServerConfiguration configuration,
+        IReadOnlyDictionary<string, string> parameters,
+        IReadOnlyDictionary<string, int> floors,
+        List<string> problems
+    )
+    {
+        var upstream = configuration.Upstream;
+        var managed = new SortedDictionary<string, string>(StringComparer.Ordinal)
+        {
+            ["primary_conninfo"] = upstream is null
+                ? ""
+                : ConnectionTo(upstream.Host, MemberNames.Standby(options.Node)),
+            ["primary_slot_name"] = MemberNames.Slot(options.Node),
+            ["synchronous_standby_names"] = MemberNames.SynchronousSetting(configuration.SynchronousStandbys),
+            ["synchronous_commit"] = parameters.GetValueOrDefault("synchronous_commit", "on"),
+            ["max_slot_wal_keep_size"] = $"{Math.Clamp(configuration.MaxSlotWalBytes >> 20, 1, int.MaxValue)}MB",
+            ["restore_command"] = "",
+        };
+        foreach (var (name, floor) in floors)
+        {
+            var least = name == "max_wal_senders" ? Math.Max(floor, LeastWalSenders) : floor;
+            var isSet = int.TryParse(parameters.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var wanted);
+            if (isSet && wanted < least)
+                problems.Add(
+                    $"The parameter {name} stays at {least}: a standby cannot lower it. Set at least {least}."
+                );
+            managed[name] = Math.Max(wanted, least).ToString(CultureInfo.InvariantCulture);
+        }
+
+        foreach (var (name, value) in configuration.Managed)
+            managed[name] = value;
+        return managed;
+    }
+
+    /// <summary>The text of <c>postgresql.conf</c>, in which later lines win.</summary>
+    public string Render(IReadOnlyDictionary<string, string> parameters, IReadOnlyDictionary<string, string> managed) =>
+        string.Join(
+            '\n',
+            [
+                "# Written by Holdfast. Change the role's 'parameters' instead.",
+                Defaults,
+                Line("include_if_exists", Path.Combine(options.DataDirectory, "postgresql.conf")),
+                .. parameters
+                    .OrderBy(pair => pair.Key, StringComparer.Ordinal)
+                    .Select(pair => Line(pair.Key, pair.Value)),
+                .. managed.Select(pair => Line(pair.Key, pair.Value)),
+                "",
+            ]
+        );
+}

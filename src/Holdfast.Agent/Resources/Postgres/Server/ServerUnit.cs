@@ -1,0 +1,101 @@
+using System.Text.Json;
+using Holdfast.Leash.Protocol;
+
+namespace Holdfast.Agent.Resources.Postgres.Server;
+
+/// <summary>Runs programs through the leash, as the database's account.</summary>
+internal sealed class ServerUnit(PostgresServerOptions options)
+{
+    public static readonly TimeSpan ShortLimit = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan StepLimit = TimeSpan.FromDays(20);
+
+    // Root gives away only an empty directory that it reached without a symbolic link.
+    private const string CreateDirectories = """
+        umask 022; owner=$1; shift
+        for directory; do
+            mkdir -p -- "$directory" && cd -P -- "$directory" || exit
+            if [ "$PWD" = "$directory" ] && [ -z "$(ls -A)" ]; then chown -- "$owner:" . && chmod 700 . || exit; fi
+        done
+        """;
+
+    /// <summary>Gets the unit for short commands, which must not end with the postmaster.</summary>
+    private string ControlUnit => options.Unit + ".control";
+
+    public RunRequest Request(params string[] command) =>
+        new()
+        {
+            Unit = options.Unit,
+            Warrant = options.Warrant,
+            User = options.User,
+            Command = command,
+            Environment = ["LC_ALL=C"],
+            Timeout = ShortLimit,
+        };
+
+    public Task<RunResult> RunAsync(RunRequest request, CancellationToken cancellationToken) =>
+        options
+            .Leash.RunAsync(request, cancellationToken)
+            .AsEffectOf("start-failed", $"A command of {request.Unit} could not be run");
+
+    /// <summary>Runs a command in the control unit, which stays until <see cref="EndControlAsync"/>.</summary>
+    public Task<RunResult> ControlAsync(string[] command, CancellationToken cancellationToken) =>
+        RunAsync(Request(command) with { Unit = ControlUnit }, cancellationToken);
+
+    public Task EndControlAsync() => options.Leash.StopAsync(ControlUnit, 0, TimeSpan.Zero, CancellationToken.None);
+
+    public async Task<ControlData> ReadControlAsync(string bin, CancellationToken cancellationToken) =>
+        new((await ControlAsync([$"{bin}/pg_controldata", "-D", options.DataDirectory], cancellationToken)).Output);
+
+    public Task StopAsync(int signal, TimeSpan grace, CancellationToken cancellationToken) =>
+        options
+            .Leash.StopAsync(options.Unit, signal, grace, cancellationToken)
+            .AsEffectOf("stop-failed", $"{options.Unit} could not be stopped");
+
+    public async Task<HeldUnit?> FindAsync(CancellationToken cancellationToken) =>
+        (await options.Leash.GetStateAsync(cancellationToken)).Units.FirstOrDefault(held => held.Unit == options.Unit);
+
+    /// <summary>Runs <c>holdfast database member</c>.</summary>
+    public async Task<MemberAnswer> StepAsync(MemberRequest request, CancellationToken cancellationToken)
+    {
+        var answer = await TryStepAsync(request, cancellationToken);
+        if (answer.Error?.Code == MemberError.DirectoryDenied && Environment.IsPrivilegedProcess)
+        {
+            var data = options.DataDirectory;
+            var create = Request(
+                "sh",
+                "-c",
+                CreateDirectories,
+                "sh",
+                options.User,
+                data,
+                data + MemberRequest.SideSuffix
+            );
+            await RunAsync(create with { User = null }, cancellationToken);
+            answer = await TryStepAsync(request, cancellationToken);
+        }
+
+        return answer.Error is { } error
+            ? throw new HoldfastException(error.Kind, error.Code, error.Message, error.Hint)
+            : answer;
+    }
+
+    private async Task<MemberAnswer> TryStepAsync(MemberRequest request, CancellationToken cancellationToken)
+    {
+        var json = JsonSerializer.Serialize(request, MemberJson.Default.MemberRequest);
+        string[] environment = [$"{MemberRequest.Variable}={json}", "DOTNET_EnableDiagnostics=0"];
+        if (Environment.GetEnvironmentVariable("DOTNET_ROOT") is { } runtime)
+            environment = [.. environment, $"DOTNET_ROOT={runtime}"];
+        var command = Request([.. options.Holdfast, "database", "member"]);
+        var result = await RunAsync(command with { Environment = environment, Timeout = StepLimit }, cancellationToken);
+        return result.ExitCode == 0 && result.Output.TrimEnd().Split('\n')[^1] is ['{', ..] line
+            ? JsonSerializer.Deserialize(line, MemberJson.Default.MemberAnswer)!
+            : throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "database.step-failed",
+                $"The step '{request.Step}' on '{request.Data}' exited with {result.ExitCode}: "
+                    + ResourceFailure.LastLine(result.Output),
+                $"Check that the account '{options.User}' can run {options.Holdfast[0]}."
+            );
+    }
+}

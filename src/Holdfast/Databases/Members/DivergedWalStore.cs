@@ -1,0 +1,74 @@
+using System.Text.Json;
+using Holdfast.Cluster.Replication;
+using Holdfast.Linux.Files;
+using Holdfast.Protection.Databases.Postgres;
+
+namespace Holdfast.Cli.Databases.Members;
+
+/// <summary>Keeps the WAL that a rewind or a new clone would destroy, beside the data directory. Nothing deletes it.</summary>
+internal static class DivergedWalStore
+{
+    /// <summary>The archive's spool in the data directory, which may hold segments that <c>pg_wal</c> has recycled.</summary>
+    public const string Spool = "holdfast_spool";
+
+    private const string Latest = "diverged.json";
+
+    public static DivergedWal? Find(string side)
+    {
+        var path = Path.Combine(side, Latest);
+        var found = File.Exists(path)
+            ? JsonSerializer.Deserialize(File.ReadAllBytes(path), MarkerJson.Default.DivergedWal)
+            : null;
+        return Directory.Exists(found?.Path) ? found : null;
+    }
+
+    /// <summary>Copies the segments from the fork on. Repeating it for the same copy overwrites the same files.</summary>
+    public static void Keep(MemberDirectory directory, LocalWal wal, WalPosition fork, DateTimeOffset now)
+    {
+        var target = Path.Combine(
+            directory.Side,
+            $"diverged-{fork.Timeline}-{fork.Lsn:X}-{directory.Marker!.CopyId![..8]}"
+        );
+        var bytes = wal.Control.SegmentBytes;
+        var (first, last) = ((ulong)(fork.Lsn / bytes), (ulong)(wal.End / bytes));
+        bool IsWanted(string name) =>
+            WalFiles.HistoryOf(name) is not null
+            || (
+                WalSegment.TryParse(name.Replace(".partial", ""), bytes) is { } segment
+                && segment.Timeline >= fork.Timeline
+                && segment.Number >= first
+                && segment.Number <= last
+            );
+
+        Directory.CreateDirectory(target, MemberDirectory.PrivateDirectory);
+        var files = MemberDirectory
+            .Entries(directory.Wal)
+            .Concat(MemberDirectory.Entries(directory.PathOf(Spool)))
+            .Where(path => IsWanted(Path.GetFileName(path)))
+            .DistinctBy(Path.GetFileName);
+        foreach (var path in files)
+        {
+            using var input = File.OpenRead(path);
+            using var output = File.Create(Path.Combine(target, Path.GetFileName(path)));
+            input.CopyTo(output);
+            output.Flush(flushToDisk: true);
+        }
+
+        DurableFolder.Sync(target);
+        var kept = new DivergedWal(fork, Math.Max(0, wal.End - fork.Lsn), target, now);
+        var json = JsonSerializer.SerializeToUtf8Bytes(kept, MarkerJson.Default.DivergedWal);
+        DurableFile.Write(Path.Combine(directory.Side, Latest), json, MemberDirectory.PrivateFile);
+        directory.Notes.Add(
+            $"{kept.Bytes} bytes of WAL after {fork} are not in the primary's history. They were saved in '{target}'."
+        );
+        if (
+            Enumerable
+                .Range(0, (int)(last - first))
+                .Except(LocalWal.Segments(target, bytes).Select(segment => (int)(segment.Number - first)))
+                .Count()
+            is > 0
+                and var lost
+        )
+            directory.Notes.Add($"{lost} of those segments had been recycled already and could not be saved.");
+    }
+}

@@ -1,0 +1,105 @@
+using System.Text.Json;
+using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Cli.CommandLine;
+
+namespace Holdfast.Cli.Databases.Members;
+
+/// <summary><c>holdfast database member</c>: the agent's work in a data directory, run as the database's account.</summary>
+internal static class MemberCommand
+{
+    public static Verb Create() =>
+        new Verb(
+            "member",
+            "Prepare the data directory of a replicated database (internal; started by the agent).",
+            "holdfast database member"
+        )
+        {
+            Hidden = true,
+        }.Does(
+            async (run, cancellationToken) =>
+            {
+                var json = run.Surroundings.Environment(MemberRequest.Variable)
+                    ?? throw new HoldfastException(
+                        ErrorKind.Invalid,
+                        "database.internal-command",
+                        "Only the agent runs 'holdfast database member'.",
+                        "See: holdfast database --help"
+                    );
+                var request = JsonSerializer.Deserialize(json, MemberJson.Default.MemberRequest)!;
+                var answer = await AnswerAsync(request, run.Surroundings.Time, cancellationToken);
+                await run.Surroundings.Out.WriteLineAsync(
+                    JsonSerializer.Serialize(answer, MemberJson.Default.MemberAnswer)
+                );
+            }
+        );
+
+    private static async Task<MemberAnswer> AnswerAsync(
+        MemberRequest request,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            using var directory = new MemberDirectory(request);
+            await directory.LockAsync(time, cancellationToken);
+            var lineage = await RunAsync(request, directory, time, cancellationToken);
+            var (state, bin) = await directory.InspectAsync(cancellationToken);
+            return new()
+            {
+                Directory = state,
+                Bin = bin,
+                Lineage = lineage,
+            };
+        }
+        catch (HoldfastException failure)
+        {
+            return new() { Error = new(failure.Kind, failure.Code, failure.Message, failure.Hint) };
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            var code = failure is IOException ? "database.directory-failed" : MemberError.DirectoryDenied;
+            var message = $"Cannot use the data directory '{request.Data}' on {request.Node}: {failure.Message}";
+            var hint =
+                $"Check the free space, and that '{Environment.UserName}' owns it and '{request.Data}{MemberRequest.SideSuffix}'.";
+            return new() { Error = new(ErrorKind.Conflict, code, message, hint) };
+        }
+    }
+
+    private static async Task<Lineage?> RunAsync(
+        MemberRequest request,
+        MemberDirectory directory,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        var rejoin = new Rejoin(request, directory, time);
+        switch (request.Step)
+        {
+            case MemberStep.Compare:
+                return await rejoin.CompareAsync(cancellationToken);
+            case MemberStep.Rewind:
+                return await rejoin.RewindAsync(cancellationToken);
+            case MemberStep.Stage when request.Source is null:
+                new Initialization(request, directory).Stage();
+                break;
+            case MemberStep.Stage:
+                await new Cloning(request, directory, rejoin).StageAsync(cancellationToken);
+                break;
+            case MemberStep.Clone:
+                await new Cloning(request, directory, rejoin).RunAsync(cancellationToken);
+                break;
+            case MemberStep.Initialize:
+                await new Initialization(request, directory).RunAsync(cancellationToken);
+                break;
+            case MemberStep.Adopt:
+                await new Adoption(request, directory).RunAsync(cancellationToken);
+                break;
+            case MemberStep.Inspect when directory.State is DataDirectoryState.Ready:
+                directory.RemoveStaging(); // A clone was given up, and the old copy stays in use.
+                break;
+        }
+
+        return null;
+    }
+}

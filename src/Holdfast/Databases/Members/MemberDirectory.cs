@@ -1,0 +1,255 @@
+using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Linux.Files;
+using Holdfast.Linux.Native;
+using Holdfast.Protection.Databases.Postgres;
+
+namespace Holdfast.Cli.Databases.Members;
+
+/// <summary>A member's data directory, its marker, and the directory beside it that no rewind touches.</summary>
+internal sealed class MemberDirectory(MemberRequest request) : IDisposable
+{
+    public const UnixFileMode PrivateFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    public const UnixFileMode PrivateDirectory = PrivateFile | UnixFileMode.UserExecute;
+
+    private const int ExclusiveLockNow = 2 | 4; // LOCK_EX | LOCK_NB
+    private static readonly TimeSpan LockPoll = TimeSpan.FromMilliseconds(200);
+
+    private Microsoft.Win32.SafeHandles.SafeFileHandle? _lock;
+
+    public string Data => request.Data;
+
+    public string Side => Data + MemberRequest.SideSuffix;
+
+    public string Staging => PathOf(MemberRequest.StagingDirectory);
+
+    public string Wal => PathOf("pg_wal");
+
+    /// <summary>Gets what the step changed, for the event log.</summary>
+    public List<string> Notes { get; } = [];
+
+    /// <summary>Gets the marker if it is this member's.</summary>
+    public MemberMarker? Marker
+    {
+        get
+        {
+            // pg_rewind overwrites the marker with the source's, so the one beside the directory counts meanwhile.
+            if (
+                Own(RewindMarker) is { } rewind
+                && File.Exists(MarkerPath)
+                && IsSameRoleOrTorn(MemberMarker.Read(MarkerPath))
+            )
+                return rewind;
+            return Own(MarkerPath);
+        }
+    }
+
+    public DataDirectoryState State =>
+        Marker switch
+        {
+            { CopyId: not null } => DataDirectoryState.Ready,
+            { Step: not MemberStep.Adopt } => DataDirectoryState.Interrupted,
+            null when !Entries(Data).Any(path => path != MarkerPath + ".new") => DataDirectoryState.Empty,
+            _ => DataDirectoryState.Foreign,
+        };
+
+    private string MarkerPath => PathOf(MemberRequest.MarkerFile);
+
+    private string RewindMarker => Path.Combine(Side, "rewind.json");
+
+    public static string[] Entries(string directory)
+    {
+        try
+        {
+            return Directory.GetFileSystemEntries(directory);
+        }
+        catch (DirectoryNotFoundException) when (!File.Exists(directory))
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Deletes a file or a directory. It follows no symbolic link.</summary>
+    public static void Delete(string path)
+    {
+        if (new DirectoryInfo(path) is { Exists: true, LinkTarget: null } directory)
+            directory.Delete(recursive: true);
+        else if (Path.Exists(path) || new FileInfo(path).LinkTarget is not null)
+            File.Delete(path);
+    }
+
+    public string PathOf(string name) => Path.Combine(Data, name);
+
+    /// <summary>Waits for any other step, such as one that an earlier agent started.</summary>
+    public async Task LockAsync(TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (request.Step is MemberStep.Inspect or MemberStep.Compare && !Directory.Exists(Side))
+            return;
+        Directory.CreateDirectory(Side, PrivateDirectory);
+        var descriptor = LibC.open(Side, LibC.Directory | LibC.CloseOnExec);
+        if (descriptor < 0)
+            throw new UnauthorizedAccessException($"Cannot open '{Side}'.");
+        _lock = new(descriptor, ownsHandle: true);
+        while (LibC.flock(descriptor, ExclusiveLockNow) != 0)
+        {
+            if (System.Runtime.InteropServices.Marshal.GetLastPInvokeError() != Errno.WouldBlock)
+                throw new IOException($"Cannot lock '{Side}'.");
+            await Task.Delay(LockPoll, time, cancellationToken);
+        }
+    }
+
+    public async Task<(DataDirectory State, string? Bin)> InspectAsync(CancellationToken cancellationToken)
+    {
+        var found = new DataDirectory
+        {
+            State = State,
+            Diverged = DivergedWalStore.Find(Side),
+            Notes = [.. Notes],
+        };
+        if (found.State is DataDirectoryState.Empty)
+            return (found, null);
+        if (found.State is not DataDirectoryState.Ready)
+            return (found with { Problem = Problem() }, null);
+
+        var (marker, programs) = (Marker!, MemberPrograms.Of(Data, request.Bin));
+        var control = await programs.ReadControlAsync(Data, cancellationToken);
+        if (control.SystemId != marker.SystemId)
+        {
+            var problem =
+                $"The database in '{Data}' was replaced by another. Move it away to have this member cloned again.";
+            return (found with { State = DataDirectoryState.Foreign, Problem = problem }, null);
+        }
+
+        var timelines = Entries(Wal).Select(path => (int)(WalFiles.HistoryOf(Path.GetFileName(path)) ?? 1));
+        return (
+            found with
+            {
+                SystemId = marker.SystemId,
+                CopyId = marker.CopyId,
+                IsOriginal = marker.Step is MemberStep.Initialize or MemberStep.Adopt,
+                NewestTimeline = timelines.Append(control.Checkpoint.Timeline).Max(),
+            },
+            programs.Bin
+        );
+    }
+
+    /// <summary>The error for a step that must not touch what the directory holds.</summary>
+    public HoldfastException Refusal() => new(ErrorKind.Conflict, "database.directory-in-use", Problem());
+
+    /// <summary>Marks the directory as unusable until <see cref="Finish"/>.</summary>
+    public void Begin(MemberStep step, string? systemId = null, string[]? tablespaces = null)
+    {
+        var marker = New(step) with { SystemId = systemId, Tablespaces = tablespaces };
+        if (step is MemberStep.Rewind)
+        {
+            marker.Write(RewindMarker);
+            return;
+        }
+
+        Directory.CreateDirectory(Data, PrivateDirectory);
+        Replace(marker);
+    }
+
+    /// <summary>Marks the directory as a new, complete copy.</summary>
+    public void Finish(MemberStep step, string systemId) =>
+        Replace(New(step) with { SystemId = systemId, CopyId = Guid.NewGuid().ToString("N") });
+
+    public void RemoveStaging() => Delete(Staging);
+
+    public void CreateStaging()
+    {
+        RemoveStaging();
+        Directory.CreateDirectory(Staging, PrivateDirectory);
+    }
+
+    /// <summary>Deletes the database. A linked or mounted <c>pg_wal</c> is emptied and stays.</summary>
+    public void Wipe()
+    {
+        if (State is not DataDirectoryState.Interrupted)
+            throw Refusal();
+        foreach (
+            var path in Entries(Wal)
+                .Concat(Entries(Data))
+                .Where(path => path != Staging && path != MarkerPath && path != Wal)
+        )
+        {
+            if (Path.GetFileName(path) != "lost+found")
+                Delete(path);
+        }
+    }
+
+    /// <summary>Moves the staged database into the wiped directory, which may be a mount point.</summary>
+    public async Task InstallAsync(MemberPrograms programs, CancellationToken cancellationToken)
+    {
+        var stagedWal = Path.Combine(Staging, "pg_wal");
+        Delete(Path.Combine(Staging, MemberRequest.MarkerFile));
+        Delete(Path.Combine(Staging, MemberRequest.StagingDirectory));
+        if (Directory.Exists(Wal))
+        {
+            string[] entries = [.. Entries(stagedWal).Where(path => Path.GetFileName(path) != "lost+found")];
+            if (entries.Length > 0)
+                await MemberPrograms.RunToolAsync("mv", ["-t", Wal, "--", .. entries], cancellationToken);
+            Delete(stagedWal);
+        }
+
+        foreach (var path in Entries(Staging))
+            Directory.Move(path, PathOf(Path.GetFileName(path)));
+        RemoveStaging();
+        File.SetUnixFileMode(Data, PrivateDirectory);
+        await programs.RunAsync("initdb", ["--sync-only", "-D", Data], cancellationToken);
+    }
+
+    /// <summary>Makes the archiver look at copied segments again: that the source archived them proves nothing here.</summary>
+    public void ResetArchiveStatus()
+    {
+        foreach (
+            var path in Entries(Path.Combine(Wal, "archive_status")).Where(path => Path.GetExtension(path) == ".done")
+        )
+            File.Delete(path);
+    }
+
+    public void Dispose() => _lock?.Dispose();
+
+    private void Replace(MemberMarker marker)
+    {
+        marker.Write(MarkerPath);
+        if (DurableFolder.TryRemove(RewindMarker))
+            DurableFolder.Sync(Side);
+    }
+
+    private MemberMarker New(MemberStep step) =>
+        new()
+        {
+            Format = MemberMarker.CurrentFormat,
+            Cluster = request.Cluster,
+            Role = request.Role,
+            Node = request.Node,
+            Step = step,
+        };
+
+    private bool IsSameRoleOrTorn(MemberMarker? marker) =>
+        marker is null || (marker.Cluster == request.Cluster && marker.Role == request.Role);
+
+    private MemberMarker? Own(string path) =>
+        MemberMarker.Read(path) is { Format: MemberMarker.CurrentFormat } marker
+        && IsSameRoleOrTorn(marker)
+        && marker.Node == request.Node
+            ? marker
+            : null;
+
+    private string Problem()
+    {
+        const string Next = "Move it away, set 'data' to an empty directory, or use 'adopt' for an existing database.";
+        return $"The data directory '{Data}' on {request.Node} "
+            + (Marker ?? MemberMarker.Read(MarkerPath)) switch
+            {
+                { Format: not MemberMarker.CurrentFormat } => "was written by a newer Holdfast. Upgrade this node.",
+                { } other when Marker is null =>
+                    $"belongs to the role {other.Role} on {other.Node} in the cluster {other.Cluster}. {Next}",
+                { CopyId: null } own => $"is incomplete: the step '{own.Step}' was interrupted and must be repeated.",
+                null when Entries(Data) is [var only] && only == PathOf("lost+found") =>
+                    "is a mount point with lost+found, which PostgreSQL cannot copy. Set 'data' to a directory below it.",
+                null => $"holds files that Holdfast did not create. {Next}",
+                _ => $"already holds a database. {Next}",
+            };
+    }
+}

@@ -1,0 +1,200 @@
+using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Testing;
+
+namespace Holdfast.Cli.Tests.Databases.Members;
+
+public sealed class DataDirectoryTests
+{
+    [RootFact]
+    public async Task A_directory_that_is_not_this_members_is_never_changed()
+    {
+        await using var lab = await MemberLab.StartAsync();
+        var (a, b, c) = (lab.Add("a"), lab.Add("b"), lab.Add("c"));
+        await a.CreatePrimaryAsync();
+        var source = await a.AsSourceAsync();
+        await MemberLab.ShellAsync($"install -d -o postgres {lab.Root}/b {b.Data}", "root");
+
+        foreach (var fill in new[] { "echo mine >notes", $"cp {a.Data}/{MemberRequest.MarkerFile} ." })
+        {
+            await MemberLab.ShellAsync($"cd {b.Data}; {fill}");
+            Assert.Equal(DataDirectoryState.Foreign, (await b.Server.InspectAsync(default)).State);
+            await AssertRefusedAsync("database.directory-in-use", b.Server.InitializeAsync(default));
+            await AssertRefusedAsync("database.directory-in-use", b.Server.CloneAsync(source, default));
+            Assert.Equal("mine\n", await File.ReadAllTextAsync($"{b.Data}/notes"));
+        }
+
+        // A role that was deleted and created again finds another database under its own marker.
+        var otherId = (await c.Server.InitializeAsync(default)).SystemId;
+        await c.StartAsync();
+        await c.PromoteAsync(2);
+        await AssertRefusedAsync("database.other-database", c.Server.CloneAsync(source, default));
+        await AssertRefusedAsync("database.directory-in-use", c.Server.InitializeAsync(default));
+        Assert.Equal(otherId, (await c.Server.InspectAsync(default)).SystemId);
+    }
+
+    [RootFact]
+    public async Task A_standby_whose_WAL_was_removed_is_cloned_again_and_keeps_its_old_copy_until_then()
+    {
+        await using var lab = await MemberLab.StartAsync();
+        var (a, b) = (lab.Add("a"), lab.Add("b"));
+        a.Configuration = a.Configuration with
+        {
+            MaxSlotWalBytes = 1,
+            Parameters = new Dictionary<string, string> { ["wal_keep_size"] = "0" },
+        };
+        await a.CreatePrimaryAsync();
+        await a.ConfigureAsync(settings => settings with { MaxSlotWalBytes = 1 << 30 });
+
+        // b initialized a database too, but never became a primary.
+        await b.Server.InitializeAsync(default);
+        var source = await a.AsSourceAsync();
+        var first = await b.Server.RejoinAsync(source, default);
+        Assert.Equal(source.SystemId, first.SystemId);
+        await MemberLab.ShellAsync($"install -d -o postgres {lab.Root}/wal", "root");
+        await MemberLab.ShellAsync(
+            $"cd {b.Data}; mv pg_wal/* {lab.Root}/wal; rmdir pg_wal; ln -s {lab.Root}/wal pg_wal"
+        );
+
+        await a.ConfigureAsync(settings => settings with { MaxSlotWalBytes = 1 });
+        await a.SqlAsync("INSERT INTO t VALUES ('1')");
+        await a.RecycleWalAsync();
+        await a.ConfigureAsync(settings => settings with { MaxSlotWalBytes = 1 << 30 });
+        Assert.Equal(Lineage.WalRemoved, await b.Server.CompareAsync(source, default));
+
+        var interrupted = source with { Fill = (_, _) => throw new OperationCanceledException() };
+        await Assert.ThrowsAsync<OperationCanceledException>(() => b.Server.RejoinAsync(interrupted, default));
+        Assert.Equal(first.CopyId, (await b.Server.InspectAsync(default)).CopyId);
+        Assert.False(Directory.Exists($"{b.Data}/{MemberRequest.StagingDirectory}"));
+
+        var noBackup = source with
+        {
+            Fill = (_, _) => throw new HoldfastException(ErrorKind.NotFound, "test", "No backup."),
+        };
+        var second = await b.Server.RejoinAsync(noBackup, default);
+        Assert.NotEqual(first.CopyId, second.CopyId);
+        Assert.Null(second.Diverged);
+        Assert.Equal($"{lab.Root}/wal", new FileInfo($"{b.Data}/pg_wal").LinkTarget);
+        await b.StartAsync(a);
+        await b.CatchUpAsync(a);
+        Assert.Equal("1", await b.RowsAsync());
+
+        // A stalled standby and a hanging archiver do not hold up the primary's stop.
+        await a.Server.StopAsync(TestMember.Patience, default);
+        a.Configuration = a.Configuration with
+        {
+            Managed = new Dictionary<string, string> { ["archive_mode"] = "on", ["archive_command"] = "sleep 3600" },
+            Parameters = new Dictionary<string, string> { ["wal_sender_timeout"] = "0" },
+        };
+        await a.StartAsync();
+        await a.PromoteAsync(3);
+        await b.CatchUpAsync(a);
+        await b.SqlAsync(
+            "DO $$BEGIN EXECUTE format('COPY (SELECT WHERE false) TO PROGRAM %L', 'kill -STOP ' || (SELECT pid FROM pg_stat_wal_receiver)); END$$"
+        );
+        Assert.Equal(
+            3,
+            (await a.Server.StopAsync(TimeSpan.FromDays(1), default).WaitAsync(TestMember.Patience))?.Timeline
+        );
+        await b.SqlAsync(
+            "DO $$BEGIN EXECUTE format('COPY (SELECT WHERE false) TO PROGRAM %L', 'kill -CONT ' || (SELECT pid FROM pg_stat_wal_receiver)); END$$"
+        );
+
+        // The primary's tablespace path holds files here, on this machine the primary's own.
+        await a.StartAsync();
+        await a.PromoteAsync(4);
+        await MemberLab.ShellAsync($"install -d -o postgres {lab.Root}/space", "root");
+        await b.Server.StopAsync(TestMember.Patience, default);
+        await a.SqlAsync($"CREATE TABLESPACE space LOCATION '{lab.Root}/space'");
+        await AssertRefusedAsync("database.tablespace-unusable", b.Server.CloneAsync(await a.AsSourceAsync(), default));
+        Assert.Equal(second.CopyId, (await b.Server.InspectAsync(default)).CopyId);
+    }
+
+    [RootFact]
+    public async Task A_stopped_database_in_Debians_layout_is_adopted_with_its_settings_and_accounts()
+    {
+        await using var lab = await MemberLab.StartAsync();
+        var (a, b) = (lab.Add("a"), lab.Add("b"));
+        var config = $"{lab.Root}/a/15/main";
+        var psql = $"psql -h {config} -p {lab.Port} -U boss -d template1";
+        var start = $"pg_ctl -D {config} -l {config}/log -w start";
+        var stop = $"pg_ctl -D {a.Data} -w stop";
+        await MemberLab.ShellAsync($"install -d -o postgres {lab.Root}/a", "root");
+        await MemberLab.ShellAsync(
+            $"""
+            initdb -N -U boss -A trust -D {a.Data}; mkdir -p {config}/conf.d; cd {config}
+            rm {a.Data}/pg_hba.conf {a.Data}/pg_ident.conf {a.Data}/postgresql.conf; echo auto >start.conf; : >pg_ident.conf
+            echo boss >admins; printf 'local all all trust\nhost all @admins all md5\n' >pg_hba.conf
+            printf "work_mem = 9MB\nmax_connections = 33\nwal_level = minimal\nmax_wal_senders = 0\n" >conf.d/tuning.conf
+            printf "data_directory = '{a.Data}'\nport = {lab.Port}\nlisten_addresses = ''\nunix_socket_directories = '{config}'\ninclude_dir = 'conf.d'\n" >postgresql.conf
+            """
+        );
+        try
+        {
+            await MemberLab.ShellAsync(
+                $"""
+                {start}
+                {psql} -c "ALTER ROLE boss PASSWORD 'old'" -c 'DROP DATABASE postgres' -c 'CREATE UNLOGGED TABLE u AS SELECT 1 n' -c "ALTER SYSTEM SET archive_command = 'false'"
+                """
+            );
+            var running = await AssertRefusedAsync("database.adopt-running", a.Server.AdoptAsync(config, default));
+            Assert.EndsWith("pg_ctlcluster 15 main stop", running.Hint, StringComparison.Ordinal);
+            await MemberLab.ShellAsync(stop);
+            await AssertRefusedAsync("database.adopt-unlogged", a.Server.AdoptAsync(config, default));
+            await MemberLab.ShellAsync($"{start}; {psql} -c 'ALTER TABLE u SET LOGGED'");
+        }
+        finally
+        {
+            await MemberLab.ShellAsync($"{stop} || true");
+        }
+
+        await MemberLab.ShellAsync($": >{a.Data}/standby.signal");
+        await AssertRefusedAsync("database.adopt-standby", a.Server.AdoptAsync(config, default));
+        File.Delete($"{a.Data}/standby.signal");
+        await AssertRefusedAsync("database.adopt-configuration", a.Server.AdoptAsync(null, default));
+        Assert.Equal("auto\n", await File.ReadAllTextAsync($"{config}/start.conf"));
+
+        var adopted = await a.Server.AdoptAsync(config, default);
+        Assert.Contains(adopted.Notes, note =>
+            note.Contains("archive_command, data_directory", StringComparison.Ordinal)
+        );
+        Assert.EndsWith("\ndisabled\n", await File.ReadAllTextAsync($"{config}/start.conf"), StringComparison.Ordinal);
+        Directory.Delete(config, recursive: true);
+        await a.StartAsync();
+        await a.PromoteAsync(adopted.NewestTimeline + 1);
+        await b.CloneAndStartAsync(a);
+        await b.CatchUpAsync(a);
+        const string Settings = "SELECT current_setting('work_mem') || ' ' || current_setting('max_connections')";
+        Assert.Equal("9MB 33", await b.SqlAsync(Settings, "boss", "old"));
+    }
+
+    [RootFact]
+    public async Task A_staged_database_becomes_the_first_copy_and_a_staged_backup_a_standby()
+    {
+        await using var lab = await MemberLab.StartAsync();
+        var (a, b) = (lab.Add("a"), lab.Add("b"));
+        var restored = await a.Server.RestoreAsync(
+            (path, _) => MemberLab.ShellAsync($"initdb -N -A trust -D {path}"),
+            default
+        );
+        Assert.True(restored.IsOriginal);
+        await a.StartAsync();
+        await a.PromoteAsync(2);
+
+        var copy = $"pg_basebackup -N -c fast -h {lab.Root}/run-a-postgresql/orders/socket -p {lab.Port} -D";
+        var source = await a.AsSourceAsync() with { Fill = (path, _) => MemberLab.ShellAsync($"{copy} {path}") };
+        Assert.EndsWith(
+            "from a backup.",
+            (await b.Server.CloneAsync(source, default)).Notes[^1],
+            StringComparison.Ordinal
+        );
+        await b.StartAsync(a);
+        await b.CatchUpAsync(a);
+    }
+
+    private static async Task<HoldfastException> AssertRefusedAsync(string code, Task step)
+    {
+        var refusal = await Assert.ThrowsAsync<HoldfastException>(() => step);
+        Assert.True(code == refusal.Code, $"{refusal.Code}: {refusal.Message}");
+        return refusal;
+    }
+}

@@ -1,0 +1,164 @@
+using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Leash.Protocol;
+using Holdfast.Testing;
+
+namespace Holdfast.Cli.Tests.Databases.Members;
+
+public sealed class FailoverTests
+{
+    [RootFact]
+    public async Task Members_fail_over_across_skipped_timelines_rejoin_and_switch_back()
+    {
+        await using var lab = await MemberLab.StartAsync();
+        var (a, b, c) = (lab.Add("a"), lab.Add("b"), lab.Add("c-1"));
+        await a.CreatePrimaryAsync();
+        await b.CloneAndStartAsync(a);
+        await c.CloneAndStartAsync(a);
+        var original = await a.Server.InspectAsync(default);
+        Assert.True(original.IsOriginal);
+        Assert.NotEqual(original.CopyId, (await b.Server.InspectAsync(default)).CopyId);
+
+        // Replication rule 4: explicit, quoted names.
+        await a.ConfigureAsync(settings => settings with { SynchronousStandbys = [c.Options.Node, b.Options.Node] });
+        Assert.Equal("ANY 2 (\"holdfast:b\", \"holdfast:c-1\")", await a.SqlAsync("SHOW synchronous_standby_names"));
+        var sample = await a.UntilAsync(seen => seen.Standbys.Count(link => link.IsSynchronous) == 2);
+        Assert.Equal([b.Options.Node, c.Options.Node], sample.SynchronousStandbys.AsEnumerable());
+        await a.SqlAsync("INSERT INTO t VALUES ('1')");
+
+        // b stops receiving, so both a and c get ahead of it.
+        await b.KeepSlotsAsync(a, c);
+        await b.ConfigureAsync(settings => settings with { Upstream = null });
+        await b.UntilAsync(seen => seen.StreamingFrom is null);
+        await a.ConfigureAsync(settings => settings with { SynchronousStandbys = [] });
+        await a.SqlAsync("INSERT INTO t VALUES ('lost')");
+        await c.CatchUpAsync(a);
+        await a.CrashAsync();
+
+        var stale = lab.Warrant("orders") with { Incarnation = 0 };
+        await Assert.ThrowsAsync<LeashRefusedException>(() =>
+            b.Server.PromoteAsync("orders/db", stale, "", 5, default)
+        );
+        Assert.Equal(
+            "database.promotion-failed",
+            (await Assert.ThrowsAsync<HoldfastException>(() => b.PromoteAsync(2))).Code
+        );
+        var before = await b.UntilAsync(seen => !seen.IsPrimary);
+        var fork = await b.PromoteAsync(5);
+        Assert.Equal(before.Position, fork);
+        Assert.Equal(fork, await b.PromoteAsync(5));
+        await b.SqlAsync("INSERT INTO t VALUES ('2')");
+        await b.Server.CheckpointAsync(default);
+        var source = await b.AsSourceAsync();
+        Assert.Equal(5, source.Timeline);
+
+        // Replication rule 13: the source must be the recorded database and timeline.
+        await AssertRefusedAsync("database.other-database", a, source with { SystemId = "1" });
+        await AssertRefusedAsync("database.source-not-ready", a, source with { Timeline = 6 });
+
+        // Replication rules 10 and 11, for a crashed primary and for a running standby.
+        Assert.Equal(Lineage.Diverged, await c.Server.CompareAsync(source, default));
+        foreach (var member in new[] { a, c })
+        {
+            var rejoined = await member.Server.RejoinAsync(source, default);
+            Assert.Contains("The copy was rewound to follow b.", rejoined.Notes.AsEnumerable());
+            Assert.NotEqual(original.CopyId, rejoined.CopyId);
+            Assert.Equal(fork, rejoined.Diverged!.Fork);
+            Assert.InRange(rejoined.Diverged.Bytes, 1, 1 << 20);
+            var segment = Directory.GetFiles(rejoined.Diverged.Path, "000000020*").Single();
+            Assert.True(File.ReadAllBytes(segment).AsSpan().IndexOf("lost"u8) > 0);
+            Assert.True(File.Exists($"{member.Data}/standby.signal"));
+            await member.StartAsync(b);
+            await member.CatchUpAsync(b);
+            Assert.Equal("1,2", await member.RowsAsync());
+        }
+
+        // Replication rule 14. The former primary and the third member follow without a rewind.
+        await a.KeepSlotsAsync(b, c);
+        var shutdown = (await b.Server.StopAsync(TestMember.Patience, default))!.Value;
+        await a.UntilAsync(seen => seen.Position.Timeline == shutdown.Timeline && seen.Position.Lsn > shutdown.Lsn);
+        await a.PromoteAsync(8);
+        await a.SqlAsync("INSERT INTO t VALUES ('3')");
+        Assert.Equal(Lineage.Follows, await b.Server.CompareAsync(await a.AsSourceAsync(), default));
+        await b.StartAsync(a);
+        await c.ConfigureAsync(settings => settings with { Upstream = a.AsUpstream });
+        foreach (var member in new[] { b, c })
+        {
+            await member.CatchUpAsync(a);
+            Assert.Equal("1,2,3", await member.RowsAsync());
+        }
+
+        Assert.Null(await c.Server.StopAsync(TestMember.Patience, default));
+
+        // A crashed primary returns as a standby, despite the placeholder of an interrupted promotion.
+        await a.CrashAsync();
+        await MemberLab.ShellAsync($": >{a.Data}/pg_wal/00000009.history; : >{a.Data}/postmaster.pid");
+        await a.StartAsync();
+        Assert.False((await a.UntilAsync(_ => true)).IsPrimary);
+        await a.PromoteAsync(9);
+        Assert.Equal("1,2,3", await a.RowsAsync());
+    }
+
+    [RootFact]
+    public async Task A_rewind_waits_for_the_checkpoint_and_an_interrupted_one_is_followed_by_a_clone()
+    {
+        await using var lab = await MemberLab.StartAsync();
+        var a = lab.Add("a", options => options with { BinDirectory = $"{lab.Root}/bin" });
+        var b = lab.Add("b");
+
+        // This pg_rewind overwrites the marker, as the real one does, and then hangs.
+        await MemberLab.ShellAsync(
+            $"""
+            mkdir {lab.Root}/bin; cd {lab.Root}/bin; ln -s {MemberLab.Bin}/* .; rm pg_rewind
+            printf '#!/bin/sh\ncp {b.Data}/holdfast_member.json .; : >rewinding; exec sleep 600\n' >pg_rewind; chmod 755 pg_rewind
+            """,
+            "root"
+        );
+        await a.CreatePrimaryAsync();
+        b.Configuration = b.Configuration with
+        {
+            Parameters = new Dictionary<string, string> { ["checkpoint_timeout"] = "1d" },
+        };
+        await b.CloneAndStartAsync(a);
+        await a.SqlAsync("CREATE TABLE dirty AS SELECT generate_series(1, 100000)"); // Spreads the first checkpoint.
+        await b.CatchUpAsync(a);
+        await b.KeepSlotsAsync(a);
+        await b.PromoteAsync(3);
+        await a.SqlAsync("INSERT INTO t VALUES ('lost')");
+        await b.SqlAsync("INSERT INTO t VALUES ('kept')");
+        var source = await b.AsSourceAsync();
+
+        // Replication rule 9.
+        await AssertRefusedAsync("database.source-not-ready", a, source);
+        await b.Server.CheckpointAsync(default);
+
+        // Replication rule 10.
+        var rejoin = a.Server.RejoinAsync(source, default);
+        await MemberLab.UntilAsync(() => Task.FromResult(File.Exists($"{a.Data}/rewinding") || rejoin.IsCompleted));
+        await a.CrashAsync();
+        await Assert.ThrowsAsync<HoldfastException>(() => rejoin);
+        await a.ReplaceAgentAsync();
+        Assert.Equal(DataDirectoryState.Interrupted, (await a.Server.InspectAsync(default)).State);
+        Assert.Equal(
+            "database.directory-not-ready",
+            (await Assert.ThrowsAsync<HoldfastException>(() => a.StartAsync(b))).Code
+        );
+        await Assert.ThrowsAsync<HoldfastException>(() => a.Server.InitializeAsync(default));
+
+        var cloned = await a.Server.RejoinAsync(source, default);
+        Assert.NotNull(cloned.Diverged);
+        Assert.False(File.Exists($"{a.Data}/rewinding"));
+        await a.StartAsync(b);
+        await a.CatchUpAsync(b);
+        Assert.Equal("kept", await a.RowsAsync());
+    }
+
+    private static async Task AssertRefusedAsync(string code, TestMember member, SourceServer source)
+    {
+        var marker = await File.ReadAllTextAsync($"{member.Data}/{MemberRequest.MarkerFile}");
+        Assert.Equal(
+            code,
+            (await Assert.ThrowsAsync<HoldfastException>(() => member.Server.RejoinAsync(source, default))).Code
+        );
+        Assert.Equal(marker, await File.ReadAllTextAsync($"{member.Data}/{MemberRequest.MarkerFile}"));
+    }
+}
