@@ -3,7 +3,9 @@ using Holdfast.Lab.Linux;
 
 namespace Holdfast.Bench.Database;
 
-/// <summary>Times failovers and switchovers from a writer's last commit before them to its first commit after.</summary>
+/// <summary>
+/// Times failovers and switchovers from a writer's last commit before them to its first commit after.
+/// </summary>
 /// <param name="cycle">The period of the manager's lease renewal. Power-offs are spread evenly over it.</param>
 internal sealed class Outages(DatabaseSite site, WriteLoad load, string name, TimeSpan cycle, int runs)
 {

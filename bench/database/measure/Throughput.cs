@@ -6,7 +6,9 @@ using static Holdfast.Demo.Scenarios.ScenarioSite;
 
 namespace Holdfast.Bench.Database;
 
-/// <summary>pgbench against Holdfast and against the same servers without it. Only the measured site has power.</summary>
+/// <summary>
+/// pgbench against Holdfast and against the same servers without it. Only the measured site has power.
+/// </summary>
 internal static partial class Throughput
 {
     // Everything that Holdfast or initdb set, except what names a file, an address or another member.

@@ -7,10 +7,14 @@ using static Holdfast.Demo.Scenarios.ScenarioSite;
 
 namespace Holdfast.Demo.Campaign;
 
-/// <summary>Faults that strike inside a promotion or a rewind. They recognize the phase without asking the product.</summary>
+/// <summary>
+/// Faults that strike inside a promotion or a rewind. They recognize the phase without asking the product.
+/// </summary>
 internal static class PhaseFaults
 {
-    /// <summary>Strikes when the file <c>promote</c> appears. It hits if that member has not acknowledged a commit yet.</summary>
+    /// <summary>
+    /// Strikes when the file <c>promote</c> appears. It hits if that member has not acknowledged a commit yet.
+    /// </summary>
     public static async Task InPromotionAsync(FaultContext fault, Victim victim)
     {
         var begun = BootClock.Now;
@@ -54,7 +58,9 @@ internal static class PhaseFaults
                 .Any(commit => commit.Host == host.Name && commit.AcknowledgedAt < struckAt);
     }
 
-    /// <summary>Strikes the former primary while <c>pg_rewind</c> runs there, before or after its first writes.</summary>
+    /// <summary>
+    /// Strikes the former primary while <c>pg_rewind</c> runs there, before or after its first writes.
+    /// </summary>
     public static async Task InRewindAsync(FaultContext fault, Victim victim)
     {
         // Its own writer keeps inserting after the cable is pulled, so its WAL diverges.

@@ -5,7 +5,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace Holdfast.Demo.Orders;
 
 /// <param name="Password">The SCRAM password; null for trust authentication.</param>
-/// <param name="Authority">The CA that the server is verified against, as with <c>verify-full</c>; null for no TLS.</param>
+/// <param name="Authority">
+/// The CA that the server is verified against, as with <c>verify-full</c>; null for no TLS.
+/// </param>
 internal sealed record PostgresLogin(
     string User,
     string Database,

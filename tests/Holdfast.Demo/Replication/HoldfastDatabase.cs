@@ -32,7 +32,9 @@ internal sealed class HoldfastDatabase(LabCluster cluster) : DatabaseSite(cluste
         await WaitHealthyAsync();
     }
 
-    /// <summary>Counts failures over seconds. With the default of three per hour, a campaign would mostly wait.</summary>
+    /// <summary>
+    /// Counts failures over seconds. With the default of three per hour, a campaign would mostly wait.
+    /// </summary>
     public async Task RaiseFailureLimitsAsync()
     {
         var declaration = (await cluster.QueryAsync(Hosts[0], "role", "show", Role))
@@ -90,9 +92,7 @@ internal sealed class HoldfastDatabase(LabCluster cluster) : DatabaseSite(cluste
         if (result.ExitCode != 0)
             return false;
         var status = JsonSerializer.Deserialize<JsonElement>(result.Output);
-        return status
-            .GetProperty("members")
-            .EnumerateArray()
-            .Any(member => member.GetProperty("synchronous").GetBoolean());
+        return status.GetProperty("health").GetString() == "healthy"
+            && status.GetProperty("primary").GetString() == topology.Primary.Name;
     }
 }

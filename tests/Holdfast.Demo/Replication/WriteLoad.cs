@@ -7,7 +7,9 @@ using static Holdfast.Demo.Scenarios.ScenarioSite;
 
 namespace Holdfast.Demo.Replication;
 
-/// <summary>Two writers at the floating address and one at each member's own address, and the checks of their rows.</summary>
+/// <summary>
+/// Two writers at the floating address and one at each member's own address, and the checks of their rows.
+/// </summary>
 internal sealed class WriteLoad : IDisposable
 {
     private const string Account = "writer";

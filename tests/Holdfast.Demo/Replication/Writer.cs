@@ -6,13 +6,17 @@ using Holdfast.Lab.Linux;
 namespace Holdfast.Demo.Replication;
 
 /// <param name="Pause">The time between two commits of one writer.</param>
-/// <param name="Patience">How long a writer waits for an answer before it reconnects. It never cancels a commit.</param>
+/// <param name="Patience">
+/// How long a writer waits for an answer before it reconnects. It never cancels a commit.
+/// </param>
 internal sealed record WritePace(TimeSpan Pause, TimeSpan Patience)
 {
     /// <summary>Gets a pace that resolves short outages.</summary>
     public static WritePace Timing { get; } = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(400));
 
-    /// <summary>Gets a pace for long runs. Abandoned commits keep their connections while replication is blocked.</summary>
+    /// <summary>
+    /// Gets a pace for long runs. Abandoned commits keep their connections while replication is blocked.
+    /// </summary>
     public static WritePace Steady { get; } = new(TimeSpan.FromMilliseconds(15), TimeSpan.FromSeconds(1));
 }
 
