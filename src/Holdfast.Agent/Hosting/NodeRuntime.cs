@@ -53,7 +53,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         var vaults = new VaultFeature(node, operations, membership, peers);
         var jobs = new JobFeature(node, operations, vaults, peers);
         var rehearsals = new RehearsalFeature(node, operations, peers);
-        _roles = new RoleFeature(node, leases, planning, operations, jobs, rehearsals, vaults, peers);
+        _roles = new RoleFeature(node, leases, planning, operations, membership, jobs, rehearsals, vaults, peers);
         var fencing = new FencingFeature(node, leases, planning, operations, membership);
         var status = new StatusFeature(node, etcd, leases, failsafe, planning, operations, peers);
         var doctor = new DoctorFeature(node, leases, failsafe, planning, operations, membership, fencing, status, peers);

@@ -2,6 +2,7 @@ using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
+using Holdfast.Agent.Membership;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;
@@ -11,6 +12,9 @@ using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Addresses;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Names;
+using Holdfast.Agent.Resources.Postgres;
+using Holdfast.Agent.Resources.Postgres.Members;
+using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Agent.Scheduling;
 using Holdfast.Agent.Vaults;
 using Holdfast.Leash.Protocol;
@@ -25,6 +29,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     private readonly ProbeRunner _probes;
     private readonly RoleRunner _runner;
     private readonly NodeShutdown _shutdown;
+    private readonly DatabaseMembers _databases;
     private bool _adoptedAny;
 
     public RoleFeature(
@@ -32,6 +37,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         LeaseFeature leases,
         PlanningFeature planning,
         OperationsFeature operations,
+        MembershipFeature membership,
         JobFeature jobs,
         RehearsalFeature rehearsals,
         VaultFeature vaults,
@@ -40,6 +46,27 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     {
         _node = node;
         _probes = new ProbeRunner(node.Time);
+        DatabaseSecrets = new(
+            node.Local.RetryingRegistry,
+            stop =>
+                node.Local.Keys is null
+                    ? Task.FromResult((node.Local.SealingKey, 0L))
+                    : membership.ClusterKeys.CurrentAsync(stop),
+            node.Time
+        );
+        _databases = new(
+            new()
+            {
+                ClusterId = node.Local.Identity.ClusterId,
+                Feed = node.Feed,
+                Registry = node.Registry,
+                Journal = node.Journal,
+                Clock = node.Clock,
+                WasSuspendedSince = leases.Keeper.WasSuspendedSince,
+                OpenSecrets = DatabaseSecrets.GetOrCreateAsync,
+                CreateServer = options => new PostgresServer(options),
+            }
+        );
         var context = new RoleRunContext(
             node.Name,
             node.Leash,
@@ -57,6 +84,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         {
             WasSuspendedSince = leases.Keeper.WasSuspendedSince,
             Logins = vaults.Logins.FindAsync,
+            Databases = _databases,
         };
         _runner = new RoleRunner(
             node.Registry,
@@ -78,6 +106,10 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         );
     }
 
+    public IDatabaseMembers Databases => _databases;
+
+    public DatabaseSecretStore DatabaseSecrets { get; }
+
     public Task AdoptAsync(LeashState held, CancellationToken cancellationToken)
     {
         _runner.Adopt(held.Units);
@@ -97,9 +129,14 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     public void OnLeashEvent(LeashEvent happened)
     {
         if (happened is LeashEvent.UnitExited { Unit: not EtcdSupervisor.Unit } exited)
+        {
             _runner.OnExit(exited);
+            _databases.OnExit(exited.Unit);
+        }
         else if (happened is LeashEvent.Expired expired)
+        {
             _runner.OnExpired(expired.Incarnation);
+        }
     }
 
     public void MapEndpoints(NodeRoutes routes)

@@ -64,6 +64,9 @@ internal abstract record RoleInput
     /// <summary>The declaration changed.</summary>
     internal sealed record Declared(RoleSpec Spec) : RoleInput;
 
+    /// <summary>The role is about to leave. The run handles this itself and answers with <see cref="Leave"/>.</summary>
+    internal sealed record PrepareRelease : RoleInput;
+
     /// <summary>The role shall be offline here; there is no way back at this epoch.</summary>
     internal sealed record Leave : RoleInput;
 

@@ -97,8 +97,8 @@ internal sealed class RoleRun
     /// <summary>Takes a new declaration.</summary>
     public void Declare(RoleSpec spec) => _inputs.Writer.TryWrite(new RoleInput.Declared(spec));
 
-    /// <summary>Takes everything offline.</summary>
-    public void Leave() => _inputs.Writer.TryWrite(new RoleInput.Leave());
+    /// <summary>Lets the resources prepare, then takes everything offline.</summary>
+    public void Leave() => _inputs.Writer.TryWrite(new RoleInput.PrepareRelease());
 
     /// <summary>The leash saw the main process of a unit of this role end.</summary>
     public void OnExit(string unit, int processId, int exitCode)
@@ -125,6 +125,12 @@ internal sealed class RoleRun
         {
             if (!_inputs.Reader.TryRead(out var input)) continue;
             if (_abandoned.IsCancellationRequested) return;
+            if (input is RoleInput.PrepareRelease)
+            {
+                _ = PrepareReleaseAsync();
+                continue;
+            }
+
             var before = _machine;
             (_machine, var actions) = before.On(input, _context.Clock.Now);
             if (input is RoleInput.Noticed noticed) Tell(noticed);
@@ -145,6 +151,19 @@ internal sealed class RoleRun
                 _offline.Set();
                 return;
             }
+        }
+    }
+
+    private async Task PrepareReleaseAsync()
+    {
+        try
+        {
+            var online = _runs.Where(run => _machine.Cells.GetValueOrDefault(run.Key)?.State == OnlineState.Online).ToList();
+            await Task.WhenAll(online.Select(run => run.Value.Resource.PrepareReleaseAsync(_abandoned.Token)));
+        }
+        finally
+        {
+            _inputs.Writer.TryWrite(new RoleInput.Leave()); // The stop that follows reports what is still wrong.
         }
     }
 

@@ -49,6 +49,9 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
     /// <summary>Gets what the hosts' addresses on a second network begin with; null for none.</summary>
     protected virtual string? SecondSubnet => null;
 
+    /// <summary>Gets a second disk that each host has for itself; null for none.</summary>
+    protected virtual Holdfast.Lab.Disks.DataDisk? DataDisk => null;
+
     /// <summary>Gets the folder of the services' beats, <c>/opt/beats</c> on every host.</summary>
     private string BeatFolder { get; } = Path.Combine(Path.GetTempPath(), $"holdfast-beats-{Guid.NewGuid():n}");
 
@@ -71,6 +74,7 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
             Environment = new Dictionary<string, string> { ["DOTNET_EnableWriteXorExecute"] = "0" }, // A thousand commands start as fast as an agent does.
             Subnet = Subnet,
             SecondSubnet = SecondSubnet,
+            DataDisk = DataDisk,
             Folders = new Dictionary<string, string>
             {
                 ["/opt/samples"] = Path.Combine(Repository.Root, "samples"),

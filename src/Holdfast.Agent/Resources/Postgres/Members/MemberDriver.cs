@@ -1,0 +1,264 @@
+using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Cluster.Leases;
+using Holdfast.Cluster.Replication;
+using Holdfast.Cluster.Roles;
+
+namespace Holdfast.Agent.Resources.Postgres.Members;
+
+/// <summary>One pass of a keeper: observes the server, carries out the step of <see cref="MemberRules"/> and reports.</summary>
+internal sealed class MemberDriver(
+    ResourceContext context,
+    LocalMember member,
+    MemberReporter reporter,
+    MemberServices services
+)
+{
+    private static readonly TimeSpan UnresponsiveLimit = TimeSpan.FromSeconds(30);
+
+    private readonly CopyMaker _copies = new(context, member, reporter);
+    private readonly SlotKeeper _slots = new();
+    private readonly RetrySchedule _retry = new(context.Time, TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(10));
+    private readonly RetrySchedule _comparison = new(context.Time, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(15));
+    private (PrimaryTerm Term, Promoter Promoter, PrimaryKeeper Keeper)? _primary;
+    private SourceServer? _source;
+    private Lineage? _lineage;
+    private long _restartedFor;
+    private ClockReading? _silentSince;
+    private string? _problem;
+    private string? _lastEvent;
+
+    /// <summary>Runs one pass. Returns whether the next should follow at once.</summary>
+    public async Task<bool> RunAsync(MemberView view, PrimaryTerm? term, CancellationToken cancellationToken)
+    {
+        if (term is not null && _primary?.Term != term)
+        {
+            _primary = (term, new(member, term, services), new(member, term, services));
+            _retry.Reset();
+        }
+
+        if (member.Directory is null && !_retry.IsDue)
+            return false;
+
+        await member.OpenAsync(view, cancellationToken);
+        await ObserveAsync(view, term, cancellationToken);
+        var facts = new MemberFacts(member.Directory!)
+        {
+            IsRunning = member.IsRunning,
+            Sample = member.Sample,
+            IsOwner = term is { IsActive: true },
+            Lineage = _lineage,
+            IsComparisonDue = _comparison is { IsStarted: true, IsDue: true },
+            NeedsRestart = _restartedFor != view.SpecRevision && !member.PendingRestart(view).IsEmpty,
+        };
+        return await CarryOutAsync(view, MemberRules.Next(view, facts), term, cancellationToken);
+    }
+
+    /// <summary>A step failed. It fails a term that has no writable server yet; otherwise it is retried.</summary>
+    public void OnFailure(MemberView view, PrimaryTerm? term, string problem)
+    {
+        SetProblem(view, problem);
+        _retry.Postpone();
+        if (term is not null && !term.Admitted.IsCompleted && member.Sample is not { IsPrimary: true })
+            term.Fail(problem);
+    }
+
+    public void Report(MemberView view)
+    {
+        if (member.Directory is null && _problem is null)
+            return;
+
+        var state = member switch
+        {
+            { Sample.IsPrimary: true } => MemberState.Primary,
+            { IsAtEndOfWal: true } => MemberState.Standby,
+            { IsRunning: true } => MemberState.Starting,
+            _ when _problem is not null => MemberState.Failed,
+            _ => MemberState.Stopped,
+        };
+        var report = member.Describe(view, state);
+        report = report with
+        {
+            Problem = _problem ?? report.Problem,
+            WritesBlocked = state == MemberState.Primary && _primary?.Keeper.WritesBlocked == true,
+        };
+
+        // Between two primaries, the former waits for its shutdown record to arrive and the next for final positions.
+        var isAwaited =
+            state == MemberState.Standby
+            && view.Placement.Value is { } placement
+            && (
+                placement.Phase == PlacementPhase.Releasing
+                    ? report.Upstream is null
+                    : placement.Epoch != view.Record?.Epoch
+            );
+        reporter.Publish(report, isAwaited ? view.Placement.Revision : null);
+    }
+
+    private async Task ObserveAsync(MemberView view, PrimaryTerm? term, CancellationToken cancellationToken)
+    {
+        var hasExited = !await member.ObserveAsync(cancellationToken);
+        if (term is { MayBeWritable: true } && !member.IsRunning)
+            (term.MayBeWritable, hasExited) = (false, true);
+        if (hasExited)
+        {
+            var problem = $"PostgreSQL exited: {member.Server.LastError()}";
+            OnFailure(view, term, problem);
+            term?.Fail(problem);
+        }
+
+        WatchResponsiveness(view, term);
+        if (view.Source != _source || view.IsFollowedBy(member.Sample))
+        {
+            (_source, _lineage) = (view.Source, null);
+            _comparison.Reset();
+        }
+
+        if (_source is not null && !_comparison.IsStarted && !view.IsFollowedBy(member.Sample))
+            _comparison.Postpone();
+    }
+
+    private void WatchResponsiveness(MemberView view, PrimaryTerm? term)
+    {
+        var now = services.Clock.Now;
+        if (member.Sample is not null || term is not { MayBeWritable: true } || view.InMaintenance)
+            _silentSince = null;
+        else if (_silentSince is not { } since || services.WasSuspendedSince(since))
+            _silentSince = now;
+        else if (now.ObservedSince(since) >= UnresponsiveLimit)
+            term.Fail($"PostgreSQL has not answered for {Durations.Format(UnresponsiveLimit)}");
+    }
+
+    private async Task<bool> CarryOutAsync(
+        MemberView view,
+        MemberStep step,
+        PrimaryTerm? term,
+        CancellationToken cancellationToken
+    )
+    {
+        switch (step.Action)
+        {
+            case MemberAction.Wait:
+                if (step.Reason.Length > 0)
+                    term?.ReportWaiting(step.Reason);
+                else if (member.Directory!.State == DataDirectoryState.Empty && view.Source is null)
+                    _problem = null;
+                return false;
+            case MemberAction.Refuse:
+                await RefuseAsync(view, term, step.Reason, cancellationToken);
+                return false;
+            case MemberAction.Follow:
+                await FollowAsync(view, cancellationToken);
+                return false;
+            case MemberAction.Promote:
+                await _slots.KeepAsync(view, member, services.Clock.Now, cancellationToken);
+                return await _primary!.Value.Promoter.AdvanceAsync(view, cancellationToken);
+            case MemberAction.Serve:
+                var isBusy = await _primary!.Value.Keeper.AdvanceAsync(view, member.Sample!, cancellationToken);
+                await _slots.KeepAsync(view, member, services.Clock.Now, cancellationToken);
+                member.Spool.Tend(view.Cluster);
+                ClearProblem();
+                return isBusy;
+            case MemberAction.Fence:
+                member.AddEvent("database.fenced", $"PostgreSQL on {view.Node} is stopped, because {step.Reason}.");
+                await member.StopAsync(cancellationToken);
+                return true;
+            case not MemberAction.Compare when !_retry.IsDue:
+                return false;
+            default:
+                await RepairAsync(view, step, term, cancellationToken);
+                return true;
+        }
+    }
+
+    private async Task RepairAsync(
+        MemberView view,
+        MemberStep step,
+        PrimaryTerm? term,
+        CancellationToken cancellationToken
+    )
+    {
+        var lineage = _lineage;
+        _lineage = null;
+        switch (step.Action)
+        {
+            case MemberAction.Compare:
+                _comparison.Postpone();
+                await FollowAsync(view, cancellationToken);
+                _lineage = await member.Server.CompareAsync(view.Source!, cancellationToken);
+                return;
+            case MemberAction.Start:
+                _slots.Reset();
+                await member.StartAsync(view, cancellationToken);
+                return;
+            case MemberAction.Restart:
+                member.AddEvent("database.restarting", $"PostgreSQL on {view.Node} restarts, because {step.Reason}.");
+                reporter.Publish(member.Describe(view, MemberState.Starting));
+                await member.StopAsync(cancellationToken);
+                _restartedFor = lineage == Lineage.NeedsRestart ? _restartedFor : view.SpecRevision;
+                break;
+            case MemberAction.Initialize or MemberAction.Adopt:
+                await _copies.CreateAsync(view, term!, cancellationToken);
+                break;
+            case MemberAction.Clone:
+                await _copies.CloneAsync(view, step.Reason, cancellationToken);
+                break;
+            case MemberAction.Rejoin:
+                await _copies.RejoinAsync(view, step.Reason, lineage, cancellationToken);
+                break;
+        }
+
+        _problem = null;
+        _comparison.Reset();
+    }
+
+    private async Task FollowAsync(MemberView view, CancellationToken cancellationToken)
+    {
+        if (member.Sample is null)
+            return;
+
+        // A former primary may hold commits that no other member has, so it serves reads only once it follows.
+        var follows = view.IsFollowedBy(member.Sample);
+        member.AdmitsClients |= follows;
+        await member.FollowAsync(view, view.Upstream, cancellationToken);
+        await _slots.KeepAsync(view, member, services.Clock.Now, cancellationToken);
+        if (follows)
+            member.Spool.Tend(view.Cluster);
+        if (follows || view.Source is null)
+            ClearProblem();
+    }
+
+    private async Task RefuseAsync(
+        MemberView view,
+        PrimaryTerm? term,
+        string problem,
+        CancellationToken cancellationToken
+    )
+    {
+        SetProblem(view, problem);
+        term?.Fail(problem);
+
+        // An administrator may move the directory away at any time.
+        if (!_retry.IsDue)
+            return;
+        _retry.Postpone();
+        if (member.IsRunning && term is null)
+            await member.StopAsync(cancellationToken);
+        member.SetDirectory(await member.Server.InspectAsync(cancellationToken));
+    }
+
+    private void SetProblem(MemberView view, string problem)
+    {
+        _problem = problem;
+        if (_lastEvent != problem)
+            member.AddEvent(
+                "database.problem",
+                $"Member {view.Node} of {view.Role}: {(_lastEvent = problem).TrimEnd('.')}."
+            );
+    }
+
+    private void ClearProblem()
+    {
+        (_problem, _lastEvent) = (null, null);
+        _retry.Reset();
+    }
+}

@@ -1,0 +1,165 @@
+using System.Collections.Immutable;
+using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Cluster.Leases;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Replication;
+
+namespace Holdfast.Agent.Resources.Postgres.Members;
+
+/// <summary>Looks after the writable server of one term: its synchronous standbys and the admission of clients.</summary>
+internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, MemberServices services)
+{
+    private static readonly TimeSpan BlockedAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckpointRetryDelay = TimeSpan.FromSeconds(5);
+
+    private readonly StallDetector _stalls = new();
+    private ImmutableArray<NodeName> _names;
+    private SynchronousStep? _previous;
+    private long _endOfRecovery;
+    private ClockReading _sampled;
+    private ClockReading? _blockedSince;
+    private Task? _checkpoint;
+    private ClockReading _checkpointBegun;
+    private bool _isCheckpointDue = true; // Replication rule 9.
+    private bool _isSettingUnproven;
+
+    public bool WritesBlocked { get; private set; }
+
+    /// <summary>Takes the next step. Returns whether the keeper should continue at once.</summary>
+    public async Task<bool> AdvanceAsync(MemberView view, ServerSample sample, CancellationToken cancellationToken)
+    {
+        var record = view.Record!;
+        term.MayBeWritable = true;
+        if (record.Epoch != term.Epoch || sample.Position.Timeline != record.Timeline)
+        {
+            term.Fail(
+                $"it began timeline {sample.Position.Timeline} instead of the claimed timeline {record.Timeline}"
+            );
+            return false;
+        }
+
+        if (_names.IsDefault)
+        {
+            _names = [.. sample.SynchronousStandbys.Union(record.Synchronous.Select(copy => copy.Node)).Order()];
+            _endOfRecovery = sample.Position.Lsn;
+            _isSettingUnproven = term.IsAdopted && record.Synchronous.IsEmpty;
+        }
+
+        var links = WorkingLinks(sample);
+        member.AdmitsClients |= SynchronousRules.MayAdmitClients(record, links, _endOfRecovery);
+        await member.LeadAsync(view, _names, cancellationToken);
+        if (member.AdmitsClients)
+            term.Admit();
+        else
+            term.ReportWaiting(WhyNotAdmitted(record, links));
+
+        NoteBlockedWrites(view, links);
+        KeepCheckpoint();
+
+        // The sample predates the configuration that was just applied.
+        if (!sample.SynchronousStandbys.Order().SequenceEqual(_names))
+            return false;
+        return await KeepStandbysAsync(view, new(_names, links, sample.Position.Lsn), cancellationToken);
+    }
+
+    private static string Describe(MemberView view, ImmutableArray<DataCopy> standbys) =>
+        standbys.IsEmpty
+            ? $"{view.Role} has no synchronous standby: {view.Node} commits alone."
+                + (view.Replication.Mode == ReplicationMode.Synchronous ? " There is no automatic failover." : "")
+            : $"Commits of {view.Role} on {view.Node} wait for {string.Join(", ", standbys.Select(copy => copy.Node))}.";
+
+    private string WhyNotAdmitted(ReplicationRecord record, ImmutableArray<StandbyLink> links)
+    {
+        var late = record
+            .Synchronous.Select(copy => copy.Node)
+            .Where(node => !links.Any(link => link.Node == node && link.FlushLsn >= _endOfRecovery));
+        return $"clients are admitted once synchronous standby {string.Join(", ", late)} has caught up or is replaced";
+    }
+
+    private ImmutableArray<StandbyLink> WorkingLinks(ServerSample sample)
+    {
+        if (services.WasSuspendedSince(_sampled))
+            _stalls.Reset();
+        _sampled = services.Clock.Now;
+        return _stalls.Working(sample.Standbys, sample.Position.Lsn, _sampled.Raw);
+    }
+
+    private async Task<bool> KeepStandbysAsync(
+        MemberView view,
+        PrimarySample server,
+        CancellationToken cancellationToken
+    )
+    {
+        var record = view.Record!;
+        var standbys = SynchronousRules.Standbys(view.Cluster, view.Role, view.Node);
+        var step = SynchronousRules.Next(view.Replication, record, server, standbys, _previous);
+        _previous = _isSettingUnproven ? null : step;
+        switch (step)
+        {
+            case SynchronousStep.Widen widen:
+                // Commits wait only once the checkpointer has reloaded too, which its next checkpoint proves.
+                _isSettingUnproven |= _names.IsEmpty;
+                _isCheckpointDue |= _names.IsEmpty;
+                await SetNamesAsync(view, widen.Names, cancellationToken);
+                return true;
+
+            case SynchronousStep.Commit commit when !_isSettingUnproven || commit.Names.IsEmpty:
+                // Replication rule 3: an unknown outcome relaxes nothing, and the next pass writes again.
+                if (!await services.TryWriteAsync(view, term.Epoch, commit.Record, cancellationToken))
+                    return false;
+                if (!commit.Record.Synchronous.SequenceEqual(record.Synchronous) || commit.Names.IsEmpty)
+                    member.AddEvent("database.standbys-changed", Describe(view, commit.Record.Synchronous));
+                await SetNamesAsync(view, commit.Names, cancellationToken);
+                return true;
+
+            default:
+                return false;
+        }
+    }
+
+    private Task SetNamesAsync(MemberView view, ImmutableArray<NodeName> names, CancellationToken cancellationToken) =>
+        member.LeadAsync(view, _names = [.. names.Order()], cancellationToken);
+
+    private void KeepCheckpoint()
+    {
+        if (_checkpoint is { IsCompleted: false })
+            return;
+
+        if (_checkpoint is { IsCompletedSuccessfully: false })
+        {
+            if (services.Clock.Now.ObservedSince(_checkpointBegun) < CheckpointRetryDelay)
+                return;
+            var cause = _checkpoint.Exception?.InnerException?.Message;
+            member.AddEvent("database.checkpoint-failed", $"A checkpoint failed and is retried: {cause}");
+            _isCheckpointDue = true;
+        }
+
+        _isSettingUnproven &= _isCheckpointDue;
+        if (!_isCheckpointDue)
+            return;
+        (_isCheckpointDue, _checkpointBegun) = (false, services.Clock.Now);
+        _checkpoint = member.Server.CheckpointAsync(term.Context.Abandoned);
+    }
+
+    private void NoteBlockedWrites(MemberView view, ImmutableArray<StandbyLink> links)
+    {
+        var missing = _names.Except(links.Where(link => link.IsStreaming).Select(link => link.Node)).ToList();
+        _blockedSince = missing.Count == 0 ? null : _blockedSince ?? _sampled;
+        var isBlocked = _blockedSince is { } since && _sampled.ObservedSince(since) >= BlockedAfter;
+        if (isBlocked == WritesBlocked)
+            return;
+
+        WritesBlocked = isBlocked;
+        if (isBlocked)
+        {
+            member.AddEvent(
+                "database.writes-blocked",
+                $"Writes to {view.Role} wait until standby {string.Join(", ", missing)} streams or is replaced."
+            );
+        }
+        else
+        {
+            member.AddEvent("database.writes-resumed", $"Writes to {view.Role} no longer wait for a missing standby.");
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using Holdfast.Cluster.Replication;
+using Holdfast.Cluster.Roles;
+using Holdfast.Store;
+using Holdfast.Store.Registry;
+
+namespace Holdfast.Agent.Resources.Postgres.Members;
+
+internal static class RecordWriter
+{
+    /// <summary>
+    /// Replaces the replication record, on condition that it and the role's placement are as in the view, and waits for
+    /// the feed to show the outcome.
+    /// </summary>
+    /// <returns>Whether it is known to be committed. After false it may still be, now or later.</returns>
+    /// <exception cref="StoreUnavailableException">The outcome cannot be read.</exception>
+    public static async Task<bool> TryWriteAsync(
+        this MemberServices services,
+        MemberView view,
+        Epoch epoch,
+        ReplicationRecord next,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!view.Owns(epoch))
+            return false;
+
+        var key = RegistryKeys.Replication(view.Role);
+        var outcome = await services.Registry.Store.CommitAsync(
+            new(
+                [
+                    new(key, view.Cluster.Replications.GetValueOrDefault(view.Role).Revision),
+                    new(RegistryKeys.Placement(view.Role), view.Placement.Revision),
+                ],
+                [new(key, RegistryJson.Encode(next, RegistryJson.Default.ReplicationRecord))]
+            ),
+            cancellationToken
+        );
+        await services.Feed.SeeAsync(outcome, view.Cluster, cancellationToken);
+        return outcome is CommitOutcome.Committed;
+    }
+}

@@ -1,0 +1,143 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Replication;
+using Holdfast.Leash.Protocol;
+
+namespace Holdfast.Agent.Tests.Resources.Postgres.Members;
+
+/// <summary>A server in memory, which begins as a running standby at <see cref="Lsn"/> on timeline 2.</summary>
+internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresServer
+{
+    public const long Lsn = 1000;
+
+    private int _samples;
+
+    /// <summary>Gets the names of the calls that change something, in order.</summary>
+    public ConcurrentQueue<string> Calls { get; } = [];
+
+    /// <summary>Gets or sets what is told the name of such a call before it takes effect.</summary>
+    public Action<string> Before { get; set; } = _ => { };
+
+    public Action<ServerConfiguration> Configured { get; set; } = _ => { };
+
+    public bool IsRunning { get; set; } = true;
+
+    public bool IsPrimary { get; set; }
+
+    public WalPosition Position { get; set; } = new(2, Lsn);
+
+    public ImmutableArray<StandbyLink> Links { get; set; } = [];
+
+    public Lineage Lineage { get; set; }
+
+    public Task Checkpoint { get; set; } = Task.CompletedTask;
+
+    public ServerConfiguration Configuration { get; set; } = new() { Certificate = new("", "") };
+
+    public int Samples => Volatile.Read(ref _samples);
+
+    public Task<DataDirectory> InspectAsync(CancellationToken cancellationToken) => Task.FromResult(directory);
+
+    public Task<DataDirectory> InitializeAsync(CancellationToken cancellationToken) => ReplaceAsync("initialize");
+
+    public Task<DataDirectory> AdoptAsync(string? configDirectory, CancellationToken cancellationToken) =>
+        ReplaceAsync("adopt");
+
+    public Task<DataDirectory> RestoreAsync(
+        Func<string, CancellationToken, Task> fill,
+        CancellationToken cancellationToken
+    ) => ReplaceAsync("restore");
+
+    public Task<Lineage> CompareAsync(SourceServer source, CancellationToken cancellationToken) =>
+        Task.FromResult(Lineage);
+
+    public Task<DataDirectory> RejoinAsync(SourceServer source, CancellationToken cancellationToken) =>
+        ReplaceAsync("rejoin");
+
+    public Task<DataDirectory> CloneAsync(SourceServer source, CancellationToken cancellationToken) =>
+        ReplaceAsync("clone");
+
+    public Task StartAsync(ServerConfiguration configuration, CancellationToken cancellationToken)
+    {
+        Note("start");
+        (IsRunning, IsPrimary, Configuration) = (true, false, configuration);
+        return Task.CompletedTask;
+    }
+
+    public Task<bool> IsRunningAsync(CancellationToken cancellationToken) => Task.FromResult(IsRunning);
+
+    public string LastError() => "PANIC: no space left on device";
+
+    public Task<IReadOnlyList<string>> ConfigureAsync(
+        ServerConfiguration configuration,
+        CancellationToken cancellationToken
+    )
+    {
+        Configured(Configuration = configuration);
+        return Task.FromResult<IReadOnlyList<string>>([]);
+    }
+
+    public Task<ServerSample?> SampleAsync(CancellationToken cancellationToken)
+    {
+        Interlocked.Increment(ref _samples);
+        var names = Configuration.SynchronousStandbys;
+        var sample = new ServerSample
+        {
+            IsPrimary = IsPrimary,
+            SystemId = directory.SystemId!,
+            Version = "15.8",
+            Position = Position,
+            SynchronousStandbys = names,
+            Standbys = [.. Links.Select(link => link with { IsSynchronous = names.Contains(link.Node) })],
+        };
+        return Task.FromResult(IsRunning ? sample : null);
+    }
+
+    public Task<WalPosition> PromoteAsync(
+        string unit,
+        Warrant warrant,
+        string tag,
+        int timeline,
+        CancellationToken cancellationToken
+    )
+    {
+        Note("promote");
+        var fork = Position;
+        (Position, IsPrimary) = (fork with { Timeline = timeline }, true);
+        return Task.FromResult(fork);
+    }
+
+    public Task CheckpointAsync(CancellationToken cancellationToken)
+    {
+        Note("checkpoint");
+        return Checkpoint;
+    }
+
+    public Task KeepSlotsAsync(IReadOnlyDictionary<NodeName, long?> members, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public Task<WalPosition?> StopAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        Note("stop");
+        WalPosition? shutdown = IsRunning && IsPrimary ? Position : null;
+        (IsRunning, IsPrimary) = (false, false);
+        return Task.FromResult(shutdown);
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private Task<DataDirectory> ReplaceAsync(string step)
+    {
+        Note(step);
+        (IsRunning, Lineage) = (false, Lineage.Follows);
+        return Task.FromResult(directory = directory with { State = DataDirectoryState.Ready, CopyId = "new" });
+    }
+
+    private void Note(string call)
+    {
+        Before(call);
+        Calls.Enqueue(call);
+    }
+}

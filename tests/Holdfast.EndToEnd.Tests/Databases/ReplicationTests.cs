@@ -1,0 +1,210 @@
+using Holdfast.EndToEnd.Tests.Labs;
+using Holdfast.Lab.Hosts;
+using Holdfast.Lab.Linux;
+using Xunit;
+
+namespace Holdfast.EndToEnd.Tests.Databases;
+
+/// <summary>One database on three members, which each test finds healthy and leaves with all its rows.</summary>
+public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<ThreeDatabaseNodes>, IAsyncLifetime
+{
+    private ReplicatedDatabase _database = null!;
+    private LabHost _primary = null!;
+
+    public async Task InitializeAsync()
+    {
+        _database = await lab.SharedDatabaseAsync("a, b, c");
+        _primary = await _database.HealthyAsync();
+        await _database.WriteAsync();
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _database.WriteAsync();
+        await _database.HealthyAsync();
+        await _database.AssertNothingLostAsync();
+    }
+
+    // Replication rules 1 and 9 to 12.
+    [DatabaseFact]
+    public async Task After_a_power_cut_the_synchronous_standby_is_promoted_and_the_former_primary_is_rewound()
+    {
+        var standby = await _database.SynchronousAsync();
+        Assert.Equal("2", await _database.SqlAsync("SELECT count(*) FROM pg_replication_slots", standby));
+
+        // The primary writes a row that no standby receives.
+        await _primary.PullCableAsync();
+        await _primary.ShellAsync(
+            "runuser -u postgres -- psql -Xq -c 'SET synchronous_commit = local' -c 'INSERT INTO orders VALUES (-1)'"
+        );
+        await _primary.PowerOffAsync();
+        await _database.WriteAsync();
+
+        var status = await _database.StatusAsync();
+        Assert.Equal((standby.Name, "failover"), (status.Text("primary"), status.LastPromotion().Text("kind")));
+        await _primary.HealAsync();
+        await _primary.PowerOnAsync();
+        await _database.HealthyAsync();
+        var kept = (await _database.StatusAsync()).Member(_primary).GetProperty("divergedWal").Text("path");
+        Assert.NotEmpty(await _primary.ShellAsync($"ls {kept}"));
+        Assert.Contains(kept, await _database.EventsAsync(_primary), StringComparison.Ordinal);
+        Assert.Equal("0", await _database.SqlAsync("SELECT count(*) FROM orders WHERE id = -1", _primary));
+    }
+
+    // Replication rule 14.
+    [DatabaseFact]
+    public async Task A_move_and_a_drain_are_switchovers_that_need_no_rewind()
+    {
+        var target = Third(await _database.SynchronousAsync());
+        await _database.SqlAsync("SET synchronous_commit = off; INSERT INTO orders VALUES (-2)");
+
+        await lab.Cluster.MoveAsync(_primary, _database.Name, target.Name);
+        await _database.HealthyAsync(status => status.Text("primary") == target.Name);
+
+        Assert.Equal("switchover", (await _database.StatusAsync()).LastPromotion().Text("kind"));
+        Assert.Equal("1", await _database.SqlAsync("SELECT count(*) FROM orders WHERE id = -2"));
+
+        await _database.CommandAsync("node", "drain", target.Name);
+        await lab.UntilAsync(() => _database.Postmaster(target).Count == 0, "the drained member has stopped");
+        await _database.WriteAsync();
+        Assert.Equal("switchover", (await _database.StatusAsync()).LastPromotion().Text("kind"));
+        await _database.CommandAsync("node", "resume", target.Name);
+    }
+
+    // Replication rules 2 to 4.
+    [DatabaseFact]
+    public async Task A_synchronous_standby_that_stalls_or_is_cut_off_from_the_primary_is_replaced()
+    {
+        var first = await _database.SynchronousAsync();
+        var receiver = Assert.Single(ReplicatedDatabase.Processes(first, "walreceiver"));
+        first.Send(receiver, Signal.Stop);
+        await _database.WriteAsync();
+        var second = await _database.SynchronousAsync(except: first);
+        Assert.Equal($"ANY 1 (\"{second.Name}\")", await _database.SqlAsync("SHOW synchronous_standby_names"));
+        first.Send(receiver, Signal.Continue);
+
+        await ReplicatedDatabase.CutReplicationAsync(second);
+        await _database.WriteAsync();
+        await ReplicatedDatabase.RestoreReplicationAsync(second);
+        Assert.Contains($"wait for {first.Name}.", await _database.EventsAsync(_primary), StringComparison.Ordinal);
+    }
+
+    [DatabaseFact]
+    public async Task A_replaced_agent_leaves_the_server_alone_and_a_crashed_primary_restarts()
+    {
+        var postmaster = Assert.Single(_database.Postmaster(_primary));
+        var session = _database.TrySqlAsync("SELECT pg_sleep(50)");
+        await lab.UntilAsync(() => ReplicatedDatabase.Processes(_primary, "SELECT").Count > 0, "a session is open");
+        var timeline = (await _database.StatusAsync()).Number("timeline");
+
+        await lab.UntilAsync(() => _primary.Find(ProductProcess.StandbyAgent).Count == 1, "an agent stands by");
+        _primary.Send(_primary.Find(ProductProcess.Agent)[0], Signal.Kill);
+        await lab.UntilAsync(
+            async () =>
+                (await lab.Cluster.TryCommandAsync(_primary, "events", "--node", _primary.Name, "--limit", "4")).Output
+                    is var events
+                && events.Contains($"Role {_database.Name} is online", StringComparison.Ordinal)
+                && events.Contains("adopted", StringComparison.Ordinal),
+            "the next agent has adopted the primary"
+        );
+        await _database.WriteAsync();
+        Assert.Equal([postmaster], _database.Postmaster(_primary));
+        Assert.False(session.IsCompleted);
+
+        _primary.Send(postmaster, Signal.Kill);
+        await session;
+        await _database.HealthyAsync(status => status.Number("timeline") > timeline);
+        var status = await _database.StatusAsync();
+        Assert.Equal((_primary.Name, "restart"), (status.Text("primary"), status.LastPromotion().Text("kind")));
+    }
+
+    [DatabaseFact]
+    public async Task A_changed_parameter_reaches_every_member_and_the_primary_restarts_last_by_switchover()
+    {
+        await _database.ApplyAsync("parameters: { max_connections: 123, work_mem: 7MB }");
+
+        foreach (var host in lab.Cluster.Hosts)
+        {
+            const string Sql = "SELECT current_setting('max_connections'), current_setting('work_mem')";
+            await lab.UntilAsync(
+                async () => (await _database.TrySqlAsync(Sql, host)).Output.Trim() == "123|7MB",
+                $"{host.Name} has the new parameters"
+            );
+        }
+
+        Assert.NotEqual(_primary, await _database.HealthyAsync());
+        Assert.Equal("switchover", (await _database.StatusAsync()).LastPromotion().Text("kind"));
+    }
+
+    [DatabaseFact]
+    public async Task A_synchronous_standby_is_replaced_before_it_is_cloned_again_on_request()
+    {
+        var standby = await _database.SynchronousAsync();
+
+        await _database.CommandAsync("database", "reinit", _database.Name, "--node", standby.Name, "--yes");
+
+        await _database.UntilEventAsync(standby, "an administrator requested it");
+        Assert.DoesNotContain(standby.Name, (await _database.StatusAsync()).Synchronous());
+    }
+
+    [DatabaseFact]
+    public async Task A_standby_that_is_ahead_of_the_promoted_one_needs_no_rewind()
+    {
+        var standby = await _database.SynchronousAsync();
+        var ahead = Third(standby);
+
+        // Without a quorum the primary cannot replace its synchronous standby (replication rule 3).
+        await lab.RenewedAsync(_primary);
+        standby.StallStore();
+        ahead.StallStore();
+        await ReplicatedDatabase.CutReplicationAsync(standby);
+        var commit = _database.TrySqlAsync("INSERT INTO orders VALUES (-3)");
+        await lab.UntilAsync(
+            async () =>
+                (await _database.SqlAsync("SHOW synchronous_standby_names")).StartsWith(
+                    "ANY 2",
+                    StringComparison.Ordinal
+                ),
+            "the primary requires both standbys"
+        );
+        Assert.Equal("1", await _database.SqlAsync("SELECT count(*) FROM orders WHERE id = -3", ahead));
+        Assert.False(commit.IsCompleted);
+
+        await _primary.PowerOffAsync();
+        await ReplicatedDatabase.RestoreReplicationAsync(standby);
+        standby.ResumeStore();
+        ahead.ResumeStore();
+        await _database.WriteAsync();
+
+        Assert.Equal("1", await _database.SqlAsync("SELECT count(*) FROM orders WHERE id = -3"));
+        await _primary.PowerOnAsync();
+        await commit;
+    }
+
+    [DatabaseFact]
+    [Trait(Tier.Name, Tier.Long)]
+    public async Task A_primary_with_a_full_disk_fails_over_and_rejoins_when_there_is_space()
+    {
+        const string Filler = $"{DatabaseCluster.DataRoot}/filler";
+        await _primary.ShellAsync($"fallocate -l $(($(stat -f -c '%a * %S' {DatabaseCluster.DataRoot}))) {Filler}");
+        await lab.UntilAsync(
+            async () =>
+                (
+                    await _database.TrySqlAsync(
+                        "SELECT pg_logical_emit_message(true, 'x', repeat('x', 16000000))",
+                        _primary
+                    )
+                ).ExitCode != 0,
+            "the primary runs out of space"
+        );
+
+        await _database.UntilAsync(
+            status => status.Text("primary") is not "" and var now && now != _primary.Name,
+            "failover"
+        );
+        await _database.WriteAsync();
+        await _primary.ShellAsync($"rm {Filler}");
+    }
+
+    private LabHost Third(LabHost standby) => lab.Cluster.Hosts.Single(host => host != _primary && host != standby);
+}
