@@ -18,7 +18,9 @@ internal sealed class RoleFindings(LocalNode local, ClusterOperations operations
         var (view, seen) = operations.Situation();
         var lost = status.Roles(view, seen).Where(role => role.Desired == DesiredState.Online && (role.State == "failed" || role.Blocked)).ToList();
         var findings = lost.Take(Most).Select(role => Problem($"{role.Name} is {role.State}: {role.Reason.TrimEnd('.')}.", $"See 'holdfast role explain {role.Name}'."));
-        return [.. findings, .. view.Replicated().Select(role => DatabaseFinding.Of(local.Name, status.Database(view, seen, role))).OfType<Finding>(), .. lost.Count > Most ? [Problem($"{lost.Count - Most} more roles are affected.", "See 'holdfast role list'.")] : (Finding[])[]];
+        var risks = ReplicationRisks.Find(view, seen).Take(Most)
+            .Select(found => new Finding(local.Name.Value, "roles", FindingLevel.Warning, found.Risk, $"Repair or add a standby. See 'holdfast role explain {found.Role}'."));
+        return [.. findings, .. view.Replicated().Select(role => DatabaseFinding.Of(local.Name, status.Database(view, seen, role))).OfType<Finding>(), .. risks, .. lost.Count > Most ? [Problem($"{lost.Count - Most} more roles are affected.", "See 'holdfast role list'.")] : (Finding[])[]];
 
         Finding Problem(string what, string todo) => new(local.Name.Value, "roles", FindingLevel.Problem, what, todo);
     }

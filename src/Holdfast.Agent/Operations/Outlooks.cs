@@ -1,6 +1,7 @@
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Nodes;
@@ -51,18 +52,26 @@ internal static class Outlooks
             [.. failure.Lost.Select(node => node.Value)], StoreWord(failure.Outcome.Quorum),
             [.. failure.Outcome.Moved.Where(role => !failure.Outcome.Waiting.ContainsKey(role) && !view.IsSync(role)).Select(role => role.Value)],
             [.. failure.Outcome.Waiting.Keys.Where(role => !view.IsSync(role)).Select(role => role.Value)],
-            [.. WhatIf.NeedWord(view, seen, failure.Lost, failure.Outcome).Select(role => role.Value)])),
+            [.. WhatIf.NeedWord(view, seen, failure.Lost, failure.Outcome).Select(role => role.Value)])
+        {
+            WritesBlocked = [.. failure.Outcome.WritesBlocked.Select(role => role.Value)],
+        }),
     ];
 
     private static RoleOutlook Describe(ClusterView view, WhatIfOutcome outcome, RoleSpec role, HashSet<RoleName> moved)
     {
         var from = view.Placements.TryGetValue(role.Name, out var placement) && !placement.Value.IsFree ? placement.Value.Owner : null;
         if (outcome.Waiting.TryGetValue(role.Name, out var because)) return new(role.Name.Value, from?.Value, null, "waits", null, because.Sentence);
+        if (outcome.WritesBlocked.Contains(role.Name))
+            return new(role.Name.Value, from?.Value, outcome.Placements[role.Name].Owner?.Value, "blocks", null, "No standby is left, so writes block until one has caught up (on-standby-loss: block).");
         if (!moved.Contains(role.Name)) return new(role.Name.Value, from?.Value, from?.Value, "stays", null, "Its owner is not affected.");
         var to = outcome.Placements[role.Name].Owner!.Value;
         var told = TakeoverForecast.OfLoss(view, role.Name, to).After(LowerTiers(view, moved, role));
-        return new(role.Name.Value, from?.Value, to.Value, "moves", told.Expected?.TotalMilliseconds, told.Basis);
+        return new(role.Name.Value, from?.Value, to.Value, "moves", told.Expected?.TotalMilliseconds, told.Basis + Loss(view, role, to));
     }
+
+    private static string Loss(ClusterView view, RoleSpec role, NodeName to) =>
+        role.Replication is { Mode: ReplicationMode.Asynchronous } && view.CopyOn(role.Name, to) is { } copy ? $"; loses {PromotionRules.Loss(view, role.Name, copy).Description}" : "";
 
     /// <summary>Roles of lower start tiers that move too come online before.</summary>
     private static TimeSpan LowerTiers(ClusterView view, HashSet<RoleName> moved, RoleSpec role) =>

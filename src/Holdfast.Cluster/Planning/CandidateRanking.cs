@@ -33,6 +33,7 @@ internal static class CandidateRanking
             Load = loads.On(standing.Node) - (standing.Node == present ? role.Weight : 0),
         }).ToArray();
         if (role.IsReplicated) contenders = Array.ConvertAll(contenders, contender => WithReplica(view, role, contender, relations, cause));
+        else if (role.Spec.StandbyOf is { } database) contenders = Array.ConvertAll(contenders, contender => contender.With(ReplicaStanding.ForReading(view, database, contender.Node)));
         Array.Sort(contenders, (one, other) => one.CompareTo(other));
         return ImmutableCollectionsMarshal.AsImmutableArray(contenders);
     }
@@ -60,7 +61,7 @@ internal static class CandidateRanking
             && contender.Standing is { Standing: LeaseStanding.Live, IsFresh: true, Record: { ShuttingDown: false, Intent: not NodeIntent.Evicted } } && relations.WhyNot(role.Spec, contender.Node) is null;
         return isLastResort
             ? contender with { WhyNot = null, Replica = replica.Tier == ReplicaTier.Lossless ? replica with { Tier = ReplicaTier.Leaving } : replica }
-            : contender with { WhyNot = contender.WhyNot ?? replica.WhyNot, Replica = replica };
+            : contender.With(replica);
     }
 
     private static string? WhyNot(RoleState role, NodeStanding standing) =>

@@ -26,7 +26,7 @@ internal sealed record Contender : IComparable<Contender>
     /// <summary>Gets what it carries without the role.</summary>
     public required long Load { get; init; }
 
-    /// <summary>Gets what its copy of the database is worth; null for a role that is not replicated.</summary>
+    /// <summary>Gets what its copy of the database is worth; null for a role that does not depend on one.</summary>
     public ReplicaStanding? Replica { get; init; }
 
     public NodeName Node => Standing.Node;
@@ -35,6 +35,8 @@ internal sealed record Contender : IComparable<Contender>
     public bool IsFull => Standing.IsFull && Role.IsJobOnly() && Role.Sync is not { IsMonitor: true };
 
     public bool Eligible => WhyNot is null;
+
+    public Contender With(ReplicaStanding replica) => this with { WhyNot = WhyNot ?? replica.WhyNot, Replica = replica };
 
     public int CompareTo(Contender? other)
     {

@@ -91,6 +91,14 @@ internal sealed class PlanDraft
         if (_lookAgainIn is null || time < _lookAgainIn) _lookAgainIn = time;
     }
 
+    /// <summary>Whether less than a period has passed since an event; if so, its end is a time to look again. An event in the future was noted by a clock that is ahead.</summary>
+    public bool IsWithin(TimeSpan period, DateTimeOffset? since)
+    {
+        if (since is not { } at || (Wall - at).Duration() >= period) return false;
+        LookAgainIn(at + period - Wall);
+        return true;
+    }
+
     public Plan ToPlan() => new(_steps.ToImmutable(), AtLeastAMoment(_lookAgainIn), _waiting.ToImmutable())
     {
         Questions = _questions.ToImmutable(),

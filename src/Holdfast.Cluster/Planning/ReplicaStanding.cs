@@ -19,10 +19,11 @@ internal sealed record ReplicaStanding(string? WhyNot, ReplicaTier Tier = defaul
             return new(why);
 
         var lag = view.StreamingLag(role, node)!.Value;
+        var limit = view.Roles[role].Value.Replication!.Mode == ReplicationMode.Synchronous ? " (switchover only)" : "";
         var isSynchronous = view.ReplicationOf(role)!.Synchronous.Contains(view.CopyOn(role, node)!.Copy);
         return isSynchronous
             ? new(null, Note: "synchronous standby")
-            : new(null, Lag: lag + 1, Note: $"asynchronous standby, {PromotionLoss.Size(lag)} behind");
+            : new(null, Lag: lag + 1, Note: $"asynchronous standby{limit}, {PromotionLoss.Size(lag)} behind");
     }
 
     /// <summary>Judges a node as the next owner of a role that has none.</summary>
@@ -35,9 +36,13 @@ internal sealed record ReplicaStanding(string? WhyNot, ReplicaTier Tier = defaul
 
         var record = view.ReplicationOf(role.Name);
         var isPrimary = record?.Primary == copy.Copy;
-        if (isPrimary && view.ReportOf(role.Name, node)!.State == MemberState.Primary)
-            copy = copy with { Position = copy.Position with { Lsn = long.MaxValue } }; // It has written on since.
-        var verdict = PromotionRules.Judge(view, role.Name, copy, cause);
+        var assumed = IsOutdated(view, role, copy)
+            ? copy with
+            {
+                Position = copy.Position with { Lsn = long.MaxValue },
+            }
+            : copy;
+        var verdict = PromotionRules.Judge(view, role.Name, assumed, cause);
         if (verdict.Kind is not { } kind)
             return new(verdict.Refusal);
 
@@ -63,18 +68,45 @@ internal sealed record ReplicaStanding(string? WhyNot, ReplicaTier Tier = defaul
         };
         return new(null, node == failedOn ? ReplicaTier.JustFailed : tier, isPrimary ? -1 : loss.Bytes ?? 0, note);
     }
-}
 
-/// <summary>The classes of candidates for a replicated role, best first.</summary>
-internal enum ReplicaTier
-{
-    Lossless,
+    /// <summary>Judges a node as the owner of a role that is <c>standby-of</c> a database.</summary>
+    public static ReplicaStanding ForReading(ClusterView view, RoleName database, NodeName node)
+    {
+        if (view.Roles.GetValueOrDefault(database).Value?.Replication is not { } spec)
+            return new($"has no standby of {database}, which is not a replicated database");
+        if (view.PrimaryReportOf(database) is not { } primary)
+            return new($"is not eligible until {database} has a primary");
+        if (view.LiveOwnerOf(database) == node)
+            return new(null, ReplicaTier.Primary, Note: $"primary of {database}");
+        if (view.StreamingLag(database, node) is null)
+            return new(view.DescribeMember(database, node));
 
-    /// <summary>Lossless, on a node that is paused, drained or no longer a possible owner.</summary>
-    Leaving,
-    Forced,
-    Lossy,
+        // Readers see only what has been replayed.
+        var lag = Math.Max(
+            0,
+            primary.Position!.Value.Lsn - primary.Standbys.First(link => link.Node == node).ReplayLsn
+        );
+        return lag > spec.MaxLagBytes
+            ? new(spec.DescribeExcess(lag))
+            : new(null, Lag: lag, Note: $"standby of {database}");
+    }
 
-    /// <summary>Otherwise a broken asynchronous primary would be retried forever.</summary>
-    JustFailed,
+    /// <summary>
+    /// Whether a recorded copy has probably received more than it last reported. The new owner checks the real position,
+    /// so the reported one counts only once the member has restarted or the role has failed there.
+    /// </summary>
+    private static bool IsOutdated(ClusterView view, RoleState role, CopyState copy)
+    {
+        var node = copy.Copy.Node;
+        if (
+            !view.Replications.TryGetValue(role.Name, out var record)
+            || !record.Value.LosslessCopies.Contains(copy.Copy)
+        )
+            return false;
+        if (view.ReportOf(role.Name, node)!.State == MemberState.Primary)
+            return true;
+        return !PromotionRules.IsStale(view, role.Name, record.Value)
+            && view.Placements[role.Name.On(node)].Revision <= record.Revision
+            && FailureBudget.On(role.Placement.Value.Failures, node) == 0;
+    }
 }

@@ -24,7 +24,7 @@ internal static class RoleExplainer
             plan.Waiting.GetValueOrDefault(name),
             plan.Steps.FirstOrDefault(step => RoleOf(step) == name)?.Because,
             candidates,
-            [.. Maintained(view, seen, role), .. Unwell(view, seen, role, fate), .. WouldChange(view, role, fate, candidates, seen.Wall)]);
+            [.. Maintained(view, seen, role), .. Unwell(view, seen, role, fate), .. WouldChange(view, seen, role, fate, candidates)]);
     }
 
     /// <summary>A role that runs everywhere is where its instances are; each of them can be explained by its own name.</summary>
@@ -83,7 +83,7 @@ internal static class RoleExplainer
         var placement => $"{role.Name} is {(role.Status?.State ?? OnlineState.Starting).ToString().ToLowerInvariant()} on {placement.Owner} since epoch {placement.Epoch}.",
     };
 
-    private static IEnumerable<string> WouldChange(ClusterView view, RoleState role, OwnerFate? fate, ImmutableArray<Candidate> candidates, DateTimeOffset wall)
+    private static IEnumerable<string> WouldChange(ClusterView view, Observations seen, RoleState role, OwnerFate? fate, ImmutableArray<Candidate> candidates)
     {
         var placement = role.Placement.Value;
         if (ClusterStop.Covers(view, role.Name))
@@ -98,14 +98,15 @@ internal static class RoleExplainer
         if (placement is not { Phase: PlacementPhase.Assigned, Owner: { } owner } || fate is not null || !role.IsWantedOnline) yield break;
 
         var next = candidates.FirstOrDefault(c => c.Eligible && c.Node != owner);
-        yield return next is null
+        if (role.IsReplicated) foreach (var sentence in ReplicationExplainer.Failures(view, seen, role, owner)) yield return sentence;
+        else yield return next is null
             ? $"If {owner} fails, no node can currently take over."
             : PowerFencing.Covers(view, role.Spec, owner)
                 ? $"If {owner} fails, {next.Node} takes over after {owner} is fenced."
             : role.NeedsConfirmedEnd
                 ? $"If {owner} fails, {next.Node} takes over after {owner} is confirmed down."
                 : $"If {owner} fails, {next.Node} takes over.";
-        yield return Failures(view, role, wall);
+        yield return Failures(view, role, seen.Wall);
         foreach (var sentence in Failback(role, owner)) yield return sentence;
     }
 
@@ -121,7 +122,7 @@ internal static class RoleExplainer
     private static IEnumerable<string> Failback(RoleState role, NodeName owner)
     {
         var better = role.Spec.PreferredOwners.Take(CandidateRanking.PreferenceOf(role.Spec, owner)).ToList();
-        if (better.Count == 0) yield break;
+        if (better.Count == 0 || role.Spec.StandbyOf is not null) yield break;
 
         var names = string.Join(" or ", better);
         yield return role.Spec.Failback switch

@@ -17,7 +17,11 @@ public sealed record WhatIfOutcome(
     ImmutableSortedDictionary<RoleName, Placement> Placements,
     ImmutableArray<RoleName> Moved,
     ImmutableSortedDictionary<RoleName, Because> Waiting,
-    StoreQuorum Quorum);
+    StoreQuorum Quorum)
+{
+    /// <summary>Gets the replicated roles that would be online, but whose commits would wait for a standby.</summary>
+    public ImmutableSortedSet<RoleName> WritesBlocked { get; init; } = [];
+}
 
 /// <summary>Runs the planner on a state that is not there: the same rules, nothing committed.</summary>
 public static class WhatIf
@@ -116,7 +120,7 @@ public static class WhatIf
     private static WhatIfOutcome OutcomeOf(ClusterView before, Rest after, StoreQuorum quorum) => new(
         after.View.Placements.ToImmutableSortedDictionary(p => p.Key, p => p.Value.Value),
         [.. after.View.Placements.Where(p => OwnerIn(before, p.Key) != p.Value.Value.Owner).Select(p => p.Key)],
-        after.Waiting, quorum);
+        after.Waiting, quorum) { WritesBlocked = quorum.Holds ? ReplicationForecast.Blocked(after.View) : [] };
 
     private static Rest Stopped(ClusterView view, StoreQuorum quorum) => new(
         view, view.Roles.Values.Where(role => role.Value is { Desired: DesiredState.Online, Deleting: false }).ToImmutableSortedDictionary(role => role.Value.Name, _ => Because.Of("no-quorum", quorum.ToString())));
@@ -128,9 +132,11 @@ public static class WhatIf
     {
         for (var round = 0; ; round++)
         {
+            after = ReplicationForecast.Settle(after, watching.Wall);
             var plan = Planner.Plan(after, watching);
             if (round == MostRounds || plan.Steps.All(step => !spread && step is PlanStep.Place { Next.Kind: ChangeKind.LoadSpread })) return new(after, plan.Waiting);
             after = plan.Steps.Aggregate(after, (v, step) => v.Apply(step, v.Revision + 1));
+            after = ReplicationForecast.Settle(after, watching.Wall); // A primary records its shutdown before it releases.
             var judgement = LeaseJudgement.Of(after, watching);
             // Once every owner has done its part, only what was placed since has one to do.
             var due = round == 0 ? after.Placements.Values.Select(placement => placement.Value) : plan.Steps.OfType<PlanStep.Place>().Select(place => place.Next);

@@ -46,7 +46,12 @@ internal static class MemberInstances
         if (record.Primary.Node == node)
             return "no other member has been promoted yet";
         if (record.Synchronous.Any(copy => copy.Node == node))
-            return "it is a synchronous standby and no other member has replaced it";
+        {
+            return role.Replication!.BlocksWithoutStandby
+                ? "writes would block, because no other member has replaced it as synchronous standby"
+                : "it is still recorded as a synchronous standby";
+        }
+
         return record.Synchronous.IsEmpty && role.Replication!.BlocksWithoutStandby
             ? "writes would block without it"
             : null;

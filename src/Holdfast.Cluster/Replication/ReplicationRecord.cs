@@ -44,6 +44,8 @@ public sealed record ReplicationRecord
 
     /// <summary>Gets the last changes of primary, newest first.</summary>
     public ImmutableArray<Promotion> Promotions { get; init; } = [];
+
+    internal IEnumerable<DataCopy> LosslessCopies => Synchronous.Prepend(Primary).Union(CleanStop?.Holders ?? []);
 }
 
 /// <summary>A primary's clean shutdown.</summary>

@@ -87,7 +87,8 @@ public static class SynchronousRules
             : Commit(record, wanted, server);
     }
 
-    private static ImmutableArray<DataCopy> Choose(
+    /// <summary>The standbys that should be synchronous, of those that are connected.</summary>
+    internal static ImmutableArray<DataCopy> Choose(
         ReplicationSpec spec,
         ReplicationRecord record,
         PrimarySample server,

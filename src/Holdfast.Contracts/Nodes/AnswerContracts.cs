@@ -4,7 +4,7 @@ namespace Holdfast.Contracts.Nodes;
 /// <param name="Role">The role.</param>
 /// <param name="From">The node that owns it now; null when nobody does.</param>
 /// <param name="To">The node that would own it; null when it would be offline.</param>
-/// <param name="Outcome"><c>stays</c>, <c>moves</c> or <c>waits</c>.</param>
+/// <param name="Outcome"><c>stays</c>, <c>moves</c>, <c>waits</c>, or <c>blocks</c> for a database whose commits would wait for a standby.</param>
 /// <param name="ExpectedMs">How long its clients would be without it, in milliseconds; null when that cannot be told.</param>
 /// <param name="Reason">Why, with what the time was told from.</param>
 public sealed record RoleOutlook(string Role, string? From, string? To, string Outcome, double? ExpectedMs, string Reason);
@@ -31,4 +31,7 @@ public sealed record FailureOutlook(IReadOnlyList<string> Down, string Store, IR
 {
     /// <summary>In a larger cluster there are so many pairs that a node would think about them for minutes; any two can be asked about by name.</summary>
     public const int MostNodesForPairs = 16;
+
+    /// <summary>Gets the replicated databases that would be online, but whose commits would wait for a standby.</summary>
+    public IReadOnlyList<string> WritesBlocked { get => field ?? []; init; } = [];
 }

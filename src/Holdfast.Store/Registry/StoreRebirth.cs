@@ -48,7 +48,7 @@ public sealed record StoreRebirth(NodeName By, int Generation)
         var records = ImmutableSortedDictionary.CreateBuilder<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
         foreach (var (key, record) in old.Records)
         {
-            if (Reborn(key, record.Value) is { } value) records[key] = value;
+            if (Reborn(old, key, record.Value) is { } value) records[key] = value;
         }
 
         foreach (var (key, value) in Replaced) records[key] = value;
@@ -64,7 +64,7 @@ public sealed record StoreRebirth(NodeName By, int Generation)
         static StoreTransaction Begin(KeyValuePair<string, ReadOnlyMemory<byte>> record) => new([new(record.Key, 0)], [new(record.Key, record.Value)]);
     }
 
-    private ReadOnlyMemory<byte>? Reborn(string key, ReadOnlyMemory<byte> value)
+    private ReadOnlyMemory<byte>? Reborn(StoreView old, string key, ReadOnlyMemory<byte> value)
     {
         if (OfTheMoment.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal))) return null;
         if (key == RegistryKeys.Settings)
@@ -73,7 +73,15 @@ public sealed record StoreRebirth(NodeName By, int Generation)
             return RegistryJson.Encode(Ended(RegistryJson.Decode(value, RegistryJson.Default.LeaseRecord)), RegistryJson.Default.LeaseRecord);
         if (key.StartsWith(RegistryKeys.Nodes, StringComparison.Ordinal) && RegistryJson.Decode(value, RegistryJson.Default.NodeRecord) is var node && Lost.Contains(node.Name))
             return RegistryJson.Encode(node with { Intent = NodeIntent.Evicted, Voter = false, CertificateFingerprint = "" }, RegistryJson.Default.NodeRecord);
-        return value;
+        return Lossless && key.StartsWith(RegistryKeys.Replications, StringComparison.Ordinal) ? CarriedOver(old, value) : value;
+    }
+
+    // A replication record of an older generation proves nothing, but this one has missed no commit.
+    private ReadOnlyMemory<byte> CarriedOver(StoreView old, ReadOnlyMemory<byte> value)
+    {
+        var record = RegistryJson.Decode(value, RegistryJson.Default.ReplicationRecord);
+        var wasCurrent = record.Epoch.Generation == RegistryJson.Decode(old.Records[RegistryKeys.Settings].Value, RegistryJson.Default.ClusterSettings).Generation;
+        return wasCurrent ? RegistryJson.Encode(record with { Epoch = record.Epoch with { Generation = Generation } }, RegistryJson.Default.ReplicationRecord) : value;
     }
 
     // An old record may say of an incarnation that it ended cleanly when a later one, of which the record knows nothing, did not.

@@ -29,7 +29,8 @@ internal static class WhatIfCommand
         var table = new TextTable("LOST", "STORE", "MOVES", "OFFLINE");
         foreach (var failure in map)
         {
-            var offline = failure.Offline.Select(role => failure.NeedsWord.Contains(role) ? $"{role} (until confirm-down)" : role);
+            var offline = failure.Offline.Select(role => failure.NeedsWord.Contains(role) ? $"{role} (until confirm-down)" : role)
+                .Concat(failure.WritesBlocked.Select(role => $"{role} (writes block)"));
             table.Row(string.Join(", ", failure.Down), failure.Store, Phrases.OrNothing(failure.Moves.Count > 3 ? $"{failure.Moves.Count} roles" : string.Join(", ", failure.Moves)), Phrases.OrNothing(string.Join(", ", offline)));
         }
         table.Write(report.Out, report.Palette, report.Width);

@@ -12,7 +12,7 @@ internal static class Assignment
         if (FailedTooOften(draft, role, lostOwner)) return;
 
         var candidates = draft.Candidates(role, kind);
-        var chosen = candidates.FirstOrDefault(c => c.Eligible && c.Node == role.Placement.Value.Target && c.Replica?.Tier == candidates[0].Replica?.Tier) ?? candidates.FirstOrDefault(c => c.Eligible);
+        var chosen = candidates.FirstOrDefault(c => c.Eligible && c.Node == role.Placement.Value.Target && (!role.IsReplicated || c.Replica!.Tier == candidates[0].Replica!.Tier)) ?? candidates.FirstOrDefault(c => c.Eligible);
         if (role.IsReplicated && PromotionWait.TryApply(draft, role, chosen, candidates, Facts(lostOwner))) return;
         if (chosen is null && ComesWithItsNode(draft, role)) return;
         if (chosen is null)

@@ -60,9 +60,9 @@ internal static class LoadSpreadRule
     }
 
     private static bool MaySpread(PlanDraft draft, RoleState role) =>
-        role is { IsBound: false, IsWantedOnline: true, IsOnline: true, Placement.Value: { Phase: PlacementPhase.Assigned, Owner: { } owner } placement }
+        role is { IsBound: false, IsWantedOnline: true, IsOnline: true, Spec.StandbyOf: null, Placement.Value: { Phase: PlacementPhase.Assigned, Owner: { } owner } placement }
         && draft.Judgement.FateOfOwner(placement) is null && draft.MaintenanceOf(role) is null && draft.View.WhyFrozen(role.Name) is null && !draft.Relations.IsTied(role.Spec)
-        && FailbackRule.CanMoveFreely(draft, role, placement, owner);
+        && !SwitchoverBackoff.Applies(draft, role) && FailbackRule.CanMoveFreely(draft, role, placement, owner);
 
     private static IEnumerable<Move> Moves(PlanDraft draft, RoleState role)
     {

@@ -20,10 +20,12 @@ internal static class OwnedRoleRules
         _ = TryStop(draft, role, placement)
             || TryGiveUp(draft, role, placement, owner)
             || TryKeepMember(draft, role, owner)
+            || SwitchoverBackoff.Applies(draft, role)
             || TryMoveAway(draft, role, placement, owner)
             || NodeHealthRule.TryApply(draft, role, placement, owner)
             || AffinityRule.TryApply(draft, role, placement, owner)
             || RollingRestartRule.TryApply(draft, role, placement, owner)
+            || StandbyOfRule.TryApply(draft, role, placement, owner)
             || FailbackRule.TryApply(draft, role, placement, owner);
     }
 

@@ -28,11 +28,7 @@ internal static class PromotionWait
         var record = view.ReplicationOf(name);
         var starting = role.Spec.PossibleOwners.Where(node => view.IsStarting(name, node)).ToList();
         var needsAll = record is null || PromotionRules.IsStale(view, name, record);
-        if (
-            starting.Exists(node =>
-                needsAll || record!.Primary.Node == node || record.Synchronous.Any(copy => copy.Node == node)
-            )
-        )
+        if (starting.Exists(node => needsAll || record!.LosslessCopies.Any(copy => copy.Node == node)))
         {
             draft.Tiers.OnItsWay(role);
             var sentence = $"{name} waits for its database to start on {string.Join(", ", starting)}.";
@@ -70,11 +66,7 @@ internal static class PromotionWait
             return $"{role.Name} {why}, and all members must be compared: {string.Join("; ", members)}.";
         }
 
-        var safe = record!
-            .Synchronous.Concat(record.CleanStop?.Holders ?? [])
-            .Prepend(record.Primary)
-            .Select(copy => copy.Node)
-            .ToList();
+        var safe = record!.LosslessCopies.Select(copy => copy.Node).ToList();
         return $"{role.Name} has no primary, because no copy that is known to hold every commit is available: "
             + $"{string.Join("; ", candidates.Where(one => safe.Contains(one.Node)))}.";
     }

@@ -1,0 +1,61 @@
+using Holdfast.Cluster.Replication;
+using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Tests.Planning;
+using static Holdfast.Cluster.Tests.Planning.Scene;
+using static Holdfast.Cluster.Tests.Replication.DatabaseScene;
+
+namespace Holdfast.Cluster.Tests.Replication;
+
+public sealed class RollingRestartTests
+{
+    [Fact]
+    public void Standbys_restart_one_at_a_time_and_the_primary_last_by_switchover()
+    {
+        var scene = Pending(Running(), "abc");
+        Assert.Equal(new(N("c"), RestartAction.RestartStandby), Turn(scene));
+        scene.StaysAsItIs("db");
+        Assert.Null(Turn(scene.Report("c", report => report with { State = MemberState.Failed, PendingRestart = [] })));
+
+        scene = scene.Standby("c");
+        Assert.Equal(new(N("b"), RestartAction.AwaitReplacement), Turn(scene));
+        scene = scene.Record(record => record with { Synchronous = [Copy("c")] });
+        Assert.Equal(new(N("b"), RestartAction.RestartStandby), Turn(scene));
+
+        var move = scene.Standby("b").Decided("db");
+        Assert.Equal((ChangeKind.Restart, N("c")), (move.Kind, move.Target));
+    }
+
+    [Fact]
+    public void The_only_standby_restarts_without_a_replacement() =>
+        Assert.Equal(new(N("b"), RestartAction.RestartStandby), Turn(Pending(Running(members: "ab"), "ab")));
+
+    [Fact]
+    public void A_limit_is_lowered_on_the_primary_first_and_that_is_tried_only_once()
+    {
+        var scene = Pending(Running(), "abc", isDecrease: true);
+        Assert.Equal(N("a"), scene.Decided("db").Target);
+
+        scene = scene.Planned().StoppedCleanly("b", "c");
+        Assert.Equal(
+            "members-starting",
+            scene.Report("a", report => report with { State = MemberState.Starting }).WaitingOf("db").Rule
+        );
+
+        scene = scene.Planned().Says("db", OnlineState.Online);
+        Assert.Equal(N("a"), scene.PlacementOf("db").Owner);
+        scene.Record(record => record with { Epoch = scene.PlacementOf("db").Epoch }).StaysAsItIs("db");
+    }
+
+    private static RestartTurn? Turn(Scene scene) => RestartRules.Turn(scene.View, Db);
+
+    private static Scene Pending(Scene scene, string nodes, bool isDecrease = false) =>
+        nodes.Aggregate(scene, (s, node) =>
+            s.Report($"{node}", report =>
+                report with
+                {
+                    PendingRestart = ["max_connections"],
+                    PendingDecrease = isDecrease ? ["max_connections"] : [],
+                }
+            )
+        );
+}
