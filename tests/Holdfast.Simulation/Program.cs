@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Simulation.Campaigns;
 using Holdfast.Simulation.Mistakes;
+using Holdfast.Simulation.Replication;
 
 var seeds = new Option<long>("--seeds") { Description = "The number of seeds to run.", DefaultValueFactory = _ => 200 };
 seeds.Validators.Add(result =>
@@ -10,12 +11,16 @@ seeds.Validators.Add(result =>
 var first = new Option<long>("--first") { Description = "The first seed. A seed always replays identically.", DefaultValueFactory = _ => 1 };
 var mistake = new Option<Mistake>("--mistake") { Description = "A lease rule to break deliberately. The simulation must then fail." };
 var json = new Option<bool>("--json") { Description = "Print the result as one JSON object." };
+var replication = new Option<ReplicationMistake?>("--replication") { Description = "Simulate a replicated database instead: None, or a replication rule to break deliberately." };
 var command = new RootCommand("Simulates clusters under random faults in virtual time, using the real planner, lease, role and leash code, and checks at every step that no role has two owners.")
 {
-    seeds, first, mistake, json,
+    seeds, first, mistake, json, replication,
 };
 command.SetAction((parsed, cancellationToken) =>
 {
+    if (parsed.GetValue(replication) is { } broken)
+        return Task.FromResult(ReplicationCampaign.Run(checked((int)parsed.GetValue(first)), checked((int)parsed.GetValue(seeds)), broken, parsed.GetValue(json), cancellationToken));
+
     var (count, quiet) = (parsed.GetValue(seeds), parsed.GetValue(json) || Console.IsErrorRedirected);
     var result = Campaign.Run(parsed.GetValue(first), count, parsed.GetValue(mistake), done =>
     {
