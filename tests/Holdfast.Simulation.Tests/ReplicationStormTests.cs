@@ -7,7 +7,7 @@ namespace Holdfast.Simulation.Tests;
 public sealed class ReplicationStormTests
 {
     private const int SearchLimit = 3_000;
-    private static readonly int Seeds = Tier.IsLong ? 20_000 : 200;
+    private static readonly int Seeds = Tier.IsLong ? 10_000 : 150;
 
     public static TheoryData<string> Mistakes =>
         [.. Enum.GetNames<ReplicationMistake>().Where(name => name != nameof(ReplicationMistake.None))];

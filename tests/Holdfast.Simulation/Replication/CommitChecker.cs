@@ -6,7 +6,7 @@ namespace Holdfast.Simulation.Replication;
 /// <summary>The invariants, judged by the servers' WAL and not by any record or report.</summary>
 internal sealed class CommitChecker(ReplicationMode mode)
 {
-    public const string LostCommit = "lost a commit";
+    public const string LostCommit = "lacks an acknowledged commit";
     public const string TwoPrimaries = "two writable primaries";
     public const string ReusedTimeline = "a timeline was used twice";
 
@@ -31,6 +31,15 @@ internal sealed class CommitChecker(ReplicationMode mode)
             kind == PromotionKind.Forced
             || (kind, mode) is (PromotionKind.AsynchronousFailover, ReplicationMode.Asynchronous);
 
+    /// <summary>Finds a loss before the failover that would cause it, which random faults rarely bring in time.</summary>
+    public void CheckRecorded(ReplicationRecord record, ModelServer standby)
+    {
+        if (_promised is not var (lsn, commit) || standby.Has(lsn, commit) || standby.Wal.Count < record.FloorLsn)
+            return;
+        if (standby.Copy?.Copy is { } copy && record.Synchronous.Contains(copy))
+            throw new SimulationException($"the recorded standby {copy.Node} {LostCommit} at LSN {lsn}");
+    }
+
     public void Promoted(ModelServer server, PromotionKind kind, IEnumerable<ModelServer> all)
     {
         Promotions.Add(kind);
@@ -41,7 +50,9 @@ internal sealed class CommitChecker(ReplicationMode mode)
         if (_promised is var (lsn, record) && !server.Has(lsn, record))
         {
             if (!_isLossAccepted)
-                throw new SimulationException($"{kind} of {server.Copy!.Copy.Node} {LostCommit} at LSN {lsn}");
+                throw new SimulationException(
+                    $"the new primary {server.Copy!.Copy.Node} ({kind}) {LostCommit} at LSN {lsn}"
+                );
             _promised = null;
         }
 

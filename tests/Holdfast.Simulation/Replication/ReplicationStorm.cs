@@ -161,6 +161,9 @@ internal sealed class ReplicationStorm
             _faults.ExpireLease(member);
         else if (member.IsUp)
             Act(member, choice);
+
+        if (Store.View.ReplicationOf(Db) is { } record && record.Epoch.Generation == Store.View.Settings!.Generation)
+            Checker.CheckRecorded(record, member.Server);
     }
 
     private void Act(ModelMember member, int choice)
