@@ -23,6 +23,7 @@ internal static class DatabaseSeedCommand
         var user = new Option<string>("--user") { Description = "The account that owns it.", Required = true };
         var replace = new Option<bool>("--replace-source") { Description = "Continue the source's backups." };
         var from = Arguments.Text("--standby-from", "Restore a standby of a primary that has WAL from here on.", "LSN");
+        var wait = new Option<bool>("--wait") { Description = "Wait for the WAL job to store WAL up to that position." };
         var verb = new Verb(
             "seed",
             "Restore a member of a replicated role for the agent. Use 'database create --from-backup' instead.",
@@ -34,6 +35,7 @@ internal static class DatabaseSeedCommand
             user,
             replace,
             from,
+            wait,
         };
         verb.Hidden = true;
         return access
@@ -86,19 +88,20 @@ internal static class DatabaseSeedCommand
             if (Lsn.TryParse(text) is not { } position || wanted.Timeline is not { } timeline)
                 throw new UsageException("standby-from", "--standby-from needs an LSN and --timeline.", "Set both.");
             var time = run.Surroundings.Time;
-            for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < WalPatience; )
+            for (var began = time.GetTimestamp(); ; )
             {
                 var (chain, _) = await point.ChainAsync(run, vault, run.Get(name), cancellationToken);
                 if (MemberSeed.Reaches(chain, timeline, position))
                     return;
+                if (!run.Get(wait) || time.GetElapsedTime(began) > WalPatience)
+                    break;
                 await Task.Delay(WalPoll, time, cancellationToken);
             }
 
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 "database.wal-missing",
-                $"The WAL in the vault did not reach {position} on timeline {timeline} "
-                    + $"within {WalPatience.TotalMinutes:0} minutes.",
+                $"The WAL in the vault does not reach {position} on timeline {timeline}.",
                 "Check the WAL backup job."
             );
         }

@@ -57,6 +57,8 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
         // The last primary was cloned from the vault.
         var position = c.Sql("select pg_current_wal_lsn()");
         Write(c, 13);
+        var behind = await _site.TryAsync("seed", $"--target={_site.Root}/d", "--user=postgres", "--timeline=4", "--standby-from=1/0");
+        Assert.Contains("[database.wal-missing]", behind.Error, StringComparison.Ordinal);
         await SeedAsync("d", "--timeline=4", $"--standby-from={position}");
         var d = _site.StartMember("d", c);
         WaitForRow(13, d);
