@@ -23,7 +23,10 @@ internal static class DatabaseSeedCommand
         var user = new Option<string>("--user") { Description = "The account that owns it.", Required = true };
         var replace = new Option<bool>("--replace-source") { Description = "Continue the source's backups." };
         var from = Arguments.Text("--standby-from", "Restore a standby of a primary that has WAL from here on.", "LSN");
-        var wait = new Option<bool>("--wait") { Description = "Wait for the WAL job to store WAL up to that position." };
+        var wait = new Option<bool>("--wait")
+        {
+            Description = "Wait for the WAL job to store WAL up to that position.",
+        };
         var verb = new Verb(
             "seed",
             "Restore a member of a replicated role for the agent. Use 'database create --from-backup' instead.",

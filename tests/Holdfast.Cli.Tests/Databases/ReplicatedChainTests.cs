@@ -57,7 +57,13 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
         // The last primary was cloned from the vault.
         var position = c.Sql("select pg_current_wal_lsn()");
         Write(c, 13);
-        var behind = await _site.TryAsync("seed", $"--target={_site.Root}/d", "--user=postgres", "--timeline=4", "--standby-from=1/0");
+        var behind = await _site.TryAsync(
+            "seed",
+            $"--target={_site.Root}/d",
+            "--user=postgres",
+            "--timeline=4",
+            "--standby-from=1/0"
+        );
         Assert.Contains("[database.wal-missing]", behind.Error, StringComparison.Ordinal);
         await SeedAsync("d", "--timeline=4", $"--standby-from={position}");
         var d = _site.StartMember("d", c);
@@ -73,6 +79,14 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
         await _site.RunAsync("verify", "--scratch", _site.Root);
         await CheckLostCommitAsync();
         await CheckNewRoleAsync();
+
+        // Another server with the same timeline number would find its segments "stored" by name.
+        File.WriteAllText($"{d.Data}/pg_wal/{WalFiles.HistoryName(5)}", "1\t0/100028\tanother promotion\n");
+        Assert.Contains(
+            "[database.timeline-superseded]",
+            (await _site.RunJobAsync(d, "log")).Reason,
+            StringComparison.Ordinal
+        );
     }
 
     public void Dispose() => _site.Dispose();

@@ -35,7 +35,8 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
         if (DatabaseJobs.WalJobsOf(view, settings.Role).Select(each => each.Job).FirstOrDefault() is not { } job)
             throw ResourceFailure.Of("no-vault", $"No job backs up the WAL of {settings.Role}.");
         // A primary that waits for this standby must not wait for a backup job as well.
-        var mayWait = view.ReportOf(settings.Role, record.Primary.Node) is { AdmitsClients: true, WritesBlocked: false };
+        var mayWait =
+            view.ReportOf(settings.Role, record.Primary.Node) is { AdmitsClients: true, WritesBlocked: false };
         string[] arguments =
         [
             $"--vault={job.Vault.Location}",
