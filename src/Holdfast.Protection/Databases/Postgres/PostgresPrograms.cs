@@ -14,7 +14,7 @@ public static class PostgresPrograms
     public static string? TryFind(string major, string? named) => Folders(major, named).FirstOrDefault(folder => File.Exists(Path.Combine(folder, "postgres")));
 
     private static string[] Folders(string major, string? named) => named is not null ? [named]
-        : [$"/usr/lib/postgresql/{major}/bin", $"/usr/pgsql-{major}/bin", $"/usr/lib/postgresql{major}/bin", $"/opt/postgresql/{major}/bin", "/usr/local/pgsql/bin"];
+        : Linux.Processes.PostgresDirectories.Of(major);
 
     /// <summary>The major version that a data folder belongs to.</summary>
     /// <exception cref="HoldfastException"><c>database.folder-missing</c></exception>

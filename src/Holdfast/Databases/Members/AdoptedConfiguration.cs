@@ -89,9 +89,9 @@ internal sealed class AdoptedConfiguration(string data, string source, Dictionar
         {
             var path = Path.Combine(data, name);
             if (File.Exists(path) && !File.Exists(path + SavedSuffix))
-                DurableFile.Write(path + SavedSuffix, File.ReadAllBytes(path), MemberDirectory.PrivateFile);
+                DurableFile.Write(path + SavedSuffix, File.ReadAllBytes(path), MemberStorage.PrivateFile);
             var content = name is Main or Altered ? string.Join('\n', text.Split('\n').Select(Filter)) : text;
-            DurableFile.Write(path, ByteText.Encode(content), MemberDirectory.PrivateFile);
+            DurableFile.Write(path, ByteText.Encode(content), MemberStorage.PrivateFile);
         }
 
         notes.Add(

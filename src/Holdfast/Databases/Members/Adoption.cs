@@ -4,7 +4,7 @@ using Holdfast.Linux.Files;
 namespace Holdfast.Cli.Databases.Members;
 
 /// <summary>Takes over an existing, stopped database. Every refusal comes before the first change.</summary>
-internal sealed class Adoption(MemberRequest request, MemberDirectory directory)
+internal sealed class Adoption(MemberRequest request, MemberStorage directory)
 {
     private const int ListedTables = 5;
 
@@ -41,7 +41,7 @@ internal sealed class Adoption(MemberRequest request, MemberDirectory directory)
             directory.Notes.Add($"Disable any service that starts PostgreSQL on '{Data}'.");
         }
 
-        directory.Begin(MemberStep.Adopt);
+        directory.Begin(DirectoryStep.Adopt);
         await ConvertAsync(programs, config, cancellationToken);
     }
 
@@ -65,7 +65,7 @@ internal sealed class Adoption(MemberRequest request, MemberDirectory directory)
         directory.Notes.Add(
             $"The accounts {credentials.Administrator} and {credentials.ReplicationUser} were added; other passwords are unchanged."
         );
-        directory.Finish(MemberStep.Adopt, (await programs.ReadControlAsync(Data, cancellationToken)).SystemId);
+        directory.Finish(DirectoryStep.Adopt, (await programs.ReadControlAsync(Data, cancellationToken)).SystemId);
     }
 
     private string? FindDebianConfiguration()
@@ -79,11 +79,7 @@ internal sealed class Adoption(MemberRequest request, MemberDirectory directory)
     private void RequireStopped(ControlData control, string? config)
     {
         string[] recoveryFiles = ["standby.signal", "recovery.signal", "backup_label"];
-        if (
-            control.IsShutDownInRecovery
-            || (!control.IsShutDown && control.MinimumRecovery.Lsn > 0)
-            || (control.IsShutDown && recoveryFiles.Any(name => File.Exists(directory.PathOf(name))))
-        )
+        if (control.MinimumRecovery.Lsn > 0 || recoveryFiles.Any(name => File.Exists(directory.PathOf(name))))
         {
             throw Refusal(
                 "standby",
@@ -119,7 +115,7 @@ internal sealed class Adoption(MemberRequest request, MemberDirectory directory)
         }
 
         // An unlogged relation has an "init" fork, which replaces its content whenever the server starts in recovery.
-        var filled = MemberDirectory
+        var filled = MemberStorage
             .Entries(directory.PathOf("pg_tblspc"))
             .Append(directory.PathOf("base"))
             .SelectMany(root =>

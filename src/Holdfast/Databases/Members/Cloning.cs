@@ -3,7 +3,7 @@ using Holdfast.Agent.Resources.Postgres.Server;
 namespace Holdfast.Cli.Databases.Members;
 
 /// <summary>Replaces a member's copy by a new one. The old one stays until the new one is complete, if both fit.</summary>
-internal sealed class Cloning(MemberRequest request, MemberDirectory directory, Rejoin rejoin)
+internal sealed class Cloning(MemberRequest request, MemberStorage directory, Rejoin rejoin)
 {
     private const double Headroom = 1.25;
 
@@ -25,16 +25,16 @@ internal sealed class Cloning(MemberRequest request, MemberDirectory directory, 
         // A tablespace has one path, so two copies of it never fit.
         directory.RemoveStaging();
         string[] tablespaces = [.. ownTablespaces.Union(primary.Tablespaces)];
-        if (!isReady || tablespaces.Length > 0 || !HasRoomForBoth())
+        if (!isReady || tablespaces.Length > 0 || !HasRoomForBoth(await primary.MeasureAsync(cancellationToken)))
         {
             if (isReady)
                 directory.Notes.Add("The old copy was deleted first, because there was no room for both.");
-            directory.Begin(MemberStep.Clone, Source.SystemId, tablespaces);
+            directory.Begin(DirectoryStep.Clone, Source.SystemId, tablespaces);
             directory.Wipe();
-            foreach (var path in tablespaces.SelectMany(MemberDirectory.Entries))
+            foreach (var path in tablespaces.SelectMany(MemberStorage.Entries))
             {
                 if (Path.GetFileName(path).StartsWith($"PG_{primary.Major}_", StringComparison.Ordinal))
-                    MemberDirectory.Delete(path);
+                    MemberStorage.Delete(path);
             }
         }
 
@@ -54,10 +54,10 @@ internal sealed class Cloning(MemberRequest request, MemberDirectory directory, 
                 "Check the backup's name."
             );
 
-        directory.Begin(MemberStep.Clone, Source.SystemId, directory.Marker?.Tablespaces);
+        directory.Begin(DirectoryStep.Clone, Source.SystemId, directory.Marker?.Tablespaces);
         directory.Wipe();
         await directory.InstallAsync(programs, cancellationToken);
-        Rejoin.Complete(directory, MemberStep.Clone, Source);
+        Rejoin.Complete(directory, DirectoryStep.Clone, Source);
         directory.Notes.Add(
             $"'{directory.Data}' now holds a new copy from {(request.IsStaged ? "a backup" : Source.Node)}."
         );
@@ -67,8 +67,8 @@ internal sealed class Cloning(MemberRequest request, MemberDirectory directory, 
     {
         try
         {
-            Directory.CreateDirectory(tablespace, MemberDirectory.PrivateDirectory);
-            if (MemberDirectory.Entries(tablespace).Length == 0)
+            Directory.CreateDirectory(tablespace, MemberStorage.PrivateDirectory);
+            if (MemberStorage.Entries(tablespace).Length == 0)
                 return;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -114,7 +114,7 @@ internal sealed class Cloning(MemberRequest request, MemberDirectory directory, 
     {
         if (directory.State is DataDirectoryState.Foreign)
             throw directory.Refusal();
-        if (directory.Marker is { Step: MemberStep.Rewind } rewound && rewound.SystemId != Source.SystemId)
+        if (directory.Marker is { Step: DirectoryStep.Rewind } rewound && rewound.SystemId != Source.SystemId)
             throw SourcePrimary.OtherDatabase(
                 $"'{directory.Data}' holds another database than the primary.",
                 "Move it away to have this member cloned."
@@ -125,17 +125,17 @@ internal sealed class Cloning(MemberRequest request, MemberDirectory directory, 
         directory.Marker switch
         {
             null => [],
-            { Step: MemberStep.Clone, CopyId: null } unfinished => unfinished.Tablespaces ?? [],
+            { Step: DirectoryStep.Clone, CopyId: null } unfinished => unfinished.Tablespaces ?? [],
             _ =>
             [
-                .. MemberDirectory
+                .. MemberStorage
                     .Entries(directory.PathOf("pg_tblspc"))
                     .Select(link => new FileInfo(link).LinkTarget)
                     .OfType<string>(),
             ],
         };
 
-    private bool HasRoomForBoth()
+    private bool HasRoomForBoth(long primaryBytes)
     {
         var everything = new EnumerationOptions
         {
@@ -143,6 +143,6 @@ internal sealed class Cloning(MemberRequest request, MemberDirectory directory, 
             AttributesToSkip = FileAttributes.ReparsePoint,
         };
         var size = new DirectoryInfo(directory.Data).EnumerateFiles("*", everything).Sum(file => file.Length);
-        return new DriveInfo(directory.Data).AvailableFreeSpace > size * Headroom;
+        return new DriveInfo(directory.Data).AvailableFreeSpace > Math.Max(size, primaryBytes) * Headroom;
     }
 }

@@ -2,15 +2,13 @@ using System.Text.Json;
 using Holdfast.Cluster.Replication;
 using Holdfast.Linux.Files;
 using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Protection.Databases.Postgres.Replicated;
 
 namespace Holdfast.Cli.Databases.Members;
 
 /// <summary>Keeps the WAL that a rewind or a new clone would destroy, beside the data directory. Nothing deletes it.</summary>
 internal static class DivergedWalStore
 {
-    /// <summary>The archive's spool in the data directory, which may hold segments that <c>pg_wal</c> has recycled.</summary>
-    public const string Spool = "holdfast_spool";
-
     private const string Latest = "diverged.json";
 
     public static DivergedWal? Find(string side)
@@ -23,7 +21,7 @@ internal static class DivergedWalStore
     }
 
     /// <summary>Copies the segments from the fork on. Repeating it for the same copy overwrites the same files.</summary>
-    public static void Keep(MemberDirectory directory, LocalWal wal, WalPosition fork, DateTimeOffset now)
+    public static void Keep(MemberStorage directory, LocalWal wal, WalPosition fork, DateTimeOffset now)
     {
         var target = Path.Combine(
             directory.Side,
@@ -40,10 +38,10 @@ internal static class DivergedWalStore
                 && segment.Number <= last
             );
 
-        Directory.CreateDirectory(target, MemberDirectory.PrivateDirectory);
-        var files = MemberDirectory
+        Directory.CreateDirectory(target, MemberStorage.PrivateDirectory);
+        var files = MemberStorage
             .Entries(directory.Wal)
-            .Concat(MemberDirectory.Entries(directory.PathOf(Spool)))
+            .Concat(MemberStorage.Entries(directory.PathOf(MemberDirectory.SpoolName)))
             .Where(path => IsWanted(Path.GetFileName(path)))
             .DistinctBy(Path.GetFileName);
         foreach (var path in files)
@@ -57,18 +55,13 @@ internal static class DivergedWalStore
         DurableFolder.Sync(target);
         var kept = new DivergedWal(fork, Math.Max(0, wal.End - fork.Lsn), target, now);
         var json = JsonSerializer.SerializeToUtf8Bytes(kept, MarkerJson.Default.DivergedWal);
-        DurableFile.Write(Path.Combine(directory.Side, Latest), json, MemberDirectory.PrivateFile);
+        DurableFile.Write(Path.Combine(directory.Side, Latest), json, MemberStorage.PrivateFile);
         directory.Notes.Add(
             $"{kept.Bytes} bytes of WAL after {fork} are not in the primary's history. They were saved in '{target}'."
         );
-        if (
-            Enumerable
-                .Range(0, (int)(last - first))
-                .Except(LocalWal.Segments(target, bytes).Select(segment => (int)(segment.Number - first)))
-                .Count()
-            is > 0
-                and var lost
-        )
+        var saved = LocalWal.Segments(target, bytes).Select(segment => segment.Number).Where(number => number < last);
+        var lost = (long)(last - first) - saved.Distinct().Count();
+        if (lost > 0)
             directory.Notes.Add($"{lost} of those segments had been recycled already and could not be saved.");
     }
 }

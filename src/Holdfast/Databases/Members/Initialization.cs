@@ -4,7 +4,7 @@ using Holdfast.Linux.Files;
 namespace Holdfast.Cli.Databases.Members;
 
 /// <summary>Creates the first copy of a database, by <c>initdb</c> or from what the caller has staged.</summary>
-internal sealed class Initialization(MemberRequest request, MemberDirectory directory)
+internal sealed class Initialization(MemberRequest request, MemberStorage directory)
 {
     private static readonly string[] RewindFunctions =
     [
@@ -36,7 +36,7 @@ internal sealed class Initialization(MemberRequest request, MemberDirectory dire
     {
         if (directory.State is not DataDirectoryState.Empty && !IsUnfinished)
             throw directory.Refusal();
-        directory.Begin(MemberStep.Initialize);
+        directory.Begin(DirectoryStep.Initialize);
         directory.Wipe();
         directory.CreateStaging();
     }
@@ -62,7 +62,7 @@ internal sealed class Initialization(MemberRequest request, MemberDirectory dire
             DurableFile.Write(
                 Path.Combine(staging, "pg_hba.conf"),
                 "local all all peer\n"u8,
-                MemberDirectory.PrivateFile
+                MemberStorage.PrivateFile
             );
         }
         else if (!IsUnfinished)
@@ -80,12 +80,12 @@ internal sealed class Initialization(MemberRequest request, MemberDirectory dire
 
         await CreateAccountsAsync(programs, directory.Data, request.Credentials, cancellationToken);
         directory.Finish(
-            MemberStep.Initialize,
+            DirectoryStep.Initialize,
             (await programs.ReadControlAsync(directory.Data, cancellationToken)).SystemId
         );
     }
 
-    private bool IsUnfinished => directory.Marker is { Step: MemberStep.Initialize, CopyId: null };
+    private bool IsUnfinished => directory.Marker is { Step: DirectoryStep.Initialize, CopyId: null };
 
     private static string[] Account(string name, string attributes, string password) =>
         [

@@ -13,7 +13,7 @@ namespace Holdfast.Cli.Databases.Members;
 internal sealed partial record LocalWal(ControlData Control, TimelineHistory History, long LastRecord, long End)
 {
     public static async Task<LocalWal> ReadAsync(
-        MemberDirectory directory,
+        MemberStorage directory,
         MemberPrograms programs,
         CancellationToken cancellationToken
     )
@@ -59,7 +59,7 @@ internal sealed partial record LocalWal(ControlData Control, TimelineHistory His
     public static Dictionary<uint, TimelineHistory> Histories(string wal)
     {
         var histories = new Dictionary<uint, TimelineHistory> { [1] = TimelineHistory.First };
-        foreach (var path in MemberDirectory.Entries(wal))
+        foreach (var path in MemberStorage.Entries(wal))
         {
             if (WalFiles.HistoryOf(Path.GetFileName(path)) is not { } timeline)
                 continue;
@@ -74,7 +74,7 @@ internal sealed partial record LocalWal(ControlData Control, TimelineHistory His
     }
 
     public static IEnumerable<WalSegment> Segments(string directory, long segmentBytes) =>
-        MemberDirectory
+        MemberStorage
             .Entries(directory)
             .Select(path => WalSegment.TryParse(Path.GetFileName(path), segmentBytes))
             .OfType<WalSegment>();

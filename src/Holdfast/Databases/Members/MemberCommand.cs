@@ -39,9 +39,9 @@ internal static class MemberCommand
         CancellationToken cancellationToken
     )
     {
+        using var directory = new MemberStorage(request);
         try
         {
-            using var directory = new MemberDirectory(request);
             await directory.LockAsync(time, cancellationToken);
             var lineage = await RunAsync(request, directory, time, cancellationToken);
             var (state, bin) = await directory.InspectAsync(cancellationToken);
@@ -54,7 +54,7 @@ internal static class MemberCommand
         }
         catch (HoldfastException failure)
         {
-            return new() { Error = new(failure.Kind, failure.Code, failure.Message, failure.Hint) };
+            return Failed(failure.Kind, failure.Code, failure.Message, failure.Hint);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -62,13 +62,17 @@ internal static class MemberCommand
             var message = $"Cannot use the data directory '{request.Data}' on {request.Node}: {failure.Message}";
             var hint =
                 $"Check the free space, and that '{Environment.UserName}' owns it and '{request.Data}{MemberRequest.SideSuffix}'.";
-            return new() { Error = new(ErrorKind.Conflict, code, message, hint) };
+            return Failed(ErrorKind.Conflict, code, message, hint);
         }
+
+        // What the step changed before it failed is reported too.
+        MemberAnswer Failed(ErrorKind kind, string code, string message, string? hint) =>
+            new() { Error = new(kind, code, string.Join(' ', directory.Notes.Prepend(message)), hint) };
     }
 
     private static async Task<Lineage?> RunAsync(
         MemberRequest request,
-        MemberDirectory directory,
+        MemberStorage directory,
         TimeProvider time,
         CancellationToken cancellationToken
     )
@@ -76,26 +80,26 @@ internal static class MemberCommand
         var rejoin = new Rejoin(request, directory, time);
         switch (request.Step)
         {
-            case MemberStep.Compare:
+            case DirectoryStep.Compare:
                 return await rejoin.CompareAsync(cancellationToken);
-            case MemberStep.Rewind:
+            case DirectoryStep.Rewind:
                 return await rejoin.RewindAsync(cancellationToken);
-            case MemberStep.Stage when request.Source is null:
+            case DirectoryStep.Stage when request.Source is null:
                 new Initialization(request, directory).Stage();
                 break;
-            case MemberStep.Stage:
+            case DirectoryStep.Stage:
                 await new Cloning(request, directory, rejoin).StageAsync(cancellationToken);
                 break;
-            case MemberStep.Clone:
+            case DirectoryStep.Clone:
                 await new Cloning(request, directory, rejoin).RunAsync(cancellationToken);
                 break;
-            case MemberStep.Initialize:
+            case DirectoryStep.Initialize:
                 await new Initialization(request, directory).RunAsync(cancellationToken);
                 break;
-            case MemberStep.Adopt:
+            case DirectoryStep.Adopt:
                 await new Adoption(request, directory).RunAsync(cancellationToken);
                 break;
-            case MemberStep.Inspect when directory.State is DataDirectoryState.Ready:
+            case DirectoryStep.Inspect when directory.State is DataDirectoryState.Ready:
                 directory.RemoveStaging(); // A clone was given up, and the old copy stays in use.
                 break;
         }

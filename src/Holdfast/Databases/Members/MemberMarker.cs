@@ -20,7 +20,7 @@ internal sealed record MemberMarker
     public required string Node { get; init; }
 
     /// <summary>Gets the step that produced, or is producing, the content.</summary>
-    public required MemberStep Step { get; init; }
+    public required DirectoryStep Step { get; init; }
 
     /// <summary>Gets the copy's ID; null until the step has finished.</summary>
     public string? CopyId { get; init; }
@@ -49,7 +49,7 @@ internal sealed record MemberMarker
         DurableFile.Write(
             path,
             JsonSerializer.SerializeToUtf8Bytes(this, MarkerJson.Default.MemberMarker),
-            MemberDirectory.PrivateFile
+            MemberStorage.PrivateFile
         );
 }
 

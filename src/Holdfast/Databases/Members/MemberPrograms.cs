@@ -11,7 +11,6 @@ namespace Holdfast.Cli.Databases.Members;
 internal sealed class MemberPrograms(string bin)
 {
     private const int OldestVersion = 13;
-    private const int VersionsTried = 20;
     private const int MaxCauseLength = 500;
 
     // Nothing of the user's configuration may archive, wait for a standby, log a password or remove WAL meanwhile.
@@ -53,11 +52,7 @@ internal sealed class MemberPrograms(string bin)
 
     public static MemberPrograms Newest(string? declared) =>
         new(
-            Enumerable
-                .Range(OldestVersion, VersionsTried)
-                .Select(major => PostgresPrograms.TryFind($"{major}", declared))
-                .Distinct()
-                .LastOrDefault(found => found is not null)
+            PostgresDirectories.FirstInstalled(declared is null ? PostgresDirectories.NewestFirst() : [declared])
                 ?? throw Missing($"PostgreSQL {OldestVersion} or later", declared)
         );
 

@@ -1,11 +1,14 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Linux.Files;
 using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Protection.Databases.Postgres.Replicated;
 
 namespace Holdfast.Cli.Databases.Members;
 
 /// <summary>Compares a member's copy with the primary, and rewinds it (replication rules 9 to 11 and 13).</summary>
-internal sealed partial class Rejoin(MemberRequest request, MemberDirectory directory, TimeProvider time)
+internal sealed partial class Rejoin(MemberRequest request, MemberStorage directory, TimeProvider time)
 {
     private MemberSource Source => request.Source!;
 
@@ -43,7 +46,7 @@ internal sealed partial class Rejoin(MemberRequest request, MemberDirectory dire
         primary.RequireCheckpoint();
         await primary.ReserveWalAsync(cancellationToken);
         DivergedWalStore.Keep(directory, wal, fork, time.GetUtcNow());
-        directory.Begin(MemberStep.Rewind, control.SystemId);
+        directory.Begin(DirectoryStep.Rewind, control.SystemId);
         try
         {
             await RunRewindAsync(primary, control, cancellationToken);
@@ -60,7 +63,7 @@ internal sealed partial class Rejoin(MemberRequest request, MemberDirectory dire
             return lineage;
         }
 
-        Complete(directory, MemberStep.Rewind, Source);
+        Complete(directory, DirectoryStep.Rewind, Source);
         directory.Notes.Add($"The copy was rewound to follow {Source.Node}.");
         return Lineage.Follows;
     }
@@ -73,7 +76,7 @@ internal sealed partial class Rejoin(MemberRequest request, MemberDirectory dire
     }
 
     /// <summary>Finishes a clone or a rewind as a standby's directory with a marker of its own.</summary>
-    public static void Complete(MemberDirectory directory, MemberStep step, MemberSource source)
+    public static void Complete(MemberStorage directory, DirectoryStep step, MemberSource source)
     {
         // A standby fetches the history of every timeline number, and this copy may become its primary.
         var histories = LocalWal.Histories(directory.Wal);
@@ -90,7 +93,7 @@ internal sealed partial class Rejoin(MemberRequest request, MemberDirectory dire
         directory.Finish(step, source.SystemId);
 
         static void Write(string path, string text) =>
-            Linux.Files.DurableFile.Write(path, System.Text.Encoding.UTF8.GetBytes(text), MemberDirectory.PrivateFile);
+            DurableFile.Write(path, Encoding.UTF8.GetBytes(text), MemberStorage.PrivateFile);
     }
 
     /// <summary>The copy's WAL; null for a database that lost the race to become the first primary.</summary>
@@ -110,7 +113,7 @@ internal sealed partial class Rejoin(MemberRequest request, MemberDirectory dire
 
         // Only a promotion makes a member writable, so a new database on timeline 1 holds no user data.
         var isUnused =
-            directory.Marker is { Step: MemberStep.Initialize } marker
+            directory.Marker is { Step: DirectoryStep.Initialize } marker
             && marker.SystemId == wal.Control.SystemId
             && wal.History.Timeline == 1;
         return isUnused
@@ -153,7 +156,7 @@ internal sealed partial class Rejoin(MemberRequest request, MemberDirectory dire
             await Programs.RunSqlAsync(directory.Data, "template1", "", cancellationToken);
 
         // The rewind replaces this file with the source's.
-        var restore = $"\nrestore_command = 'cp {DivergedWalStore.Spool}/%f \"%p\"'\n";
+        var restore = $"\nrestore_command = 'cp {MemberDirectory.SpoolName}/%f \"%p\"'\n";
         await File.AppendAllTextAsync(directory.PathOf("postgresql.auto.conf"), restore, cancellationToken);
         await MemberPrograms.RunToolAsync(
             $"{Programs.Bin}/pg_rewind",

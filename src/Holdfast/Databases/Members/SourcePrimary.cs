@@ -22,7 +22,7 @@ internal sealed class SourcePrimary
 
     private const string Reserve = """
         SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
-            WHERE slot_name = :'slot' AND NOT active AND restart_lsn IS NULL;
+            WHERE slot_name = :'slot' AND NOT active AND (restart_lsn IS NULL OR wal_status = 'lost');
         SELECT pg_create_physical_replication_slot(:'slot', true)
             WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = :'slot')
         """;
@@ -79,6 +79,14 @@ internal sealed class SourcePrimary
             _facts.GetProperty("oldest").GetString(),
             new WalSegment(1, number).Name(segmentBytes)[8..]
         ) <= 0;
+
+    /// <summary>The size of the databases that the replication account may connect to.</summary>
+    public async Task<long> MeasureAsync(CancellationToken cancellationToken)
+    {
+        const string Size =
+            "SELECT sum(pg_database_size(oid)) FROM pg_database WHERE has_database_privilege(oid, 'CONNECT')";
+        return long.Parse(await QueryAsync(Size, cancellationToken), CultureInfo.InvariantCulture);
+    }
 
     /// <summary>Makes the primary keep its WAL for this member from now on.</summary>
     public Task ReserveWalAsync(CancellationToken cancellationToken) => QueryAsync(Reserve, cancellationToken);

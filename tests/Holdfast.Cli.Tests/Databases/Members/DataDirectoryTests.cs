@@ -191,6 +191,41 @@ public sealed class DataDirectoryTests
         await b.CatchUpAsync(a);
     }
 
+    [RootFact]
+    [Trait(Tier.Name, Tier.Long)]
+    public async Task A_mount_point_without_room_for_two_copies_is_emptied_first_and_says_so()
+    {
+        await using var lab = await MemberLab.StartAsync();
+        var (a, b) = (lab.Add("a"), lab.Add("b"));
+        await a.CreatePrimaryAsync();
+        var source = await a.AsSourceAsync();
+        await MemberLab.ShellAsync($"mkdir -p {b.Data}; mount -t tmpfs -o size=80m,mode=755 member {b.Data}", "root");
+        try
+        {
+            Directory.CreateDirectory($"{b.Data}/lost+found");
+            Assert.Contains(
+                "directory below",
+                (await b.Server.InspectAsync(default)).Problem,
+                StringComparison.Ordinal
+            );
+            Directory.Delete($"{b.Data}/lost+found");
+
+            await b.Server.CloneAsync(source, default);
+            Assert.Contains(
+                "no room for both",
+                (await b.Server.CloneAsync(source, default)).Notes[0],
+                StringComparison.Ordinal
+            );
+            await b.StartAsync(a);
+            await b.CatchUpAsync(a);
+        }
+        finally
+        {
+            await b.CrashAsync();
+            await MemberLab.ShellAsync($"umount --lazy {b.Data}", "root");
+        }
+    }
+
     private static async Task<HoldfastException> AssertRefusedAsync(string code, Task step)
     {
         var refusal = await Assert.ThrowsAsync<HoldfastException>(() => step);

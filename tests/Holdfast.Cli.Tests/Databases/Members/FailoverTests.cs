@@ -25,6 +25,9 @@ public sealed class FailoverTests
         Assert.Equal([b.Options.Node, c.Options.Node], sample.SynchronousStandbys.AsEnumerable());
         await a.SqlAsync("INSERT INTO t VALUES ('1')");
 
+        // Replication rule 6: a standby's checkpointer knows before any promotion that commits must wait.
+        Assert.NotEqual("", await b.SqlAsync("SHOW synchronous_standby_names"));
+
         // b stops receiving, so both a and c get ahead of it.
         await b.KeepSlotsAsync(a, c);
         await b.ConfigureAsync(settings => settings with { Upstream = null });
@@ -88,8 +91,20 @@ public sealed class FailoverTests
         }
 
         Assert.Null(await c.Server.StopAsync(TestMember.Patience, default));
+        Assert.False(File.Exists($"{lab.Root}/run-c-1-postgresql/orders/server.key"));
 
-        // A crashed primary returns as a standby, despite the placeholder of an interrupted promotion.
+        // A directory that was swapped for another copy is not started.
+        await MemberLab.ShellAsync($"cp {b.Data}/{MemberRequest.MarkerFile} {c.Data}");
+        await c.Server.StartAsync(c.Configuration, default);
+        await MemberLab.UntilAsync(async () => !await c.Server.IsRunningAsync(default));
+        Assert.EndsWith("no longer holds this member's copy", c.Server.LastError(), StringComparison.Ordinal);
+
+        // A crashed primary returns as a standby, despite a stray placeholder and overflowed subtransactions.
+        await using var batch = await a.ConnectAsync();
+        var savepoints = string.Concat(Enumerable.Repeat("SAVEPOINT s; INSERT INTO t VALUES ('open');", 100));
+        await using var command = new Npgsql.NpgsqlCommand("BEGIN;" + savepoints, batch);
+        await command.ExecuteNonQueryAsync();
+        await a.Server.CheckpointAsync(default);
         await a.CrashAsync();
         await MemberLab.ShellAsync($": >{a.Data}/pg_wal/00000009.history; : >{a.Data}/postmaster.pid");
         await a.StartAsync();

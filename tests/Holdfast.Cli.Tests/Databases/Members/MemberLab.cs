@@ -130,7 +130,7 @@ internal sealed class MemberLab : IAsyncDisposable
         {
             // SIGQUIT, so that the postmaster removes its shared memory.
             await Leash.StopAsync(member.Options.Unit, 3, TimeSpan.FromSeconds(10), default);
-            await member.Server.DisposeAsync();
+            await member.DisposeAsync();
         }
 
         if (Leash is not null)

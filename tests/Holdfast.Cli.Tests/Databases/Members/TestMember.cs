@@ -7,7 +7,7 @@ using Npgsql;
 namespace Holdfast.Cli.Tests.Databases.Members;
 
 /// <summary>A member's server, driven as the keeper would.</summary>
-internal sealed class TestMember
+internal sealed class TestMember : IAsyncDisposable
 {
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
@@ -29,6 +29,8 @@ internal sealed class TestMember
     public string Data => Options.DataDirectory;
 
     public Upstream AsUpstream => new(Options.Node, Options.ListenAddresses);
+
+    public ValueTask DisposeAsync() => Server.DisposeAsync();
 
     /// <summary>Forgets everything, as a new agent does.</summary>
     public async Task ReplaceAgentAsync()
@@ -67,7 +69,9 @@ internal sealed class TestMember
     public async Task<WalPosition> PromoteAsync(int timeline)
     {
         await ConfigureAsync(configuration => configuration with { Upstream = null });
-        return await Server.PromoteAsync("orders/db", _lab.Warrant("orders"), "primary", timeline, default);
+        var fork = await Server.PromoteAsync("orders/db", _lab.Warrant("orders"), "primary", timeline, default);
+        await Server.ConfigureAsync(Configuration, default);
+        return fork;
     }
 
     public async Task CreatePrimaryAsync()

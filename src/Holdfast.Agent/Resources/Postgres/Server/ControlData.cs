@@ -35,6 +35,9 @@ public sealed class ControlData(string output)
     public WalPosition Checkpoint =>
         new(Number("Latest checkpoint's TimeLineID"), ParseLsn(Field("Latest checkpoint location")));
 
+    /// <summary>Gets where crash recovery begins.</summary>
+    public string RedoLocation => Field("Latest checkpoint's REDO location");
+
     /// <summary>Gets how far a standby must replay to be consistent; zero on a primary.</summary>
     public WalPosition MinimumRecovery =>
         new(Number("Min recovery ending loc's timeline"), ParseLsn(Field("Minimum recovery ending location")));

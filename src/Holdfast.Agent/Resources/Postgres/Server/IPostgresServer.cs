@@ -62,6 +62,7 @@ public interface IPostgresServer : IAsyncDisposable
     /// <summary>
     /// Promotes the standby to exactly this timeline and returns when it is writable; it may be repeated. The command
     /// runs in <paramref name="unit"/>, which the leash then holds with <paramref name="tag"/> until the caller stops it.
+    /// Without synchronous standbys, commits wait until the next <see cref="ConfigureAsync"/>.
     /// </summary>
     /// <returns>The end of the WAL before the promotion, on the former timeline.</returns>
     Task<WalPosition> PromoteAsync(
@@ -87,7 +88,7 @@ public interface IPostgresServer : IAsyncDisposable
     /// </summary>
     /// <returns>
     /// For a primary that shut down cleanly, where its shutdown checkpoint record begins: a standby whose flushed
-    /// position is greater holds that record. Otherwise null.
+    /// position is greater holds that record. Otherwise null, and also if this object has never inspected the directory.
     /// </returns>
     Task<WalPosition?> StopAsync(TimeSpan timeout, CancellationToken cancellationToken);
 }

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>What <c>holdfast database member</c> does to a data directory.</summary>
-public enum MemberStep
+public enum DirectoryStep
 {
     Inspect,
     Initialize,
@@ -30,7 +30,7 @@ public sealed record MemberRequest
     /// <summary>What is appended to the data directory's path to name the directory for diverged WAL.</summary>
     public const string SideSuffix = ".holdfast";
 
-    public required MemberStep Step { get; init; }
+    public required DirectoryStep Step { get; init; }
 
     public required string Cluster { get; init; }
 

@@ -12,30 +12,30 @@ public sealed partial class PostgresServer
     private string Staging => Path.Combine(_options.DataDirectory, MemberRequest.StagingDirectory);
 
     public async Task<DataDirectory> InspectAsync(CancellationToken cancellationToken) =>
-        (_inspected = await _unit.StepAsync(Request(MemberStep.Inspect), cancellationToken)).Directory!;
+        (_inspected = await StepAsync(Request(DirectoryStep.Inspect), cancellationToken)).Directory!;
 
     public Task<DataDirectory> InitializeAsync(CancellationToken cancellationToken) =>
-        ChangeAsync(Request(MemberStep.Initialize), cancellationToken);
+        ChangeAsync(Request(DirectoryStep.Initialize), cancellationToken);
 
     public async Task<DataDirectory> RestoreAsync(
         Func<string, CancellationToken, Task> fill,
         CancellationToken cancellationToken
     )
     {
-        await ChangeAsync(Request(MemberStep.Stage), cancellationToken);
+        await ChangeAsync(Request(DirectoryStep.Stage), cancellationToken);
         await fill(Staging, cancellationToken);
-        return await ChangeAsync(Request(MemberStep.Initialize) with { IsStaged = true }, cancellationToken);
+        return await ChangeAsync(Request(DirectoryStep.Initialize) with { IsStaged = true }, cancellationToken);
     }
 
     public Task<DataDirectory> AdoptAsync(string? configDirectory, CancellationToken cancellationToken) =>
-        ChangeAsync(Request(MemberStep.Adopt) with { ConfigDirectory = configDirectory }, cancellationToken);
+        ChangeAsync(Request(DirectoryStep.Adopt) with { ConfigDirectory = configDirectory }, cancellationToken);
 
     public async Task<Lineage> CompareAsync(SourceServer source, CancellationToken cancellationToken) =>
-        (await _unit.StepAsync(Request(MemberStep.Compare, source), cancellationToken)).Lineage!.Value;
+        (await StepAsync(Request(DirectoryStep.Compare, source), cancellationToken)).Lineage!.Value;
 
     public async Task<DataDirectory> RejoinAsync(SourceServer source, CancellationToken cancellationToken)
     {
-        var rewound = await ChangeAsync(Request(MemberStep.Rewind, source), cancellationToken);
+        var rewound = await ChangeAsync(Request(DirectoryStep.Rewind, source), cancellationToken);
         return _inspected!.Lineage is Lineage.Follows or Lineage.NeedsRestart
             ? rewound
             : WithEarlierNotes(await CloneAsync(source, cancellationToken), rewound.Notes);
@@ -43,11 +43,11 @@ public sealed partial class PostgresServer
 
     public async Task<DataDirectory> CloneAsync(SourceServer source, CancellationToken cancellationToken)
     {
-        var clone = Request(MemberStep.Clone, source);
+        var clone = Request(DirectoryStep.Clone, source);
         if (source.Fill is null)
             return await ChangeAsync(clone, cancellationToken);
 
-        var notes = (await ChangeAsync(Request(MemberStep.Stage, source), cancellationToken)).Notes;
+        var notes = (await ChangeAsync(Request(DirectoryStep.Stage, source), cancellationToken)).Notes;
         try
         {
             await source.Fill(Staging, cancellationToken);
@@ -71,7 +71,7 @@ public sealed partial class PostgresServer
         await StopAsync(StopBeforeStep, cancellationToken);
         (_inspected, _control, _isStarting) = (null, null, false);
         _parameters.Retry();
-        _inspected = await _unit.StepAsync(request, cancellationToken);
+        _inspected = await StepAsync(request, cancellationToken);
         return _inspected.Directory!;
     }
 
@@ -89,11 +89,15 @@ public sealed partial class PostgresServer
             );
     }
 
-    private MemberRequest Request(MemberStep step, SourceServer? source = null)
+    private Task<MemberAnswer> StepAsync(MemberRequest request, CancellationToken cancellationToken)
     {
-        if (source is not null)
+        if (request.Source is not null)
             _files.Prepare();
-        return new()
+        return _unit.StepAsync(request, cancellationToken);
+    }
+
+    private MemberRequest Request(DirectoryStep step, SourceServer? source = null) =>
+        new()
         {
             Step = step,
             Cluster = _options.Cluster,
@@ -113,5 +117,4 @@ public sealed partial class PostgresServer
                     source.Timeline
                 ),
         };
-    }
 }

@@ -54,16 +54,8 @@ public sealed partial class PostgresServer : IPostgresServer
         if (_isStarting)
             _parameters.StartFailed(LastError());
         var parameters = await AcceptParametersAsync(configuration, [], cancellationToken);
-        try
-        {
-            _control ??= await _unit.ReadControlAsync(bin, cancellationToken);
-            _configurator.WriteForStart(configuration, parameters, _control.Limits);
-        }
-        finally
-        {
-            _control = null;
-            await _unit.EndControlAsync();
-        }
+        var control = await TakeControlAsync(bin, cancellationToken);
+        _configurator.WriteForStart(configuration, parameters, control.Limits);
 
         _logOffset = File.Exists(_options.LogFile) ? new FileInfo(_options.LogFile).Length : 0;
         var request = new StartRequest
@@ -76,7 +68,9 @@ public sealed partial class PostgresServer : IPostgresServer
             Command =
             [
                 .. Script(ServerScripts.Start, copy, _files.SocketDirectory, _options.ClientSocketDirectory ?? ""),
-                $"{bin}/postgres",
+                bin,
+                control.IsShutDown ? "" : control.RedoLocation,
+                $"{control.Checkpoint.Timeline}",
                 "-D",
                 _options.DataDirectory,
                 .. _settings.Fixed.SelectMany(setting => new[] { "-c", $"{setting.Key}={setting.Value}" }),
@@ -194,7 +188,7 @@ public sealed partial class PostgresServer : IPostgresServer
         AskAsync("run a checkpoint", _connection.CheckpointAsync(cancellationToken));
 
     public Task KeepSlotsAsync(IReadOnlyDictionary<NodeName, long?> members, CancellationToken cancellationToken) =>
-        AskAsync("update its replication slots", MemberSlots.KeepAsync(_connection, members, cancellationToken));
+        AskAsync("update its replication slots", ReplicationSlots.KeepAsync(_connection, members, cancellationToken));
 
     public async Task<WalPosition?> StopAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -216,12 +210,28 @@ public sealed partial class PostgresServer : IPostgresServer
         {
             await stop;
             await _unit.EndControlAsync();
+            _files.RemoveSecrets();
         }
 
         return null;
     }
 
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
+
+    /// <summary>The control data for one start. After a stop it is known already, which shortens a switchover.</summary>
+    private async Task<ControlData> TakeControlAsync(string bin, CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _control, null) is { } known)
+            return known;
+        try
+        {
+            return await _unit.ReadControlAsync(bin, cancellationToken);
+        }
+        finally
+        {
+            await _unit.EndControlAsync();
+        }
+    }
 
     private async Task<WalPosition?> WatchShutdownAsync(Task stop, string bin, CancellationToken cancellationToken)
     {

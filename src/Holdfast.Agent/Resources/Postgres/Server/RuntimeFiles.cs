@@ -58,6 +58,12 @@ internal sealed class RuntimeFiles(PostgresServerOptions options)
         Write(Passwords, $"*:*:*:{credentials.ReplicationUser}:{password}\n");
     }
 
+    public void RemoveSecrets()
+    {
+        foreach (var path in new[] { PathOf(Key), PathOf(Passwords) }.Where(File.Exists))
+            File.Delete(path);
+    }
+
     /// <summary>Replaces a file atomically, unless it has this content.</summary>
     public void Write(string name, string content)
     {

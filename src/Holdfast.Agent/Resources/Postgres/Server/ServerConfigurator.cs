@@ -35,7 +35,7 @@ internal sealed class ServerConfigurator(
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
 
     private (string Declared, string[] Valid, string? Problem)? _rules;
-    private bool _waitsForStandbys;
+    private bool _checkpointerHasList;
 
     /// <summary>Writes the files for a start, with the gate closed.</summary>
     public void WriteForStart(
@@ -44,8 +44,14 @@ internal sealed class ServerConfigurator(
         IReadOnlyDictionary<string, int> floors
     )
     {
-        Write(configuration, parameters, settings.Managed(configuration, parameters, floors, []), [], "");
-        _waitsForStandbys = configuration.SynchronousStandbys.Length > 0;
+        Write(
+            configuration,
+            parameters,
+            settings.Managed(configuration, isStandby: true, parameters, floors, []),
+            [],
+            ""
+        );
+        _checkpointerHasList = true;
     }
 
     public async Task ApplyAsync(
@@ -56,7 +62,8 @@ internal sealed class ServerConfigurator(
     )
     {
         var state = await ReadStateAsync(cancellationToken);
-        var managed = settings.Managed(configuration, parameters, state.Limits, problems);
+        _checkpointerHasList &= state.SynchronousSetting.Length > 0;
+        var managed = settings.Managed(configuration, state.IsStandby, parameters, state.Limits, problems);
         string[] owned = [.. managed.Keys, .. ServerSettings.Forbidden, ServerSettings.DigestSetting];
         foreach (var name in state.Altered.Intersect(owned))
             await connection.ExecuteAsync($"ALTER SYSTEM RESET {name}", [], cancellationToken);
@@ -77,12 +84,11 @@ internal sealed class ServerConfigurator(
         if (digest != state.Digest || state.AlteredInEffect.Intersect(owned).Any())
             await ReloadAsync(digest, owned, cancellationToken);
 
-        // Commits wait only once the checkpointer has seen a list of standbys, and it does not look while it syncs files.
-        var hasStandbys = configuration.SynchronousStandbys.Length > 0;
-        _waitsForStandbys &= hasStandbys && state.SynchronousSetting.Length > 0;
-        if (hasStandbys && !_waitsForStandbys && !state.IsStandby)
+        // Commits wait only once the checkpointer has seen a list of standbys. It looks before every checkpoint.
+        var hasList = state.IsStandby || !configuration.SynchronousStandbys.IsEmpty;
+        if (hasList && !_checkpointerHasList && !state.IsStandby)
             await connection.CheckpointAsync(cancellationToken);
-        _waitsForStandbys = hasStandbys;
+        _checkpointerHasList = hasList;
 
         if (!configuration.AdmitsClients)
         {

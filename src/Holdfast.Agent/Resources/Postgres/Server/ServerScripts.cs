@@ -4,19 +4,30 @@ namespace Holdfast.Agent.Resources.Postgres.Server;
 internal static class ServerScripts
 {
     /// <summary>
-    /// Arguments: data directory, copy ID, socket directory, optional second one, server command. A power failure can
-    /// leave an empty lock file, which PostgreSQL refuses; it judges any other by its shared memory. Placeholders above
-    /// the newest real history would be taken for the latest timeline.
+    /// Arguments: data directory, copy ID, two socket directories, program directory, the checkpoint's redo position and
+    /// timeline, and the server's options.
     /// </summary>
+    /// <remarks>
+    /// A power failure can leave an empty lock file, which PostgreSQL refuses; it judges any other by its shared memory.
+    /// Placeholders above the newest real history would be taken for the latest timeline. A hot standby never accepts
+    /// connections if every snapshot since the checkpoint has too many subtransactions, so a primary that crashed in
+    /// that state first completes its own crash recovery.
+    /// </remarks>
     public const string Start = $$"""
         umask 077; cd -- "$1" || exit
         grep -qsF -- "$2" {{MemberRequest.MarkerFile}} || { echo "FATAL:  $1 no longer holds this member's copy"; exit 1; }
         sockets="\"$3\""; [ -w "$4" ] && sockets="$sockets,\"$4\""
-        shift 4
+        bin=$5 redo=$6 timeline=$7; shift 7
         [ -s postmaster.pid ] || rm -f postmaster.pid
         for file in $(ls -r pg_wal/*.history 2>/dev/null); do [ -s "$file" ] && break; rm "$file"; done
+        if [ ! -e standby.signal ] && [ -n "$redo" ] &&
+            "$bin/pg_waldump" -p pg_wal -r Standby -s "$redo" -t "$timeline" 2>/dev/null |
+            awk '/RUNNING_XACTS/ { stuck = /subxid ov/; if (!stuck) exit } END { exit !stuck }'
+        then
+            "$bin/postgres" --single "$@" postgres </dev/null || exit
+        fi
         : >standby.signal || exit
-        exec "$@" -c "unix_socket_directories=$sockets"
+        exec "$bin/postgres" "$@" -c "unix_socket_directories=$sockets"
         """;
 
     /// <summary>

@@ -10,6 +10,10 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
 
     private const int LeastWalSenders = 10;
 
+    // Commits wait only once the checkpointer has seen some list, and a busy one looks late. A standby therefore always
+    // has a list, so that the first commit after its promotion waits (replication rule 6). This one matches nobody.
+    private const string NoStandby = "\"holdfast:-\"";
+
     // The data directory's postgresql.conf and the user's parameters may override these.
     private const string Defaults = """
         wal_keep_size = '256MB'
@@ -49,6 +53,7 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
             ["full_page_writes"] = "on",
             ["wal_log_hints"] = "on",
             ["recovery_target_timeline"] = "latest",
+            ["recovery_target_action"] = "pause",
             ["recovery_min_apply_delay"] = "0",
         };
 
@@ -85,6 +90,7 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
     /// <param name="problems">Receives each parameter that had to be raised.</param>
     public SortedDictionary<string, string> Managed(
         ServerConfiguration configuration,
+        bool isStandby,
         IReadOnlyDictionary<string, string> parameters,
         IReadOnlyDictionary<string, int> floors,
         List<string> problems
@@ -97,7 +103,10 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
                 ? ""
                 : ConnectionTo(upstream.Host, MemberNames.Standby(options.Node)),
             ["primary_slot_name"] = MemberNames.Slot(options.Node),
-            ["synchronous_standby_names"] = MemberNames.SynchronousSetting(configuration.SynchronousStandbys),
+            ["synchronous_standby_names"] =
+                isStandby && configuration.SynchronousStandbys.IsEmpty
+                    ? NoStandby
+                    : MemberNames.SynchronousSetting(configuration.SynchronousStandbys),
             ["synchronous_commit"] = parameters.GetValueOrDefault("synchronous_commit", "on"),
             ["max_slot_wal_keep_size"] = $"{Math.Clamp(configuration.MaxSlotWalBytes >> 20, 1, int.MaxValue)}MB",
             ["restore_command"] = "",

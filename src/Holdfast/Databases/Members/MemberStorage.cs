@@ -1,12 +1,14 @@
+using System.Runtime.InteropServices;
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Databases.Postgres;
+using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Cli.Databases.Members;
 
 /// <summary>A member's data directory, its marker, and the directory beside it that no rewind touches.</summary>
-internal sealed class MemberDirectory(MemberRequest request) : IDisposable
+internal sealed class MemberStorage(MemberRequest request) : IDisposable
 {
     public const UnixFileMode PrivateFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     public const UnixFileMode PrivateDirectory = PrivateFile | UnixFileMode.UserExecute;
@@ -14,7 +16,7 @@ internal sealed class MemberDirectory(MemberRequest request) : IDisposable
     private const int ExclusiveLockNow = 2 | 4; // LOCK_EX | LOCK_NB
     private static readonly TimeSpan LockPoll = TimeSpan.FromMilliseconds(200);
 
-    private Microsoft.Win32.SafeHandles.SafeFileHandle? _lock;
+    private SafeFileHandle? _lock;
 
     public string Data => request.Data;
 
@@ -47,7 +49,7 @@ internal sealed class MemberDirectory(MemberRequest request) : IDisposable
         Marker switch
         {
             { CopyId: not null } => DataDirectoryState.Ready,
-            { Step: not MemberStep.Adopt } => DataDirectoryState.Interrupted,
+            { Step: not DirectoryStep.Adopt } => DataDirectoryState.Interrupted,
             null when !Entries(Data).Any(path => path != MarkerPath + ".new") => DataDirectoryState.Empty,
             _ => DataDirectoryState.Foreign,
         };
@@ -82,7 +84,7 @@ internal sealed class MemberDirectory(MemberRequest request) : IDisposable
     /// <summary>Waits for any other step, such as one that an earlier agent started.</summary>
     public async Task LockAsync(TimeProvider time, CancellationToken cancellationToken)
     {
-        if (request.Step is MemberStep.Inspect or MemberStep.Compare && !Directory.Exists(Side))
+        if (request.Step is DirectoryStep.Inspect or DirectoryStep.Compare && !Directory.Exists(Side))
             return;
         Directory.CreateDirectory(Side, PrivateDirectory);
         var descriptor = LibC.open(Side, LibC.Directory | LibC.CloseOnExec);
@@ -91,7 +93,7 @@ internal sealed class MemberDirectory(MemberRequest request) : IDisposable
         _lock = new(descriptor, ownsHandle: true);
         while (LibC.flock(descriptor, ExclusiveLockNow) != 0)
         {
-            if (System.Runtime.InteropServices.Marshal.GetLastPInvokeError() != Errno.WouldBlock)
+            if (Marshal.GetLastPInvokeError() != Errno.WouldBlock)
                 throw new IOException($"Cannot lock '{Side}'.");
             await Task.Delay(LockPoll, time, cancellationToken);
         }
@@ -125,7 +127,7 @@ internal sealed class MemberDirectory(MemberRequest request) : IDisposable
             {
                 SystemId = marker.SystemId,
                 CopyId = marker.CopyId,
-                IsOriginal = marker.Step is MemberStep.Initialize or MemberStep.Adopt,
+                IsOriginal = marker.Step is DirectoryStep.Initialize or DirectoryStep.Adopt,
                 NewestTimeline = timelines.Append(control.Checkpoint.Timeline).Max(),
             },
             programs.Bin
@@ -136,10 +138,10 @@ internal sealed class MemberDirectory(MemberRequest request) : IDisposable
     public HoldfastException Refusal() => new(ErrorKind.Conflict, "database.directory-in-use", Problem());
 
     /// <summary>Marks the directory as unusable until <see cref="Finish"/>.</summary>
-    public void Begin(MemberStep step, string? systemId = null, string[]? tablespaces = null)
+    public void Begin(DirectoryStep step, string? systemId = null, string[]? tablespaces = null)
     {
         var marker = New(step) with { SystemId = systemId, Tablespaces = tablespaces };
-        if (step is MemberStep.Rewind)
+        if (step is DirectoryStep.Rewind)
         {
             marker.Write(RewindMarker);
             return;
@@ -150,7 +152,7 @@ internal sealed class MemberDirectory(MemberRequest request) : IDisposable
     }
 
     /// <summary>Marks the directory as a new, complete copy.</summary>
-    public void Finish(MemberStep step, string systemId) =>
+    public void Finish(DirectoryStep step, string systemId) =>
         Replace(New(step) with { SystemId = systemId, CopyId = Guid.NewGuid().ToString("N") });
 
     public void RemoveStaging() => Delete(Staging);
@@ -216,7 +218,7 @@ internal sealed class MemberDirectory(MemberRequest request) : IDisposable
             DurableFolder.Sync(Side);
     }
 
-    private MemberMarker New(MemberStep step) =>
+    private MemberMarker New(DirectoryStep step) =>
         new()
         {
             Format = MemberMarker.CurrentFormat,

@@ -1,9 +1,10 @@
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Replication;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>Keeps the other members' replication slots (replication rule 12).</summary>
-internal static class MemberSlots
+internal static class ReplicationSlots
 {
     private const string List = """
         SELECT slot_name::text, active, (restart_lsn - '0/0')::int8, wal_status IS NOT DISTINCT FROM 'lost'
@@ -51,7 +52,7 @@ internal static class MemberSlots
             }
             else if (wanted > lsn)
             {
-                var target = Cluster.Replication.WalPosition.Format(wanted.Value);
+                var target = WalPosition.Format(wanted.Value);
                 await connection.ExecuteAsync(Advance, [name, target], cancellationToken);
             }
         }
