@@ -1,6 +1,7 @@
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Status;
+using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Nodes;
@@ -18,8 +19,9 @@ internal sealed class RoleFindings(LocalNode local, ClusterOperations operations
         var (view, seen) = operations.Situation();
         var lost = status.Roles(view, seen).Where(role => role.Desired == DesiredState.Online && (role.State == "failed" || role.Blocked)).ToList();
         var findings = lost.Take(Most).Select(role => Problem($"{role.Name} is {role.State}: {role.Reason.TrimEnd('.')}.", $"See 'holdfast role explain {role.Name}'."));
-        var risks = ReplicationRisks.Find(view, seen).Take(Most)
-            .Select(found => new Finding(local.Name.Value, "roles", FindingLevel.Warning, found.Risk, $"Repair or add a standby. See 'holdfast role explain {found.Role}'."));
+        var risks = WriteRisks.Find(view, seen).Select(risk => new Finding(
+            local.Name.Value, "databases", FindingLevel.Warning, $"If {string.Join(" or ", risk)} fails, writes to {risk.Key} block until a standby has caught up.",
+            "Repair or add a member, or set 'on-standby-loss: continue'."));
         return [.. findings, .. view.Replicated().Select(role => DatabaseFinding.Of(local.Name, status.Database(view, seen, role))).OfType<Finding>(), .. risks, .. lost.Count > Most ? [Problem($"{lost.Count - Most} more roles are affected.", "See 'holdfast role list'.")] : (Finding[])[]];
 
         Finding Problem(string what, string todo) => new(local.Name.Value, "roles", FindingLevel.Problem, what, todo);

@@ -62,12 +62,6 @@ public sealed record MemberReport
     /// <summary>Gets the changed parameters that take effect at the next restart.</summary>
     public ImmutableArray<string> PendingRestart { get; init; } = [];
 
-    /// <summary>
-    /// Gets those of <see cref="PendingRestart"/> that the primary must lower first: limits such as
-    /// <c>max_connections</c> whose new value is below the one in this member's control file.
-    /// </summary>
-    public ImmutableArray<string> PendingDecrease { get; init; } = [];
-
     /// <summary>Gets the server's version, such as <c>15.8</c>.</summary>
     public string? Version { get; init; }
 

@@ -15,14 +15,17 @@ public enum RestartAction
     /// <summary>The planner moves the role, which restarts the former primary.</summary>
     Switchover,
 
-    /// <summary>The planner takes the role offline and assigns it to the same node again.</summary>
+    /// <summary>No standby can take over, so the planner releases the role and assigns it to the same node.</summary>
     RestartPrimary,
 }
 
 /// <summary>The one member that may restart now.</summary>
 public sealed record RestartTurn(NodeName Node, RestartAction Action);
 
-/// <summary>The order of a rolling restart: the standbys one at a time, then the primary.</summary>
+/// <summary>
+/// The order of a rolling restart: the standbys one at a time, then the primary. PostgreSQL requires that order when a
+/// limit such as <c>max_connections</c> is raised.
+/// </summary>
 public static class RestartRules
 {
     /// <summary>Whose turn it is; null when nothing is pending or the role is not steady enough.</summary>
@@ -51,7 +54,7 @@ public static class RestartRules
         );
         foreach (var (node, report, isRecorded) in standbys)
         {
-            if (!report!.PendingRestart.Except(report.PendingDecrease).Any())
+            if (report!.PendingRestart.IsEmpty)
                 continue;
             var isReplaced =
                 isRecorded && (!spec.Replication!.BlocksWithoutStandby || fit.Exists(one => one.Node != node));
@@ -61,8 +64,6 @@ public static class RestartRules
         if (primary.PendingRestart.IsEmpty)
             return null;
 
-        // A switchover would keep a limit high: the new primary runs with the old value.
-        var canMove = primary.PendingDecrease.IsEmpty && fit.Count > 0;
-        return new(record.Primary.Node, canMove ? RestartAction.Switchover : RestartAction.RestartPrimary);
+        return new(record.Primary.Node, fit.Count > 0 ? RestartAction.Switchover : RestartAction.RestartPrimary);
     }
 }

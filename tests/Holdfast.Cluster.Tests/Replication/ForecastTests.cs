@@ -25,6 +25,16 @@ public sealed class ForecastTests
         Assert.Empty(Lose(Running(Continuing, "ab"), "b").WritesBlocked);
     }
 
+    [Fact]
+    public void The_members_whose_failure_would_block_writes_are_found()
+    {
+        static string Risks(Scene scene) => string.Concat(WriteRisks.Find(scene.View, scene.Seen)[Db]);
+
+        Assert.Equal("ab", Risks(Running().Links(Link("b"))));
+        Assert.Equal("", Risks(Running()));
+        Assert.Equal("", Risks(Running().Links()));
+    }
+
     [Theory]
     [InlineData("a")]
     [InlineData("b")]

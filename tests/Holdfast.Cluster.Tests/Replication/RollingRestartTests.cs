@@ -30,9 +30,9 @@ public sealed class RollingRestartTests
         Assert.Equal(new(N("b"), RestartAction.RestartStandby), Turn(Pending(Running(members: "ab"), "ab")));
 
     [Fact]
-    public void A_limit_is_lowered_on_the_primary_first_and_that_is_tried_only_once()
+    public void Without_a_switchover_target_the_primary_restarts_in_place_and_only_once()
     {
-        var scene = Pending(Running(), "abc", isDecrease: true);
+        var scene = Pending(Running().Links(Link("b", 20 << 20), Link("c", 20 << 20)), "a");
         Assert.Equal(N("a"), scene.Decided("db").Target);
 
         scene = scene.Planned().StoppedCleanly("b", "c");
@@ -48,14 +48,8 @@ public sealed class RollingRestartTests
 
     private static RestartTurn? Turn(Scene scene) => RestartRules.Turn(scene.View, Db);
 
-    private static Scene Pending(Scene scene, string nodes, bool isDecrease = false) =>
+    private static Scene Pending(Scene scene, string nodes) =>
         nodes.Aggregate(scene, (s, node) =>
-            s.Report($"{node}", report =>
-                report with
-                {
-                    PendingRestart = ["max_connections"],
-                    PendingDecrease = isDecrease ? ["max_connections"] : [],
-                }
-            )
+            s.Report($"{node}", report => report with { PendingRestart = ["max_connections"] })
         );
 }

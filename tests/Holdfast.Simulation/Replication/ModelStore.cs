@@ -5,7 +5,8 @@ namespace Holdfast.Simulation.Replication;
 /// <summary>A cluster store whose conditional writes can be lost, or arrive long after their sender gave up.</summary>
 internal sealed class ModelStore(Random random, ClusterView view)
 {
-    private readonly List<Action> _inFlight = [];
+    private readonly List<(Func<ClusterView, bool> Condition, Func<ClusterView, long, ClusterView> Change)> _inFlight =
+    [];
 
     public ClusterView View { get; private set; } = view;
 
@@ -23,9 +24,9 @@ internal sealed class ModelStore(Random random, ClusterView view)
 
         var fate = random.Next(4);
         if (fate == 0)
-            TryWrite();
+            _ = TryWrite();
         else if (fate > 1)
-            _inFlight.Add(() => TryWrite());
+            _inFlight.Add((condition, change));
         return false;
 
         bool TryWrite()
@@ -39,10 +40,11 @@ internal sealed class ModelStore(Random random, ClusterView view)
 
     public void DeliverLateWrite()
     {
+        _inFlight.RemoveAll(write => !write.Condition(View));
         if (_inFlight.Count == 0)
             return;
         var index = random.Next(_inFlight.Count);
-        _inFlight[index]();
+        Write(_inFlight[index].Change);
         _inFlight.RemoveAt(index);
     }
 

@@ -155,11 +155,11 @@ internal sealed class ReplicationStorm
         Wall += TimeSpan.FromMilliseconds(50);
         var member = AnyMember();
         var choice = Random.Next(32);
-        if (choice == 0)
+        if (choice == 0 && Random.Next(3) == 0)
             Store.DeliverLateWrite();
         else if (choice == 1)
             _faults.ExpireLease(member);
-        else if (member.IsUp)
+        else if (choice > 1 && member.IsUp)
             Act(member, choice);
 
         if (Store.View.ReplicationOf(Db) is { } record && record.Epoch.Generation == Store.View.Settings!.Generation)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Settings;
 using Holdfast.Store.Registry;
 using Holdfast.Store.Tests.Memory;
@@ -35,6 +36,22 @@ public sealed class StoreRebirthTests
         await FillAsync(Lease(C, LeaseState.Ended) with { EndedClean = true });
 
         Assert.True(ViewBuilder.From(await RebornAsync(new StoreRebirth(A, 9) { Lossless = true })).Leases[C].Value.EndedClean);
+    }
+
+    [Theory]
+    [InlineData(true, 1, false)]
+    [InlineData(true, 0, true)]
+    [InlineData(false, 1, true)]
+    public async Task A_replication_record_stays_valid_only_if_it_was_and_no_commit_can_be_missing(bool lossless, int generation, bool isStale)
+    {
+        var role = new RoleName("db");
+        var record = new ReplicationRecord { SystemId = "s", Primary = new(A, "copy"), Epoch = new(generation, 4), Timeline = 2 };
+        await FillAsync();
+        await _old.MustCommitAsync(new([], [new(RegistryKeys.Replication(role), RegistryJson.Encode(record, RegistryJson.Default.ReplicationRecord))]));
+
+        var view = ViewBuilder.From(await RebornAsync(new StoreRebirth(A, 9) { Lossless = lossless }));
+
+        Assert.Equal(isStale, PromotionRules.IsStale(view, role, view.ReplicationOf(role)!));
     }
 
     [Fact]

@@ -31,6 +31,31 @@ public sealed class ClusterRegistryTests
     }
 
     [Fact]
+    public async Task A_placement_is_refused_when_the_replication_record_has_changed()
+    {
+        await using var store = new MemoryClusterStore();
+        var registry = new ClusterRegistry(store);
+        var judged = await registry.ReadAsync(CancellationToken.None);
+        var step = (PlanStep.Place)Place("db");
+        await store.MustCommitAsync(Transactions.Writes(("replication/db", "{}")));
+
+        Assert.IsType<CommitOutcome.Conflict>((await registry.CommitPlanAsync(A, judged, [step with { JudgedReplication = 0 }], CancellationToken.None)).Outcome);
+        Assert.IsType<CommitOutcome.Committed>((await registry.CommitPlanAsync(A, judged, [step], CancellationToken.None)).Outcome);
+    }
+
+    [Fact]
+    public async Task A_role_is_removed_with_its_replication_record_and_member_reports()
+    {
+        await using var store = new MemoryClusterStore();
+        await store.MustCommitAsync(Transactions.Writes(("replication/db", "{}"), ("members/db@a", "{}"), ("members/other@a", "{}")));
+        var step = new PlanStep.RemoveRole(new("db"), 0, 0, Because.Of("delete", "It is deleted.")) { Members = [A] };
+
+        await new ClusterRegistry(store).CommitPlanAsync(A, ClusterView.Empty, [step], CancellationToken.None);
+
+        Assert.Equal(["members/other@a", RegistryKeys.Planner], (await store.ReadAsync("", CancellationToken.None)).Records.Keys);
+    }
+
+    [Fact]
     public void What_is_too_large_for_company_goes_alone()
     {
         var packed = TransactionBatch.Pack([10, 900_000, 10, 10], bytes => new([], [new($"{Guid.NewGuid()}", new byte[bytes])])).ToList();
