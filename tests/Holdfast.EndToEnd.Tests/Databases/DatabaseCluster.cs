@@ -5,7 +5,7 @@ using Holdfast.Lab.Disks;
 namespace Holdfast.EndToEnd.Tests.Databases;
 
 /// <summary>A test with PostgreSQL on real hosts.</summary>
-public sealed class DatabaseFactAttribute() : TypeFactAttribute([("/usr/lib/postgresql", "postgresql")]);
+public sealed class DatabaseFactAttribute() : TypeFactAttribute([("/usr/bin/pg_ctlcluster", "postgresql")]);
 
 /// <summary>A cluster whose hosts have a disk for PostgreSQL that loses unflushed writes in a power cut.</summary>
 public abstract class DatabaseCluster(string[] nodes, bool lastIsWitness = false, bool standbyAgents = false)

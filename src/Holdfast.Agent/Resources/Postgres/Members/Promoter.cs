@@ -132,7 +132,7 @@ internal sealed class Promoter(LocalMember member, PrimaryTerm term, MemberServi
         term.ReportWaiting($"promoting to timeline {claim.Timeline}");
         var standbys = SynchronousRules.Standbys(view.Cluster, view.Role, view.Node);
         var names = SynchronousRules.NamesAtPromotion(view.Replication, claim, standbys);
-        member.AdmitsClients = false; // Replication rule 8.
+        member.AdmitsClients = claim.Synchronous.IsEmpty; // Replication rule 8.
         await member.LeadAsync(view, names, cancellationToken); // Replication rule 6.
 
         term.MayBeWritable = true;
