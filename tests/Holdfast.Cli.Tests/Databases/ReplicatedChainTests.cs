@@ -72,11 +72,18 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
         _site.Promote(d, timeline: 5);
         Write(d, 14, 15);
         await ShipAndTrimAsync(d);
+        Assert.Equal(Enumerable.Range(1, 15), (await _site.RestoreAsync()).Rows());
+        await _site.RunAsync("verify", "--scratch", _site.Root);
+        await _site.RunAsync("dump", "postgres", "--output", $"{_site.Root}/dump.sql", "--scratch", _site.Root);
+        var dumped = string.Join('\n', Enumerable.Range(1, 15)) + "\n\\.";
+        Assert.Contains(dumped, File.ReadAllText($"{_site.Root}/dump.sql"), StringComparison.Ordinal);
+
+        // A history file with other reasons is the same history.
+        _site.Shell($"sed -i 's/no recovery target specified/ancestor/' d/pg_wal/{WalFiles.HistoryName(3)}");
+        await CompleteAsync(d, "incremental");
 
         foreach (var last in (int[])[5, 9, 11, 14])
             Assert.Equal(Enumerable.Range(1, last), (await _site.RestoreAsync(TargetAfter(last))).Rows());
-        Assert.Equal(Enumerable.Range(1, 15), (await _site.RestoreAsync()).Rows());
-        await _site.RunAsync("verify", "--scratch", _site.Root);
         await CheckLostCommitAsync();
         await CheckNewRoleAsync();
 

@@ -67,7 +67,13 @@ internal static class WalConflicts
             await files.ReadAsync(one, cancellationToken),
             await files.ReadAsync(other, cancellationToken)
         );
-        return first.AsSpan().SequenceEqual(second);
+        // A member may have rebuilt an ancestor's history file, without the original reasons.
+        return WalFiles.HistoryOf(one.Name) is { } timeline
+            ? SwitchesOf(first).SequenceEqual(SwitchesOf(second))
+            : first.AsSpan().SequenceEqual(second);
+
+        IEnumerable<(uint, Lsn)> SwitchesOf(byte[] text) =>
+            TimelineHistory.Parse(timeline, ByteText.Decode(text)).Switches;
     }
 
     private static IEnumerable<string> NamesIn(DatabaseSnapshot entry) =>
