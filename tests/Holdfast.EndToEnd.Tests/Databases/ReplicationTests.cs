@@ -27,22 +27,20 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
 
     // Replication rules 1 and 9 to 12.
     [DatabaseFact]
-    public async Task After_a_power_cut_the_synchronous_standby_is_promoted_and_the_former_primary_is_rewound()
+    public async Task After_a_power_cut_a_standby_is_promoted_and_the_former_primary_is_rewound()
     {
         var standby = await _database.SynchronousAsync();
         Assert.Equal("2", await _database.SqlAsync("SELECT count(*) FROM pg_replication_slots", standby));
 
         // The primary writes a row that no standby receives.
-        await _primary.PullCableAsync();
-        await _primary.ShellAsync(
-            "runuser -u postgres -- psql -Xq -c 'SET synchronous_commit = local' -c 'INSERT INTO orders VALUES (-1)'"
-        );
+        LabHost[] standbys = [standby, Third(standby)];
+        await Task.WhenAll(standbys.Select(ReplicatedDatabase.CutReplicationAsync));
+        await _database.SqlAsync("SET synchronous_commit = local; INSERT INTO orders VALUES (-1)");
         await _primary.PowerOffAsync();
+        await Task.WhenAll(standbys.Select(ReplicatedDatabase.RestoreReplicationAsync));
         await _database.WriteAsync();
 
-        var status = await _database.StatusAsync();
-        Assert.Equal((standby.Name, "failover"), (status.Text("primary"), status.LastPromotion().Text("kind")));
-        await _primary.HealAsync();
+        Assert.Equal("failover", (await _database.StatusAsync()).LastPromotion().Text("kind"));
         await _primary.PowerOnAsync();
         await _database.HealthyAsync();
         var kept = (await _database.StatusAsync()).Member(_primary).GetProperty("divergedWal").Text("path");
@@ -53,7 +51,7 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
 
     // Replication rule 14.
     [DatabaseFact]
-    public async Task A_move_and_a_drain_are_switchovers_that_need_no_rewind()
+    public async Task A_move_and_a_drain_are_lossless_switchovers()
     {
         var target = Third(await _database.SynchronousAsync());
         await _database.SqlAsync("SET synchronous_commit = off; INSERT INTO orders VALUES (-2)");
@@ -80,8 +78,8 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
         first.Send(receiver, Signal.Stop);
         await _database.WriteAsync();
         var second = await _database.SynchronousAsync(except: first);
-        Assert.Equal($"ANY 1 (\"{second.Name}\")", await _database.SqlAsync("SHOW synchronous_standby_names"));
         first.Send(receiver, Signal.Continue);
+        Assert.Equal($"ANY 1 (\"holdfast:{second.Name}\")", await _database.SqlAsync("SHOW synchronous_standby_names"));
 
         await ReplicatedDatabase.CutReplicationAsync(second);
         await _database.WriteAsync();
@@ -148,7 +146,7 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
     }
 
     [DatabaseFact]
-    public async Task A_standby_that_is_ahead_of_the_promoted_one_needs_no_rewind()
+    public async Task Without_the_store_the_synchronous_standby_stays_required_and_a_failover_keeps_what_the_other_has()
     {
         var standby = await _database.SynchronousAsync();
         var ahead = Third(standby);

@@ -30,7 +30,6 @@ internal sealed class CopyMaker(ResourceContext context, LocalMember member, Mem
 
     public async Task CloneAsync(MemberView view, string reason, CancellationToken cancellationToken)
     {
-        var before = member.Directory!;
         member.AddEvent("database.cloning", $"{view.Node} is cloning {view.Role}, because {reason}.");
         await RunAsync(
             view,
@@ -38,12 +37,11 @@ internal sealed class CopyMaker(ResourceContext context, LocalMember member, Mem
             () => CopyAsync(view, source => member.Server.CloneAsync(source, cancellationToken)),
             cancellationToken
         );
-        member.AddEvent("database.cloned", $"{view.Node} has a new copy of {view.Role}.{SetAside(before)}");
+        member.AddEvent("database.cloned", $"{view.Node} has a new copy of {view.Role}.");
     }
 
     public async Task RejoinAsync(MemberView view, string reason, Lineage? lineage, CancellationToken cancellationToken)
     {
-        var before = member.Directory!;
         member.AddEvent("database.rejoining", $"{view.Node} must be rewound or cloned, because {reason}.");
         await RunAsync(
             view,
@@ -51,7 +49,7 @@ internal sealed class CopyMaker(ResourceContext context, LocalMember member, Mem
             () => CopyAsync(view, source => member.Server.RejoinAsync(source, cancellationToken)),
             cancellationToken
         );
-        member.AddEvent("database.rejoined", $"{view.Node} can follow {view.Source!.Node} again.{SetAside(before)}");
+        member.AddEvent("database.rejoined", $"{view.Node} can follow {view.Source!.Node} again.");
     }
 
     private async Task RunAsync(
@@ -103,9 +101,4 @@ internal sealed class CopyMaker(ResourceContext context, LocalMember member, Mem
             return await copy(source);
         }
     }
-
-    private string SetAside(DataDirectory before) =>
-        member.Directory!.Diverged is { } wal && wal != before.Diverged
-            ? $" It had {wal.Bytes} bytes of WAL after {wal.Fork} that the primary lacks; they are kept in {wal.Path}."
-            : "";
 }

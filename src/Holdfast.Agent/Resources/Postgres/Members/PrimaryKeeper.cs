@@ -59,8 +59,13 @@ internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, Member
         // The sample predates the configuration that was just applied.
         if (!sample.SynchronousStandbys.Order().SequenceEqual(_names))
             return false;
-        return await KeepStandbysAsync(view, new(_names, links, sample.Position.Lsn), cancellationToken);
+        ImmutableArray<StandbyLink> usable = [.. links.Where(link => MayBeRequired(view, link.Node))];
+        return await KeepStandbysAsync(view, new(_names, usable, sample.Position.Lsn), cancellationToken);
     }
+
+    /// <summary>A diverged standby streams its own timeline for a moment, and commits must not start to wait for it.</summary>
+    private bool MayBeRequired(MemberView view, NodeName node) =>
+        _names.Contains(node) || view.Cluster.CopyOn(view.Role, node)?.Position.Timeline == view.Record!.Timeline;
 
     private static string Describe(MemberView view, ImmutableArray<DataCopy> standbys) =>
         standbys.IsEmpty
@@ -107,7 +112,7 @@ internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, Member
                 // Replication rule 3: an unknown outcome relaxes nothing, and the next pass writes again.
                 if (!await services.TryWriteAsync(view, term.Epoch, commit.Record, cancellationToken))
                     return false;
-                if (!commit.Record.Synchronous.SequenceEqual(record.Synchronous) || commit.Names.IsEmpty)
+                if (!commit.Record.Synchronous.SequenceEqual(record.Synchronous))
                     member.AddEvent("database.standbys-changed", Describe(view, commit.Record.Synchronous));
                 await SetNamesAsync(view, commit.Names, cancellationToken);
                 return true;
