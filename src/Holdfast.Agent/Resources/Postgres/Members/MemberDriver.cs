@@ -185,6 +185,9 @@ internal sealed class MemberDriver(
                 _comparison.Postpone();
                 await FollowAsync(view, cancellationToken);
                 _lineage = await member.Server.CompareAsync(view.Source!, cancellationToken);
+                var isStuck = member.Sample is { StreamingFrom: null, IsReplaying: false };
+                if (isStuck && lineage == Lineage.Follows && _lineage == Lineage.Follows)
+                    SetProblem(view, $"It does not stream from {view.Source!.Node}: {member.Server.LastError()}");
                 return;
             case MemberAction.Start:
                 _slots.Reset();

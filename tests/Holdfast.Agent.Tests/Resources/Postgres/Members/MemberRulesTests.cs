@@ -6,7 +6,7 @@ using static Holdfast.Agent.Tests.Resources.Postgres.Members.MemberCluster;
 
 namespace Holdfast.Agent.Tests.Resources.Postgres.Members;
 
-public sealed class MemberRulesTests : IAsyncLifetime
+public sealed class MemberRulesTests : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly MemberFacts Empty = new(new() { State = DataDirectoryState.Empty });
     private static readonly MemberFacts Stopped = new(Ready);
@@ -16,7 +16,9 @@ public sealed class MemberRulesTests : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Fact]
     public void Data_is_replaced_only_from_a_running_primary()
