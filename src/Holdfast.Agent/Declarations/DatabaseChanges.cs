@@ -90,7 +90,7 @@ internal static class DatabaseChanges
         var readers = view
             .Roles.Values.Select(other => other.Value)
             .Where(other => other.StandbyOf == role.Name && !other.Deleting);
-        return $" Its data stays in {string.Join(" and in ", places)}."
+        return $" Its data stays in {string.Join(" and in ", places)}. Any diverged WAL stays beside it, in a directory ending in .holdfast."
             + (view.ReplicationOf(role.Name) is { } record ? $" The last primary was {record.Primary.Node}." : "")
             + string.Concat(readers.Select(reader => $" Role {reader.Name} depends on it; delete that too."));
     }

@@ -11,7 +11,12 @@ namespace Holdfast.Agent.Tests.Databases;
 
 public sealed class DatabaseDeclarationTests
 {
-    internal static string Yaml(string properties = "", string members = "a, b, c", string keys = "", string name = "db") =>
+    internal static string Yaml(
+        string properties = "",
+        string members = "a, b, c",
+        string keys = "",
+        string name = "db"
+    ) =>
         $"name: {name}\npossible-owners: [{members}]\n{keys}\nresources: {{ pg: {{ type: postgresql, {properties} }} }}\n";
 
     internal static RoleSpec Role(string properties = "", string members = "a, b, c", string name = "db") =>
@@ -132,8 +137,16 @@ public sealed class DatabaseDeclarationTests
     [InlineData("", "", "a, b, w", "possible-owners")]
     [InlineData("adopt: b, adopt-data: /srv/old", "on-standby-loss: block", "a, c", null)]
     [InlineData("", "port: 5432, max-lag: 1G", "a, b, c", null)]
-    public void A_change_may_not_abandon_the_data_or_the_primary(string before, string after, string members, string? key) =>
-        Assert.Equal(key, KeyOf(DatabaseChanges.Validate(Role(before), Role(after, members), DatabaseScene.Running().View)));
+    public void A_change_may_not_abandon_the_data_or_the_primary(
+        string before,
+        string after,
+        string members,
+        string? key
+    ) =>
+        Assert.Equal(
+            key,
+            KeyOf(DatabaseChanges.Validate(Role(before), Role(after, members), DatabaseScene.Running().View))
+        );
 
     [Fact]
     public void The_resource_cannot_be_added_to_a_role_or_removed_from_it()
@@ -163,19 +176,30 @@ public sealed class DatabaseDeclarationTests
     {
         const string Text = "%m: 'x' #\"y\" {z}, ";
         var settings = new DatabaseSettings(Parameters: new Dictionary<string, string> { ["log_line_prefix"] = Text });
-        var request = new DatabaseCreateRequest("db", ["a", "B", "c"], "10.0.0.1/24", "10.0.0.2/24", Settings: settings);
+        var request = new DatabaseCreateRequest(
+            "db",
+            ["a", "B", "c"],
+            "10.0.0.1/24",
+            "10.0.0.2/24",
+            Settings: settings
+        );
 
         var roles = Read(DeclarationWriter.Write(DatabaseDeclarations.Create(request)));
 
         Assert.Equal(Text, PostgresSettings.Find(roles[0])!.Parameters["log_line_prefix"]);
-        Assert.Equal([new("db")], roles[0].Resources.Single(resource => resource.Type == "ip-address").DependsOn.AsEnumerable());
+        Assert.Equal(
+            [new("db")],
+            roles[0].Resources.Single(resource => resource.Type == "ip-address").DependsOn.AsEnumerable()
+        );
         Assert.Equal(("db-read", "db"), (roles[1].Name.Value, roles[1].StandbyOf?.Value));
     }
 
     [Fact]
     public void An_update_keeps_what_it_does_not_name()
     {
-        var role = Role("on-standby-loss: block, health-port: 8008, max-lag: 1G, parameters: { a.x: 1, a.y: 2, a.z: 3 }");
+        var role = Role(
+            "on-standby-loss: block, health-port: 8008, max-lag: 1G, parameters: { a.x: 1, a.y: 2, a.z: 3 }"
+        );
         var settings = new DatabaseSettings(
             ReplicationMode.Asynchronous,
             HealthPort: 0,

@@ -11,17 +11,28 @@ namespace Holdfast.Agent.Tests.Databases;
 public sealed class DatabaseSecretsTests
 {
     [Fact]
-    public void Members_that_ask_at_once_get_the_same_sealed_secrets() =>
-        SimulationRun.Play(1, async simulation =>
+    public void Members_that_ask_at_once_get_the_same_sealed_secrets() => SimulationRun.Play(1, async simulation =>
         {
-            var (cluster, key) = (await SimulatedCluster.StartAsync(simulation, ["a"]), RandomNumberGenerator.GetBytes(32));
+            var (cluster, key) = (
+                await SimulatedCluster.StartAsync(simulation, ["a"]),
+                RandomNumberGenerator.GetBytes(32)
+            );
             var store = new DatabaseSecretStore(cluster.Registry, _ => Task.FromResult((key, 0L)), TimeProvider.System);
 
-            var all = await Task.WhenAll(store.GetOrCreateAsync(new("db@a"), default), store.GetOrCreateAsync(new("db@b"), default));
+            var all = await Task.WhenAll(
+                store.GetOrCreateAsync(new("db@a"), default),
+                store.GetOrCreateAsync(new("db@b"), default)
+            );
 
             var secrets = Assert.Single(all.Distinct());
-            var stored = (await cluster.Registry.Store.ReadAsync(RegistryKeys.Secrets, default)).Records["secrets/postgresql.db"];
-            Assert.DoesNotContain(secrets.AdminPassword, $"{secrets}{Encoding.UTF8.GetString(stored.Value.Span)}", StringComparison.Ordinal);
+            var stored = (await cluster.Registry.Store.ReadAsync(RegistryKeys.Secrets, default)).Records[
+                "secrets/postgresql.db"
+            ];
+            Assert.DoesNotContain(
+                secrets.AdminPassword,
+                $"{secrets}{Encoding.UTF8.GetString(stored.Value.Span)}",
+                StringComparison.Ordinal
+            );
             key = RandomNumberGenerator.GetBytes(32);
             var refusal = await Assert.ThrowsAsync<HoldfastException>(() => store.GetOrCreateAsync(new("db"), default));
             Assert.Equal("database.credentials-sealed", refusal.Code);
@@ -35,7 +46,9 @@ public sealed class DatabaseSecretsTests
         var (pem, key) = own.IssueServerCertificate(new("a"), ["10.0.0.101", "2001:db8::1"]);
         using var certificate = X509Certificate2.CreateFromPem(pem, key);
 
-        Assert.All((string[])["a", "10.0.0.101", "2001:db8::1"], host => Assert.True(certificate.MatchesHostname(host)));
+        Assert.All((string[])["a", "10.0.0.101", "2001:db8::1"], host =>
+            Assert.True(certificate.MatchesHostname(host))
+        );
         Assert.Equal((true, false), (IsTrusted(own), IsTrusted(other)));
 
         bool IsTrusted(DatabaseSecrets secrets)

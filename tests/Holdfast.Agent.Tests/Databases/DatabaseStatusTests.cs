@@ -106,7 +106,8 @@ public sealed class DatabaseStatusTests
     private static (ReplicationRecord Record, string Message) Reinit(Scene scene, string node) =>
         MemberRequests.Reinit(scene.View, scene.Seen, Db, new(node));
 
-    private static ReplicationRecord Force(Scene scene) => MemberRequests.Force(scene.View, scene.Seen, Db, new("c")).Record;
+    private static ReplicationRecord Force(Scene scene) =>
+        MemberRequests.Force(scene.View, scene.Seen, Db, new("c")).Record;
 
     private static string CodeOf(Action request) => Assert.Throws<HoldfastException>(request).Code;
 }

@@ -22,14 +22,20 @@ public sealed class HealthEndpointTests
     {
         var member = new LocalMember(null, false, null);
         await using var server = await HealthServer.StartAsync(IPAddress.Loopback, 0, () => member, default);
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new(server.Urls.Single()) };
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false })
+        {
+            BaseAddress = new(server.Urls.Single()),
+        };
         var standby = Report(MemberState.Standby) with { ReplayLsn = 1000 };
         (LocalMember Member, string Passing)[] cases =
         [
             (member, ""),
             (new(Report(MemberState.Cloning), false, 1000), ""),
             (new(Report(MemberState.Primary), false, 1000), "/health"),
-            (new(Report(MemberState.Primary) with { AdmitsClients = true }, false, 1000), "/primary /read-only /health"),
+            (
+                new(Report(MemberState.Primary) with { AdmitsClients = true }, false, 1000),
+                "/primary /read-only /health"
+            ),
             (new(standby, true, 2024), "/replica /replica?lag=1kB /read-only /sync /health"),
             (new(standby, false, 2025), "/replica /read-only /async /health"),
             (new(standby, false, null), "/replica /read-only /async /health"),
@@ -41,7 +47,10 @@ public sealed class HealthEndpointTests
             {
                 member = state;
                 foreach (var path in Paths)
-                    Assert.Equal((path, passing.Split(' ').Contains(path) ? 200 : 503), (path, await AskAsync(method, path)));
+                    Assert.Equal(
+                        (path, passing.Split(' ').Contains(path) ? 200 : 503),
+                        (path, await AskAsync(method, path))
+                    );
             }
         }
 

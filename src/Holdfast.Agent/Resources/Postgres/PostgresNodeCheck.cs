@@ -1,4 +1,5 @@
 using System.Net.NetworkInformation;
+using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Linux.Accounts;
@@ -10,7 +11,6 @@ namespace Holdfast.Agent.Resources.Postgres;
 internal sealed class PostgresNodeCheck(RoleSpec role, ResourceSpec resource, NodeCheckContext context)
 {
     private const int OldestMajor = 13;
-    private const string Marker = "holdfast_member.json";
 
     private static readonly string[] Programs = ["initdb", "pg_basebackup", "pg_rewind", "pg_controldata"];
 
@@ -96,7 +96,7 @@ internal sealed class PostgresNodeCheck(RoleSpec role, ResourceSpec resource, No
     // Only names are read here. The member checks the marker itself before it changes anything.
     private IEnumerable<SpecProblem> CheckData(int? dataMajor)
     {
-        if (File.Exists($"{DataDirectory}/{Marker}"))
+        if (File.Exists($"{DataDirectory}/{MemberRequest.MarkerFile}"))
             return [];
         if (_settings.Adopt is { } adopt && adopt.Node == context.Node)
             return CheckAdopted(adopt, dataMajor);
