@@ -1,7 +1,7 @@
 using Holdfast.Agent.Features;
-using Holdfast.Agent.Membership;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Resources.Postgres;
+using Holdfast.Agent.Roles;
 using Holdfast.Agent.Status;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Replication;
@@ -14,18 +14,15 @@ namespace Holdfast.Agent.Databases;
 internal sealed class DatabaseFeature(
     NodeContext node,
     OperationsFeature operations,
-    MembershipFeature membership,
+    RoleFeature roles,
     StatusFeature status
 ) : IAgentFeature
 {
-    private readonly DatabaseSecretStore _secrets = new(
-        node.Local.RetryingRegistry,
-        stop =>
-            node.Local.Keys is null
-                ? Task.FromResult((node.Local.SealingKey, 0L))
-                : membership.ClusterKeys.CurrentAsync(stop),
-        node.Time
-    );
+    public void AddLoops(NodeLoops loops) =>
+        loops.Add(
+            "database health endpoints",
+            new HealthPorts(node.Name, node.Feed, roles.Databases.StateOf, node.Journal, node.Time).RunAsync
+        );
 
     public void MapEndpoints(NodeRoutes routes)
     {
@@ -72,7 +69,7 @@ internal sealed class DatabaseFeature(
     private async Task<DatabaseCredentials> CredentialsAsync(HttpContext http)
     {
         var database = Describe(http.Role());
-        var secrets = await _secrets.GetOrCreateAsync(http.Role(), http.RequestAborted);
+        var secrets = await roles.DatabaseSecrets.GetOrCreateAsync(http.Role(), http.RequestAborted);
         http.Response.Headers.CacheControl = "no-store";
         return new(
             DatabaseSecrets.AdminUser,

@@ -15,7 +15,6 @@ namespace Holdfast.Contracts.Databases;
 [JsonSerializable(typeof(ReplicatedDatabaseList))]
 [JsonSerializable(typeof(DatabaseCreateRequest))]
 [JsonSerializable(typeof(DatabaseUpdateRequest))]
-[JsonSerializable(typeof(DatabaseChange))]
 [JsonSerializable(typeof(DatabaseCredentials))]
 [JsonSerializable(typeof(PromotionPreview))]
 public sealed partial class DatabaseJson : JsonSerializerContext;

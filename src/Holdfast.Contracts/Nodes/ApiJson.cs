@@ -41,6 +41,7 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(IReadOnlyList<AuditEntry>))]
 [JsonSerializable(typeof(IReadOnlyList<FailureOutlook>))]
 [JsonSerializable(typeof(ApplyResponse))]
+[JsonSerializable(typeof(Databases.DatabaseChange))]
 [JsonSerializable(typeof(MoveStoreRequest))]
 [JsonSerializable(typeof(RestoreRequest))]
 [JsonSerializable(typeof(RestoreResponse))]
