@@ -66,7 +66,13 @@ internal static class DatabaseDeclarations
         var resource = role.Resources.First(resource => resource.Type == PostgresKeys.Type);
         var properties = Apply(resource.Properties, request.Settings ?? new(), request.ResetParameters ?? []);
         if (PostgresSettings.Of(role, resource) is { Adopt: { } adopt } && !members.Contains(adopt.Node))
+        {
             properties = properties.RemoveRange([PostgresKeys.Adopt, PostgresKeys.AdoptData, PostgresKeys.AdoptConfig]);
+
+            // Otherwise the default would come before the adopted rules.
+            if (!properties.ContainsKey(PostgresKeys.PgHba))
+                properties = properties.Add(PostgresKeys.PgHba, PropertyValue.Of(Enumerable.Empty<string>()));
+        }
 
         return role with
         {

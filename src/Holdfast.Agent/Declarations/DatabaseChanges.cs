@@ -42,6 +42,14 @@ internal static class DatabaseChanges
             );
         }
 
+        if (old is { Adopt: not null, PgHba: [] } && next is { Adopt: null, PgHba: [PostgresSettings.DefaultPgHba] })
+        {
+            yield return new(
+                $"{root}.resources.{next.Replication.Resource}.{PostgresKeys.PgHba}",
+                "would admit every address once 'adopt' is removed; set it, or keep the adopted rules with []."
+            );
+        }
+
         if (view.ReplicationOf(after.Name)?.Primary.Node is { } primary && Removed(before, after).Contains(primary))
         {
             yield return new(

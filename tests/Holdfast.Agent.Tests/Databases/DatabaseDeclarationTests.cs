@@ -132,10 +132,11 @@ public sealed class DatabaseDeclarationTests
     [InlineData("", "user: other", "a, b, c", "user")]
     [InlineData("", "port: 5433", "a, b, c", "port")]
     [InlineData("", "adopt: b", "a, b, c", "adopt")]
-    [InlineData("adopt: b, adopt-data: /srv/old", "", "a, b, c", "adopt-data")]
+    [InlineData("adopt: b, adopt-data: /srv/old", "pg-hba: []", "a, b, c", "adopt-data")]
     [InlineData("", "on-standby-loss: block", "b, c", "possible-owners")]
     [InlineData("", "", "a, b, w", "possible-owners")]
-    [InlineData("adopt: b, adopt-data: /srv/old", "on-standby-loss: block", "a, c", null)]
+    [InlineData("adopt: b, adopt-data: /srv/old", "on-standby-loss: block, pg-hba: []", "a, c", null)]
+    [InlineData("adopt: b", "", "a, b, c", "pg-hba")]
     [InlineData("", "port: 5432, max-lag: 1G", "a, b, c", null)]
     public void A_change_may_not_abandon_the_data_or_the_primary(
         string before,
@@ -213,6 +214,16 @@ public sealed class DatabaseDeclarationTests
             SpecCompiler.Complete(updated)
         );
         Assert.Throws<HoldfastException>(() => DatabaseDeclarations.Update(role, new(ResetParameters: ["a.w"])));
+    }
+
+    [Fact]
+    public void Only_a_database_without_rules_of_its_own_admits_every_address()
+    {
+        var reduced = DatabaseDeclarations.Update(Role("adopt: d", "a, b, c, d"), new(["a", "b", "c"]));
+
+        Assert.Equal(PostgresSettings.DefaultPgHba, Assert.Single(PostgresSettings.Find(Role())!.PgHba));
+        Assert.Empty(PostgresSettings.Find(Role("adopt: a"))!.PgHba);
+        Assert.Empty(PostgresSettings.Find(Read(DeclarationWriter.Write(reduced))[0])!.PgHba);
     }
 
     private static RoleSpec[] Read(string yaml)

@@ -49,7 +49,7 @@ internal sealed class PostgresResourceType : IResourceType
         ),
         Rule(
             PgHba,
-            "Lines of pg_hba.conf. The default is 'hostssl all all all scram-sha-256'. An adopted database's own follow.",
+            $"Lines of pg_hba.conf. An adopted database's own follow; for others the default is '{PostgresSettings.DefaultPgHba}'.",
             PropertyShape.Phrases
         ),
     ];

@@ -17,6 +17,7 @@ internal sealed record PostgresSettings
 {
     public const int DefaultPort = 5432;
     public const string DefaultDataRoot = "/var/lib/postgresql/holdfast";
+    public const string DefaultPgHba = "hostssl all all all scram-sha-256";
     public const long DefaultMaxSlotWalBytes = 4L << 30;
 
     /// <summary>Gets <c>postgres</c>, or the only usable account when the node does not run as root.</summary>
@@ -96,7 +97,10 @@ internal sealed record PostgresSettings
                     parameter => parameter.Value,
                     StringComparer.Ordinal
                 ),
-            PgHba = resource.Phrases(PostgresKeys.PgHba),
+            PgHba =
+                resource.Properties.ContainsKey(PostgresKeys.PgHba) || replication.Adopt is not null
+                    ? resource.Phrases(PostgresKeys.PgHba)
+                    : [DefaultPgHba],
             Restore = resource.Map(PostgresKeys.Restore),
             CloneFromVault = resource.Text(PostgresKeys.CloneFrom) == "vault",
             RestartRequests = resource.RestartRequests,
