@@ -19,7 +19,7 @@ public class TypeFactAttribute : FactAttribute
 
     protected TypeFactAttribute((string Path, string Package)[] needs)
     {
-        var missing = needs.Where(need => !File.Exists(need.Path)).Select(need => need.Package).ToList();
+        var missing = needs.Where(need => !Path.Exists(need.Path)).Select(need => need.Package).ToList();
         Skip = ClusterFactAttribute.Problem ?? (missing.Count > 0 ? $"Missing Debian packages: {string.Join(' ', missing)}. Install them with: apt-get install {string.Join(' ', missing)}" : null);
     }
 }
