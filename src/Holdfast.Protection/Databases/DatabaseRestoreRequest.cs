@@ -15,10 +15,6 @@ public sealed record DatabaseRestoreRequest
     /// <summary>Gets the folder that becomes the data folder; it must be empty, or not there.</summary>
     public required string Folder { get; init; }
 
-    /// <summary>Gets the account that owns a restored PostgreSQL directory.</summary>
-    /// <value>The default is null: the account of the same name as on the source.</value>
-    public string? Account { get; init; }
-
     /// <summary>Gets how far to go.</summary>
     public RecoveryTarget Target { get; init; } = RecoveryTarget.Latest;
 

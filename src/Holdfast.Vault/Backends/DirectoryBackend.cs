@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Holdfast.Linux.Accounts;
 using Holdfast.Linux.Files;
 using Microsoft.Win32.SafeHandles;
 
@@ -118,7 +119,7 @@ public sealed class DirectoryBackend : IVaultBackend
         if (cancellationToken.IsCancellationRequested) return Task.FromCanceled<T>(cancellationToken);
         try
         {
-            return Task.FromResult(call());
+            return Task.FromResult(RootDrop.WithRootFiles(call));
         }
         catch (Exception error)
         {

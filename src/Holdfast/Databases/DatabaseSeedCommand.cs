@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
+using Holdfast.Linux.Accounts;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Protection.Databases.Postgres.Replicated;
@@ -20,7 +21,11 @@ internal static class DatabaseSeedCommand
         var (access, engine, point) = (new VaultAccess(), new EngineOptions(), new TargetOptions());
         var name = new Argument<string>("NAME") { Description = "The database's name in the vault." };
         var target = new Option<string>("--target") { Description = "The empty data directory.", Required = true };
-        var user = new Option<string>("--user") { Description = "The account that owns it.", Required = true };
+        var user = new Option<string>("--user")
+        {
+            Description = "The account that owns it and does all work in it.",
+            Required = true,
+        };
         var replace = new Option<bool>("--replace-source") { Description = "Continue the source's backups." };
         var from = Arguments.Text("--standby-from", "Restore a standby of a primary that has WAL from here on.", "LSN");
         var wait = new Option<bool>("--wait")
@@ -48,6 +53,7 @@ internal static class DatabaseSeedCommand
                 {
                     var wanted = point.Target(run);
                     await using var vault = await access.OpenAsync(run, cancellationToken);
+                    ContinueAs(run.Get(user));
                     if (run.Get(from) is { } text)
                         await WaitForWalAsync(run, vault.Repository, wanted, text, cancellationToken);
 
@@ -65,7 +71,6 @@ internal static class DatabaseSeedCommand
                             Vault = repository,
                             Chain = chain,
                             Folder = run.Get(target),
-                            Account = run.Get(user),
                             Target = wanted,
                             Base = point.Base(run),
                             ReplaceSource = run.Get(replace),
@@ -108,5 +113,19 @@ internal static class DatabaseSeedCommand
                 "Check the WAL backup job."
             );
         }
+    }
+
+    // The account controls the directory and its parent, so root must not follow any path there.
+    private static void ContinueAs(string user)
+    {
+        var account = Account.Find(user)
+            ?? throw new HoldfastException(
+                ErrorKind.NotFound,
+                "database.user-missing",
+                $"The account '{user}' does not exist.",
+                "Install PostgreSQL, or set 'user'."
+            );
+        if (Environment.IsPrivilegedProcess)
+            RootDrop.To(account);
     }
 }

@@ -92,6 +92,28 @@ internal sealed class ReplicaSite(WorkerFolder vault) : IDisposable
         return ran;
     }
 
+    /// <summary>Runs <c>database seed</c> in a process of its own, because it gives up root. Returns its errors.</summary>
+    public string Seed(string name, params string[] options) =>
+        PostgresServer.Run(
+            "sh",
+            [
+                "-c",
+                "\"$@\" 2>&1 || echo failed",
+                "sh",
+                Environment.ProcessPath!,
+                Path.Combine(AppContext.BaseDirectory, "holdfast.dll"),
+                "database",
+                "seed",
+                "db",
+                $"--target={Root}/{name}",
+                "--user=postgres",
+                $"--vault={vault.Vault}",
+                $"--password-file={vault.PasswordFile}",
+                $"--programs={Programs}",
+                .. options,
+            ]
+        );
+
     public async Task<DebianInstance> RestoreAsync(params string[] options)
     {
         var target = string.Create(CultureInfo.InvariantCulture, $"{Root}/restored-{_servers.Count}");

@@ -57,15 +57,9 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
         // The last primary was cloned from the vault.
         var position = c.Sql("select pg_current_wal_lsn()");
         Write(c, 13);
-        var behind = await _site.TryAsync(
-            "seed",
-            $"--target={_site.Root}/d",
-            "--user=postgres",
-            "--timeline=4",
-            "--standby-from=1/0"
-        );
-        Assert.Contains("[database.wal-missing]", behind.Error, StringComparison.Ordinal);
-        await SeedAsync("d", "--timeline=4", $"--standby-from={position}");
+        var behind = _site.Seed("d", "--timeline=4", "--standby-from=1/0");
+        Assert.Contains("[database.wal-missing]", behind, StringComparison.Ordinal);
+        Assert.Equal("", _site.Seed("d", "--timeline=4", $"--standby-from={position}"));
         var d = _site.StartMember("d", c);
         WaitForRow(13, d);
         c.Kill();
@@ -114,14 +108,16 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
 
     private async Task CheckNewRoleAsync()
     {
-        var early = await _site.TryAsync(
-            "seed",
-            $"--target={_site.Root}/e",
-            "--user=postgres",
-            "--target-time=2001-01-01T00:00:00Z"
-        );
-        Assert.Contains("[database.target-too-early]", early.Error, StringComparison.Ordinal);
-        await SeedAsync("e", TargetAfter(9));
+        var early = _site.Seed("e", "--target-time=2001-01-01T00:00:00Z");
+        Assert.Contains("[database.target-too-early]", early, StringComparison.Ordinal);
+
+        // The database user can replace the target by a link to a directory that only root may write to.
+        var roots = Directory.CreateDirectory($"{_site.Root}/roots").FullName;
+        _site.Shell("ln -s roots link");
+        Assert.EndsWith("failed\n", _site.Seed("link"), StringComparison.Ordinal);
+        Assert.Empty(Directory.EnumerateFileSystemEntries(roots));
+
+        Assert.Equal("", _site.Seed("e", TargetAfter(9)));
         var copy = _site.StartMember("e", upstream: null);
 
         Assert.Equal(Enumerable.Range(1, 9), copy.Rows());
@@ -137,9 +133,6 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
             await CompleteAsync(copy, type, "own-name");
         }
     }
-
-    private Task<Ran> SeedAsync(string name, params string[] options) =>
-        _site.RunAsync("seed", [$"--target={_site.Root}/{name}", "--user=postgres", .. options]);
 
     private string TargetAfter(int row) => $"--target-time={_timeAfter[row]}";
 

@@ -30,8 +30,8 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
         var configuration = await RestoredConfiguration.ReadAsync(request.Vault, plan.Snapshot, _warnings, cancellationToken);
         if (request.ReplaceSource) configuration.CheckReplacement();
         else configuration.IsolateCopy();
-        if (request is { ReplaceSource: true, Account: null } && MemberDirectory.TimelineOf(plan.Snapshot) > 0)
-            _warnings.Add("The source was a replicated role, whose parameters and archiving are not in the backup. Set up archiving, or adopt this server into a role.");
+        if (request.ReplaceSource && MemberDirectory.TimelineOf(plan.Snapshot) > 0)
+            _warnings.Add("The source was a replicated role. The backup lacks that role's parameters, pg-hba and archive settings.");
 
         var major = string.Concat(plan.Snapshot.Facts.Version.TakeWhile(char.IsAsciiDigit));
         var programs = PostgresPrograms.TryFind(major, options.Programs);

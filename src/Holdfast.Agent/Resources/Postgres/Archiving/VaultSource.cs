@@ -61,7 +61,7 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
         var login = context.Logins is { } find
             ? (await find([vault], cancellationToken)).GetValueOrDefault(vault)
             : null;
-        // As the leash's account, like a restore job: the database user cannot read the vault's password.
+        // The database user cannot read the vault's password. The command becomes that user once the vault is open.
         var request = new RunRequest
         {
             Unit = context.Unit,
@@ -71,6 +71,7 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
                 Environment.ProcessPath!,
                 "database",
                 "seed",
+                "--no-cache",
                 $"--target={directory}",
                 $"--user={settings.User}",
                 .. settings.Bin is null ? [] : (string[])[$"--programs={settings.Bin}"],
