@@ -113,7 +113,7 @@ internal static class PhaseFaults
     {
         if (victim != Victim.Host)
             return TrySend(host, process, Signal.Kill);
-        File.WriteAllText(Path.Combine(host.ProductGroup, "cgroup.freeze"), "1");
+        host.FreezeUntilPowerOff();
         return true;
     }
 

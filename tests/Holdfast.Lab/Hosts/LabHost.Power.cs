@@ -10,9 +10,12 @@ public sealed partial class LabHost
     private static readonly string InitScript = ReadScript("host-init.sh");
     internal static readonly string SupervisorScript = ReadScript("product-supervisor.sh");
     private NetNamespace? _network;
+    private bool _isFrozen;
 
     /// <summary>Gets the directory of the control group that the product runs in, as the machine sees it.</summary>
     public string ProductGroup => Path.Combine(ControlGroup, "product");
+
+    private string ProductFreezer => Path.Combine(ProductGroup, "cgroup.freeze");
 
     internal string ControlGroup => ControlGroups.PathOf(_lab.Id, Name);
 
@@ -44,6 +47,13 @@ public sealed partial class LabHost
         {
             _power.Release();
         }
+    }
+
+    /// <summary>Freezes the product and its roles until the power is cut, which then meets them exactly as they are now.</summary>
+    public void FreezeUntilPowerOff()
+    {
+        _isFrozen = true;
+        File.WriteAllText(ProductFreezer, "1");
     }
 
     private async Task BootAsync()
@@ -152,6 +162,8 @@ public sealed partial class LabHost
         await Task.WhenAll(_doors.Select(door => door.CutAsync()));
         var disksCut = BootClock.Now;
         Libc.kill(InitId, (int)Signal.Kill);
+        if (_isFrozen) await File.WriteAllTextAsync(ProductFreezer, "0"); // The nsenter in that group must reap its child.
+        _isFrozen = false;
 
         // The kernel lets a PID namespace's process 1 be reaped only when every other process in it is.
         await init.WaitForExitAsync();
