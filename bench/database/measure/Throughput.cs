@@ -15,7 +15,7 @@ internal static partial class Throughput
     private const string SettingsQuery = """
         select format('%s = %L', name, current_setting(name)) from pg_settings
         where source in ('configuration file', 'command line')
-            and name !~ '_(file|directory|directories|command)$|^(primary|recovery)_'
+            and name !~ '_(file|directory|directories)$|^(primary|recovery|restore)_'
             and name not in ('synchronous_standby_names', 'listen_addresses', 'cluster_name')
         """;
 
