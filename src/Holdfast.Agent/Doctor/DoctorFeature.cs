@@ -1,3 +1,4 @@
+using Holdfast.Agent.Doors;
 using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Fencing;
@@ -21,6 +22,7 @@ internal sealed class DoctorFeature(
     MembershipFeature membership,
     FencingFeature fencing,
     StatusFeature status,
+    ManagementFeature management,
     PeerFeature peers
 ) : IAgentFeature
 {
@@ -34,6 +36,7 @@ internal sealed class DoctorFeature(
             membership.Certificates,
             Checks(),
             new RoleFindings(node.Local, operations.Cluster, status.Report),
+            new HistoryFindings(node.Name, management),
             node.Options.StateDirectory,
             node.Time
         );

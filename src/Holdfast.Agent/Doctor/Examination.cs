@@ -12,7 +12,7 @@ using Holdfast.Store.Etcd;
 namespace Holdfast.Agent.Doctor;
 
 /// <summary>Looks at this node, and has the other nodes look at themselves and at their way here.</summary>
-internal sealed class Examination(LocalNode local, LeaseKeeper keeper, PeerClient? peerClient, CertificateKeeper certificates, IReadOnlyList<ICheck> checks, RoleFindings roles, string stateDirectory, TimeProvider time)
+internal sealed class Examination(LocalNode local, LeaseKeeper keeper, PeerClient? peerClient, CertificateKeeper certificates, IReadOnlyList<ICheck> checks, RoleFindings roles, HistoryFindings history, string stateDirectory, TimeProvider time)
 {
     private static readonly TimeSpan PeerLimit = TimeSpan.FromSeconds(20);
 
@@ -21,7 +21,7 @@ internal sealed class Examination(LocalNode local, LeaseKeeper keeper, PeerClien
     {
         var here = OfNodeAsync(cancellationToken);
         var there = Others().Select(other => AskAsync(other, cancellationToken)).ToList();
-        List<Finding> findings = [.. (await Task.WhenAll([here, .. there])).SelectMany(found => found), .. roles.Find()];
+        List<Finding> findings = [.. (await Task.WhenAll([here, history.FindAsync(cancellationToken), .. there])).SelectMany(found => found), .. roles.Find()];
         return new DoctorReport(
             findings.All(finding => finding.Level != FindingLevel.Problem),
             [.. findings.OrderByDescending(finding => finding.Level).ThenBy(finding => finding.Node, StringComparer.Ordinal).ThenBy(finding => finding.Check, StringComparer.Ordinal)]);

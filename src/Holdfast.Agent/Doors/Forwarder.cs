@@ -1,9 +1,11 @@
 using System.Net;
+using System.Net.Http.Json;
 using Holdfast.Agent.Access;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Tracing;
@@ -24,6 +26,7 @@ internal sealed class Forwarder : IDisposable
     public const string PeerPrefix = "/v1/peer/management";
 
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
 
     // RFC 9110 section 7.6.1: they belong to one connection. So does Host here: the other node's certificate is compared with it.
     private static readonly HashSet<string> HopByHop = new(["Host", "Connection", "Keep-Alive", "Proxy-Connection", "TE", "Trailer", "Transfer-Encoding", "Upgrade"], StringComparer.OrdinalIgnoreCase);
@@ -50,6 +53,33 @@ internal sealed class Forwarder : IDisposable
         ManagementPlace.Nowhere(var reason) => AwayAsync(http, reason),
         _ => AwayAsync(http, "This node cannot forward requests to other nodes."),
     };
+
+    /// <summary>Sends a GET request of this node's own; null if the service does not know the operation.</summary>
+    /// <exception cref="HoldfastException">Code <c>management.away</c>.</exception>
+    public async Task<T?> GetAsync<T>(ManagementPlace place, Contract<T> call, string caller, CancellationToken cancellationToken)
+        where T : class
+    {
+        var (client, root) = place is ManagementPlace.There(var node) && _peers is not null
+            ? (_peers, $"https://{DoorAddress.At(node.Address, node.ApiPort)}{PeerPrefix}")
+            : (_here, "http://management");
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"{root}/api/v1{call.Target}");
+        request.Headers.TryAddWithoutValidation(CallerText.Header, caller);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(AnswerLimit);
+        try
+        {
+            using var answer = await client.SendAsync(request, limit.Token);
+            return answer.StatusCode == HttpStatusCode.NotFound
+                ? null
+                : await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync(ContractJson.Of<T>(), limit.Token);
+        }
+        catch (Exception exception)
+            when (exception is HttpRequestException or IOException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            throw new HoldfastException(
+                ErrorKind.Unavailable, "management.away", "The management service is not responding.", "See 'holdfast role explain management'.", exception);
+        }
+    }
 
     /// <inheritdoc/>
     public void Dispose()

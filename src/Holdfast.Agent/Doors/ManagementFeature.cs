@@ -1,5 +1,7 @@
 using Holdfast.Agent.Access;
 using Holdfast.Agent.Features;
+using Holdfast.Cluster.Access;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Http;
@@ -21,6 +23,18 @@ internal sealed class ManagementFeature(NodeContext node) : IAgentFeature, IDisp
         routes.MapPeer(Forwarder.PeerPrefix + "/{**path}", http =>
             _forwarder.Value.FromPeerAsync(http, "/" + Part(http, "path"))
         );
+    }
+
+    /// <summary>Reads from the service as a viewer; null if no node runs it, or if its version lacks the operation.</summary>
+    /// <exception cref="HoldfastException">Code <c>management.away</c>.</exception>
+    public async Task<T?> AskAsync<T>(Contract<T> call, CancellationToken cancellationToken)
+        where T : class
+    {
+        var owner = ManagementPlacement.Where(node.Feed.Current?.View, node.Name);
+        var caller = CallerText.Write(AccessLevel.Viewer, "agent", $"node {node.Name}");
+        return owner is ManagementPlace.Nowhere
+            ? null
+            : await _forwarder.Value.GetAsync(owner, call, caller, cancellationToken);
     }
 
     public void Dispose()

@@ -8,6 +8,7 @@ using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Fencing;
 using Holdfast.Agent.Health;
+using Holdfast.Agent.History;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Membership;
@@ -56,14 +57,16 @@ internal sealed class NodeRuntime : IAsyncDisposable
         _roles = new RoleFeature(node, leases, planning, operations, membership, jobs, rehearsals, vaults, peers);
         var fencing = new FencingFeature(node, leases, planning, operations, membership);
         var status = new StatusFeature(node, etcd, leases, failsafe, planning, operations, peers);
-        var doctor = new DoctorFeature(node, leases, failsafe, planning, operations, membership, fencing, status, peers);
+        var management = new ManagementFeature(node);
+        var doctor = new DoctorFeature(node, leases, failsafe, planning, operations, membership, fencing, status, management, peers);
         _recovery = new RecoveryFeature(node, etcd, leases, membership, endAgent);
 
         // Features start in this order. The lease is first, because a new agent has only what is left of it.
         _features =
         [
             leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, fencing, status, doctor, _recovery,
-            new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases), new BackupFeature(node, operations), new AccessFeature(node, operations), new ManagementFeature(node),
+            new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases), new BackupFeature(node, operations), new AccessFeature(node, operations), management,
+            new HistoryFeature(node, operations, membership, peers),
             new RecoveriesFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),
             new DatabaseFeature(node, operations, _roles, status),
         ];

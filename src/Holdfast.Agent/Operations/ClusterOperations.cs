@@ -101,6 +101,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         if (Situation().View.SyncsWith(endpoint => endpoint.Role == role) is [var sync, ..])
             throw new HoldfastException(ErrorKind.Conflict, "role.in-use", $"Role {role} is an endpoint of sync {sync}. Nothing was changed.", $"Remove the endpoint, or delete the sync: holdfast sync delete {sync}");
         if (Situation().View.Settings?.Maintenance?.IsInEffect(time.GetUtcNow()) == true) Planner.RequireNoMaintenance(Situation().View, role, time.GetUtcNow());
+        await HistoryGuard.RequireUnusedAsync(registry, Situation().View, role, cancellationToken);
         var kept = Situation().View.Roles.TryGetValue(role, out var declared) ? Resources.Recoveries.RecoveryResourceType.DescribeKeptState(declared.Value) + Declarations.DatabaseChanges.DescribeKeptData(declared.Value, Situation().View) : "";
         await UpdateRoleAsync(role, spec => spec with { Desired = DesiredState.Offline, Deleting = true, Maintenance = null }, cancellationToken); // Its own maintenance ends with it.
         journal.Add("role.delete-asked", $"Role {role} will be stopped and deleted.", role.Value);

@@ -1,8 +1,9 @@
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Contracts.History;
 
-/// <summary>The operations that read the history database.</summary>
+/// <summary>The operations on the history database.</summary>
 public static class HistoryApi
 {
     private static readonly ApiGroup Group = new(ApiArea.History, ApiServers.Rest);
@@ -15,6 +16,21 @@ public static class HistoryApi
             ("limit", "Page size, 1 to 500. Default: 100."),
             ("after", "Pagination cursor: the next value of the previous page."),
         ];
+
+    public static Contract<HistoryStatus> GetStatus =>
+        new(Group, "/history", "Returns where the history is stored, and whether it is redundant and complete.");
+
+    public static Contract<HistoryMoveRequest, Done> Move =>
+        new(
+            Group,
+            "POST /history/move",
+            AccessLevel.Admin,
+            [],
+            "Starts moving the history to a replicated database role, or back to SQLite."
+        )
+        {
+            Areas = [ApiArea.Settings, ApiArea.Cluster],
+        };
 
     public static Contract<Page<OperationRow>> ListRuns =>
         new(Group, "/operations", "Lists job runs.")

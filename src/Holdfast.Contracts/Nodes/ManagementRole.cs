@@ -19,4 +19,7 @@ public static class ManagementRole
 
     /// <summary>The socket on which the service listens.</summary>
     public static string SocketIn(string runDirectory) => Path.Combine(runDirectory, "management.sock");
+
+    /// <summary>The SQLite history of a node.</summary>
+    public static string HistoryIn(string stateDirectory) => Path.Combine(stateDirectory, "management", "history.db");
 }

@@ -22,7 +22,9 @@ public sealed record ServiceInfo(string Node, string Epoch, DateTimeOffset Since
 /// <summary>The repository database in one light.</summary>
 /// <param name="State">ok, starting or down.</param>
 /// <param name="Kind">sqlite or postgresql.</param>
-public sealed record DatabaseLight(string State, string Reason, string Kind);
+/// <param name="Redundant">Whether the history survives the loss of a node; null with one member or an external database.</param>
+/// <param name="Complete">Whether the database has all the history. GET /history lists what is missing.</param>
+public sealed record DatabaseLight(string State, string Reason, string Kind, bool? Redundant = null, bool? Complete = null);
 
 /// <summary>Something that needs somebody.</summary>
 /// <param name="Severity">critical, warning or info.</param>

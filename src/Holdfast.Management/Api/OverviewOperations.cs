@@ -9,6 +9,7 @@ using Holdfast.Contracts.Status;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Approvals;
 using Holdfast.Management.Compliance;
+using Holdfast.Management.History;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
@@ -17,7 +18,7 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Management.Api;
 
 /// <summary>The first look, and the stream that keeps it true.</summary>
-internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follower, ServiceStanding standing, EventStream stream, AlertService alerts, AlertWatch watch, ComplianceWatch compliance, ApprovalDesk approvals, TimeProvider time)
+internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follower, ServiceStanding standing, EventStream stream, AlertService alerts, AlertWatch watch, ComplianceWatch compliance, ApprovalDesk approvals, HistoryKeeper history, TimeProvider time)
 {
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
@@ -34,15 +35,16 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
         var redundancy = Redundancy.Of(cluster, failures, watch.IsBound);
         var waiting = approvals.Waiting.ToList();
         var forMe = person.Level == AccessLevel.Admin && person.HasEyes ? waiting.Where(approval => approval.Principal != person.Principal).ToList() : [];
+        var stored = history.Report(cluster);
         var dayAgo = time.GetUtcNow() - TimeSpan.FromDays(1);
         return new Overview(
             new ClusterLight(cluster.Name, cluster.Store, redundancy),
             await standing.LookAsync(cancellationToken),
-            standing.Database,
+            standing.Database with { Redundant = stored.Redundant, Complete = stored.Complete },
             Enum.GetValues<ComplianceState>().ToDictionary(state => state.ToString().ToLowerInvariant(), state => compliance.Things.Count(thing => thing.State == state)),
             new Dictionary<string, int> { ["open"] = Open.Count(), ["critical"] = Open.Count(alert => alert.Severity == AlertSeverity.Critical) },
             new Dictionary<string, int> { ["running"] = jobs.Count(job => job.State is JobState.Running), ["failed24h"] = jobs.Count(job => job.Last is { State: JobState.Failed } last && last.Ended >= dayAgo) },
-            [.. Open.OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, "/alerts")), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} requests approval: {approval.What}.", "Review the request, then approve or reject it.", "/approvals")), .. NeedsOf(cluster), .. DeliveryProblems()],
+            [.. Open.OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, "/alerts")), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} requests approval: {approval.What}.", "Review the request, then approve or reject it.", "/approvals")), .. NeedsOf(cluster), .. DeliveryProblems(), .. stored.Available ? stored.Warnings : []],
             new Dictionary<string, int> { ["waiting"] = waiting.Count, ["forMe"] = forMe.Count });
     }
 

@@ -15,6 +15,6 @@ internal sealed class SettingsOperations(SettingsDesk desk, RepositoryDatabase r
         SettingsApi.Put.HandledBy(async (http, by, settings) =>
             new Done(await desk.PutAsync(settings, by, http.RequestAborted))),
         SettingsApi.TestDatabase.HandledBy(async (http, _, asked) =>
-            await test.TryAsync(asked.Address ?? repository.Options.Address, http.RequestAborted)),
+            await test.TryAsync(asked.Address is { } address ? new RepositoryOptions { Address = address } : repository.Options, http.RequestAborted)),
     ];
 }

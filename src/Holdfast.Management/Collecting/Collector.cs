@@ -30,6 +30,9 @@ public sealed partial class Collector(RepositoryDatabase database, IJournalSourc
     /// <summary>Gets how far each node's journal is collected.</summary>
     public ImmutableSortedDictionary<string, CollectorStanding> Standings => _standings.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
+    /// <summary>Gets whether <see cref="RunAsync"/> starts no new collection.</summary>
+    internal bool IsPaused { get; private set; }
+
     /// <summary>Gets or sets what tests stop it with.</summary>
     internal Action<CollectorStep> OnStep { get; set; } = static _ => { };
 
@@ -45,7 +48,7 @@ public sealed partial class Collector(RepositoryDatabase database, IJournalSourc
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var state = database.State;
-                if (state.IsUp)
+                if (state.IsUp && !IsPaused)
                 {
                     if (askedAt is not { } asked || time.GetElapsedTime(asked) >= NodesInterval || nodes.Count == 0) (nodes, askedAt) = (await ListAsync(nodes, cancellationToken), time.GetTimestamp());
                     foreach (var node in nodes)
@@ -86,6 +89,16 @@ public sealed partial class Collector(RepositoryDatabase database, IJournalSourc
         }
     }
 
+    /// <summary>Stops collecting while the database is replaced.</summary>
+    internal void Pause() => IsPaused = true;
+
+    /// <summary>Goes on, and forgets how far the journals were collected in the previous database.</summary>
+    internal void Resume()
+    {
+        _standings.Clear();
+        IsPaused = false;
+    }
+
     /// <summary>Where the database is in a node's journal; null when it has none of it.</summary>
     internal Task<JournalPosition?> ReadPositionAsync(string node, CancellationToken cancellationToken) => database.ReadAsync(async connection =>
         await connection.QuerySingleOrDefaultAsync<StoredPosition>(new CommandDefinition("SELECT journal, number FROM positions WHERE node = @node", new { node }, cancellationToken: cancellationToken)) is { } stored
@@ -98,12 +111,21 @@ public sealed partial class Collector(RepositoryDatabase database, IJournalSourc
             foreach (var run in collected.Runs) await WriteRunAsync(transaction, run);
             foreach (var owner in collected.Owners) await WriteOwnerAsync(transaction, owner);
             var written = ImmutableArray.CreateBuilder<EventRow>(collected.Events.Length);
-            foreach (var row in collected.Events) written.Add(row with { Id = await EventsTable.AddAsync(transaction, row) });
-            foreach (var row in collected.Changes) await AuditTable.AddAsync(transaction, row);
+            var merged = await Duplicates.OfMergedAsync(transaction);
+            foreach (var row in collected.Events)
+            {
+                if (!await merged.ContainsAsync(transaction, row)) written.Add(row with { Id = await EventsTable.AddAsync(transaction, row) });
+            }
+
+            foreach (var row in collected.Changes)
+            {
+                if (!await merged.ContainsAsync(transaction, row)) await AuditTable.AddAsync(transaction, row);
+            }
+
             OnStep(CollectorStep.RowsWritten);
             await MoveAsync(transaction, collected);
             OnStep(CollectorStep.PositionWritten);
-            return written.MoveToImmutable();
+            return written.ToImmutable();
         }, cancellationToken);
         OnStep(CollectorStep.Committed);
         try

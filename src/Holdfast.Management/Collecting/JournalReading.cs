@@ -79,7 +79,7 @@ public static class JournalReading
 
     private static EventRow Say(string node, DateTimeOffset at, string kind, string message) => new(0, at, node, kind, null, null, null, message, null);
 
-    private static CollectedRun ReadRun(RunEntry entry, DateTimeOffset at, JobOrigin? origin)
+    internal static CollectedRun ReadRun(RunEntry entry, DateTimeOffset at, JobOrigin? origin)
     {
         var (run, subject) = (entry.Run, entry.Subject);
         var figures = run.Figures.ToImmutableSortedDictionary(StringComparer.Ordinal);

@@ -6,6 +6,7 @@ using Holdfast.Management.Api;
 using Holdfast.Management.Approvals;
 using Holdfast.Management.Collecting;
 using Holdfast.Management.Compliance;
+using Holdfast.Management.History;
 using Holdfast.Management.Jobs;
 using Holdfast.Management.Link;
 using Holdfast.Management.Machines;
@@ -44,7 +45,8 @@ internal sealed class ServiceParts : IAsyncDisposable
 
         // What is, and what was.
         _follower = new ClusterFollower(agent, time);
-        _repository = new RepositoryDatabase(new RepositoryOptions { Address = options.Database ?? OwnDatabase(options) }, options.Epoch, time, loggers.CreateLogger<RepositoryDatabase>());
+        var connection = new HistoryConnection(agent, documents, options, time, loggers.CreateLogger<RepositoryDatabase>());
+        _repository = connection.Repository;
         Standing = new ServiceStanding(agent, options, _repository, time);
         var sights = new SightBook();
         var machines = new MachineWatch(agent, _follower, sights, time);
@@ -68,8 +70,10 @@ internal sealed class ServiceParts : IAsyncDisposable
         var alertDesk = new AlertDesk(documents, _follower, time);
         _webhooks = new WebhookSender(cluster, time);
         var sender = new ChannelSender(() => alertDesk.Channels, new MailSender(cluster, time), _webhooks, new CommandSender(new UserProcess(time).RunAsync, cluster, time), () => settings.Current.ConsoleAddress);
-        _alerts = new AlertService(
-            new AlertStore(documents, _repository, row => _follower.Tell(StreamEvent.Of("alert", row, RestJson.Default.AlertRow))), sender, () => alertDesk.Settings, time, loggers.CreateLogger<AlertService>());
+        var alertStore = new AlertStore(documents, _repository, row => _follower.Tell(StreamEvent.Of("alert", row, RestJson.Default.AlertRow)));
+        var backfill = new StoreBackfill(agent, alertStore, _repository, policies.OriginOf);
+        var history = new HistoryKeeper(agent, documents, connection, _follower, _collector, backfill, options, time, loggers.CreateLogger<HistoryKeeper>());
+        _alerts = new AlertService(alertStore, sender, () => alertDesk.Settings, time, loggers.CreateLogger<AlertService>());
         var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, time, loggers.CreateLogger<AlertWatch>());
         var format = new FormatGuard(agent);
         var recoveries = new RecoveryService(agent, vaults, jobs, _follower, format, RecoveryDirectories.Beside(options.StateDirectory));
@@ -85,10 +89,11 @@ internal sealed class ServiceParts : IAsyncDisposable
         operations.AddRange((IEnumerable<Operation>)
         [
             .. new PeopleOperations(people).All(),
-            .. new OverviewOperations(agent, _follower, Standing, new EventStream(_follower, Standing, _repository, time), _alerts, alertWatch, compliance, _approvals, time).All(),
+            .. new OverviewOperations(agent, _follower, Standing, new EventStream(_follower, Standing, _repository, time), _alerts, alertWatch, compliance, _approvals, history, time).All(),
             .. new AgentForwarder(agent).All(),
             RoleApi.ListResourceTypes.HandledBy((_, _) => Task.FromResult(schema.ResourceTypes)),
             .. new HistoryOperations(_repository, vaults.LocationOf, time).All(),
+            .. new HistoryMoveOperations(agent, _follower, connection, history).All(),
             .. new MachineOperations(machines, _follower).All(),
             .. new VaultOperations(vaults, new SnapshotDesk(agent, vaults, loggers.CreateLogger<SnapshotDesk>()), new RestoreDesk(agent, vaults, jobs, _follower, format)).All(),
             .. new RecoveryOperations(recoveries, vaults).All(),
@@ -103,7 +108,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         Metrics = new MetricsText(_follower, _alerts, compliance, _repository, _collector, syncWatch, options);
         _loops =
         [
-            _follower.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, machines.RunAsync, sightKeeper.RunAsync, certificates.RunAsync, compliance.RunAsync, _alerts.RunAsync, alertWatch.RunAsync, keeper.RunAsync,
+            _follower.RunAsync, history.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, machines.RunAsync, sightKeeper.RunAsync, certificates.RunAsync, compliance.RunAsync, _alerts.RunAsync, alertWatch.RunAsync, keeper.RunAsync,
             catalogue.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync,
         ];
     }
@@ -155,6 +160,4 @@ internal sealed class ServiceParts : IAsyncDisposable
             _jobs.Tell();
         }
     }
-
-    private static string OwnDatabase(ManagementOptions options) => $"sqlite:{Path.Combine(Directory.CreateDirectory(Path.Combine(options.StateDirectory, "management")).FullName, "history.db")}";
 }

@@ -17,6 +17,9 @@ internal interface ISqlDialect : IAsyncDisposable
     /// <summary>Begins a transaction that will write.</summary>
     Task<DbTransaction> BeginWriteAsync(DbConnection connection, CancellationToken cancellationToken);
 
+    /// <summary>Commits. If this throws, the transaction may or may not be committed.</summary>
+    Task CommitAsync(DbTransaction transaction) => transaction.CommitAsync(CancellationToken.None);
+
     /// <summary>Lets one process at a time change the schema, until the transaction ends.</summary>
     Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancellationToken);
 

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using System.Security.Cryptography.X509Certificates;
 using Dapper;
 using Holdfast.Store.Postgres;
 using Npgsql;
@@ -9,11 +10,12 @@ namespace Holdfast.Management.Repository;
 /// <summary>A PostgreSQL that every possible owner of the management role can reach.</summary>
 internal sealed class PostgresDialect : ISqlDialect
 {
+    private static readonly TimeSpan CommitLimit = TimeSpan.FromSeconds(10);
     private readonly NpgsqlMultiHostDataSource _hosts;
     private readonly NpgsqlDataSource _writable;
     private readonly string _schema;
 
-    public PostgresDialect(PostgresAddress address, string schema)
+    public PostgresDialect(PostgresAddress address, string schema, string? caCertificate)
     {
         (Spoken, _schema) = (address.Spoken, schema);
         var connection = new NpgsqlConnectionStringBuilder(address.ConnectionString)
@@ -22,7 +24,7 @@ internal sealed class PostgresDialect : ISqlDialect
             // What is left behind by a lost connection must not hold the fence for long.
             Options = $"-c search_path={PostgresDatabase.Quote(schema)} -c idle_in_transaction_session_timeout=20s -c lock_timeout=20s -c tcp_keepalives_idle=5 -c tcp_keepalives_interval=2 -c tcp_keepalives_count=3",
         };
-        _hosts = new NpgsqlDataSourceBuilder(connection.ConnectionString).BuildMultiHost();
+        _hosts = Connect(connection, caCertificate);
         _writable = _hosts.WithTargetSession(TargetSessionAttributes.ReadWrite);
     }
 
@@ -32,11 +34,40 @@ internal sealed class PostgresDialect : ISqlDialect
     /// <inheritdoc/>
     public string Spoken { get; }
 
+    /// <summary>Creates a data source. With a certificate authority, it trusts no other.</summary>
+    public static NpgsqlMultiHostDataSource Connect(NpgsqlConnectionStringBuilder connection, string? caCertificate)
+    {
+        var builder = new NpgsqlDataSourceBuilder(connection.ConnectionString);
+        if (caCertificate is not null)
+        {
+            builder.ConnectionStringBuilder.GssEncryptionMode = GssEncryptionMode.Disable;
+            builder.UseRootCertificate(X509Certificate2.CreateFromPem(caCertificate));
+        }
+
+        return builder.BuildMultiHost();
+    }
+
     /// <inheritdoc/>
     public async Task<DbConnection> OpenAsync(CancellationToken cancellationToken) => await _writable.OpenConnectionAsync(cancellationToken);
 
     /// <inheritdoc/>
     public async Task<DbTransaction> BeginWriteAsync(DbConnection connection, CancellationToken cancellationToken) => await connection.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken);
+
+    /// <inheritdoc/>
+    public async Task CommitAsync(DbTransaction transaction)
+    {
+        // Without a synchronous standby a commit waits forever, and a cancelled wait reports success (replication rule 7).
+        using var limit = new CancellationTokenSource(CommitLimit);
+        try
+        {
+            await transaction.CommitAsync(limit.Token);
+            limit.Token.ThrowIfCancellationRequested();
+        }
+        catch (OperationCanceledException cancelled)
+        {
+            throw new TimeoutException($"A commit was not confirmed within {CommitLimit.TotalSeconds} s", cancelled);
+        }
+    }
 
     /// <inheritdoc/>
     public async Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancellationToken)

@@ -17,15 +17,20 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LookLimit = TimeSpan.FromSeconds(10);
-    private readonly ISqlDialect _dialect;
     private readonly Epoch _epoch;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
+    private ISqlDialect _dialect;
+    private TaskCompletionSource _lost = new(TaskCreationOptions.RunContinuationsAsynchronously); // Completes when the database goes down or is replaced.
     private RepositoryState _state;
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    static RepositoryDatabase() => DefaultTypeMap.MatchNamesWithUnderscores = true;
+    static RepositoryDatabase()
+    {
+        DefaultTypeMap.MatchNamesWithUnderscores = true;
+        TextHandler.Register();
+    }
 
     /// <param name="epoch">The epoch of the management role at which this process serves.</param>
     /// <exception cref="HoldfastException">Codes <c>repository.options-invalid</c>, <c>store.address-invalid</c>.</exception>
@@ -77,7 +82,7 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
     public IdempotencyTable Idempotency { get; }
 
     /// <summary>Gets how it is used.</summary>
-    public RepositoryOptions Options { get; }
+    public RepositoryOptions Options { get; private set; }
 
     /// <summary>Gets what tells this database from one that was made in its place, whose ids count anew: when its tables were made. Null before it was opened.</summary>
     internal long? Identity { get; private set; }
@@ -109,7 +114,7 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
             while (true)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var seen = State;
+                var (seen, lost) = (State, Volatile.Read(ref _lost).Task);
                 try
                 {
                     if (seen.IsUp) await LookAsync(cancellationToken);
@@ -124,9 +129,10 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
                 seen = State;
                 using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
                 var rest = Task.Delay(seen.IsUp ? LookInterval : pause, _time, over.Token);
-                await (seen.IsUp ? Task.WhenAny(rest, WaitForChangeAsync(seen, over.Token)) : rest); // What somebody else finds down is opened again soon.
+                await Task.WhenAny(rest, lost); // What somebody else finds down, or replaces, is opened again at once.
                 await over.CancelAsync();
-                if (!seen.IsUp) pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
+                if (lost.IsCompleted) pause = FirstPause;
+                else if (!seen.IsUp) pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -136,51 +142,57 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
 
     /// <summary>Opens it once: brings its schema up to date and takes the fence.</summary>
     /// <exception cref="HoldfastException"><c>repository.down</c>, <c>repository.too-new</c>, <c>repository.fenced</c>.</exception>
-    public Task OpenAsync(CancellationToken cancellationToken) => GuardAsync(async () =>
+    public Task OpenAsync(CancellationToken cancellationToken) => GuardAsync(requireUp: false, async dialect =>
     {
-        await using (var connection = await _dialect.OpenAsync(cancellationToken))
+        long identity;
+        await using (var connection = await dialect.OpenAsync(cancellationToken))
         {
-            await using var transaction = await _dialect.BeginWriteAsync(connection, cancellationToken);
-            await Schema.BringUpAsync(_dialect, transaction, () => TakeFenceAsync(transaction), _time.GetUtcNow(), cancellationToken);
-            Identity = await connection.ExecuteScalarAsync<long>("SELECT at FROM schema_version WHERE version = 1", transaction: transaction);
-            await transaction.CommitAsync(CancellationToken.None);
+            await using var transaction = await dialect.BeginWriteAsync(connection, cancellationToken);
+            await Schema.BringUpAsync(dialect, transaction, () => TakeFenceAsync(transaction), _time.GetUtcNow(), cancellationToken);
+            identity = await connection.ExecuteScalarAsync<long>("SELECT at FROM schema_version WHERE version = 1", transaction: transaction);
+            await dialect.CommitAsync(transaction);
         }
 
-        Become(null);
+        Become(dialect, null, identity);
         return true;
     }, cancellationToken);
+
+    /// <summary>Replaces the database or its address. Requests in progress fail with <c>repository.down</c>, and <see cref="KeepAsync"/> opens the new one.</summary>
+    public async Task UseAsync(RepositoryOptions options)
+    {
+        var (next, previous) = (options.Dialect(), _dialect);
+        lock (_gate)
+        {
+            (_dialect, Options) = (next, options);
+            SetState(new(false, "The database is not connected yet.", _state.IsUp ? _time.GetUtcNow() : _state.Since, next.Kind), isLost: true);
+        }
+
+        await previous.DisposeAsync();
+    }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _dialect.DisposeAsync();
 
     /// <summary>Reads.</summary>
-    internal Task<T> ReadAsync<T>(Func<DbConnection, Task<T>> act, CancellationToken cancellationToken)
+    internal Task<T> ReadAsync<T>(Func<DbConnection, Task<T>> act, CancellationToken cancellationToken) => GuardAsync(requireUp: true, async dialect =>
     {
-        RequireUp();
-        return GuardAsync(async () =>
-        {
-            await using var connection = await _dialect.OpenAsync(cancellationToken);
-            return await act(connection);
-        }, cancellationToken);
-    }
+        await using var connection = await dialect.OpenAsync(cancellationToken);
+        return await act(connection);
+    }, cancellationToken);
 
     /// <summary>
     /// Writes, all or nothing. The fence comes first: it refuses whoever is older, and makes writers take turns, so that the keys of rows grow in the order in which
     /// they become visible.
     /// </summary>
-    internal Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> act, CancellationToken cancellationToken)
+    internal Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> act, CancellationToken cancellationToken) => GuardAsync(requireUp: true, async dialect =>
     {
-        RequireUp();
-        return GuardAsync(async () =>
-        {
-            await using var connection = await _dialect.OpenAsync(cancellationToken);
-            await using var transaction = await _dialect.BeginWriteAsync(connection, cancellationToken);
-            await TakeFenceAsync(transaction);
-            var result = await act(transaction);
-            await transaction.CommitAsync(CancellationToken.None);
-            return result;
-        }, cancellationToken);
-    }
+        await using var connection = await dialect.OpenAsync(cancellationToken);
+        await using var transaction = await dialect.BeginWriteAsync(connection, cancellationToken);
+        await TakeFenceAsync(transaction);
+        var result = await act(transaction);
+        await dialect.CommitAsync(transaction);
+        return result;
+    }, cancellationToken);
 
     private async Task TakeFenceAsync(DbTransaction transaction)
     {
@@ -191,52 +203,66 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
             throw new HoldfastException(ErrorKind.Conflict, "repository.fenced", $"The history was written at an epoch newer than {_epoch}: the management service has failed over.", "Retry on the owner shown by 'holdfast role show management'.");
     }
 
-    private async Task LookAsync(CancellationToken cancellationToken)
+    private Task<long> LookAsync(CancellationToken cancellationToken) => GuardAsync(requireUp: true, dialect =>
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(LookLimit);
-        await ReadAsync(connection => connection.ExecuteScalarAsync<long>("SELECT count(*) FROM fence"), limit.Token);
-    }
+        return CountAsync().WaitAsync(LookLimit, TimeProvider.System, cancellationToken);
 
-    private async Task<T> GuardAsync<T>(Func<Task<T>> act, CancellationToken cancellationToken)
+        async Task<long> CountAsync()
+        {
+            await using var connection = await dialect.OpenAsync(cancellationToken);
+            return await connection.ExecuteScalarAsync<long>("SELECT count(*) FROM fence");
+        }
+    }, cancellationToken);
+
+    private async Task<T> GuardAsync<T>(bool requireUp, Func<ISqlDialect, Task<T>> act, CancellationToken cancellationToken)
     {
+        ISqlDialect dialect;
+        Task lost;
+        lock (_gate) (dialect, lost) = !requireUp || _state.IsUp ? (_dialect, _lost.Task) : throw Down(null);
         try
         {
-            return await act();
+            // A connection to a server without power stays silent. Nobody waits for it once the outage is known.
+            var work = act(dialect);
+            if (await Task.WhenAny(work, lost) == work) return await work;
         }
         catch (HoldfastException refused) when (refused.Code.StartsWith("repository.", StringComparison.Ordinal) || refused.Code == "store.sqlite-missing")
         {
-            if (refused.Code is "repository.fenced" or "repository.too-new" or "store.sqlite-missing") Become(refused.Message);
+            if (refused.Code is "repository.fenced" or "repository.too-new" or "store.sqlite-missing") Become(dialect, refused.Message);
             throw;
         }
-        catch (Exception exception) when (_dialect.IsOutage(exception) || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch (Exception exception) when (dialect.IsOutage(exception) || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested) || (exception is ObjectDisposedException && lost.IsCompleted))
         {
-            Become($"The database {_dialect.Spoken} is unavailable: {exception.Message.TrimEnd('.')}.");
+            Become(dialect, $"The database {dialect.Spoken} is unavailable: {exception.Message.TrimEnd('.')}.");
             throw Down(exception);
         }
-    }
 
-    private void RequireUp()
-    {
-        if (!State.IsUp) throw Down(null);
+        throw Down(null);
     }
 
     private HoldfastException Down(Exception? exception) =>
         new(ErrorKind.Unavailable, "repository.down", State.Reason ?? "The database has just reconnected.", "Jobs and roles are not affected. Their history is collected when the database is available again.", exception);
 
-    private void Become(string? reason)
+    private void Become(ISqlDialect dialect, string? reason, long? identity = null)
     {
-        TaskCompletionSource changed;
         lock (_gate)
         {
+            if (dialect != _dialect) return;
+            Identity = identity ?? Identity;
             if (_state.IsUp == reason is null && _state.Reason == reason) return;
-            _state = new RepositoryState(reason is null, reason, _state.IsUp == reason is null ? _state.Since : _time.GetUtcNow(), _dialect.Kind);
-            (changed, _changed) = (_changed, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            SetState(new(reason is null, reason, _state.IsUp == reason is null ? _state.Since : _time.GetUtcNow(), dialect.Kind), isLost: _state.IsUp);
         }
 
-        changed.TrySetResult();
-        if (reason is null) Log.Up(_logger, _dialect.Spoken);
+        if (reason is null) Log.Up(_logger, dialect.Spoken);
         else Log.Down(_logger, reason);
+    }
+
+    private void SetState(RepositoryState state, bool isLost)
+    {
+        _state = state;
+        Signal(ref _changed);
+        if (isLost) Signal(ref _lost);
+
+        static void Signal(ref TaskCompletionSource waiters) => Interlocked.Exchange(ref waiters, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
     }
 
     private static partial class Log // Event ids 6000-6099: the repository database.

@@ -47,6 +47,8 @@ internal static class Schema
 
         if (!await dialect.HasTableAsync(transaction, "screenshots"))
             await connection.ExecuteAsync(dialect.Translate(Tables.ScreenshotsTable.Definition), transaction: transaction);
+        if (!await dialect.HasTableAsync(transaction, "imports"))
+            await connection.ExecuteAsync(dialect.Translate(Tables.ImportsTable.Definition), transaction: transaction);
         if (known == 0) await fence();
     }
 }

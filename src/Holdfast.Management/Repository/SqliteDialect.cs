@@ -9,6 +9,7 @@ namespace Holdfast.Management.Repository;
 /// <summary>A file on the machine of the management service: one machine's history.</summary>
 internal sealed class SqliteDialect : ISqlDialect
 {
+    public const string Name = "sqlite";
     private const int Constraint = 19;
     private const int Misuse = 21;
     private const int Range = 25;
@@ -22,7 +23,7 @@ internal sealed class SqliteDialect : ISqlDialect
     }
 
     /// <inheritdoc/>
-    public string Kind => "sqlite";
+    public string Kind => Name;
 
     /// <inheritdoc/>
     public string Spoken { get; }

@@ -16,15 +16,18 @@ internal sealed class DatabaseTest(TimeProvider time)
 
     /// <summary>Tries one.</summary>
     /// <exception cref="HoldfastException">Code <c>store.address-invalid</c>.</exception>
-    public async Task<DatabaseReport> TryAsync(string text, CancellationToken cancellationToken)
+    public Task<DatabaseReport> TryAsync(string text, CancellationToken cancellationToken) => TryAsync(new RepositoryOptions { Address = text }, cancellationToken);
+
+    /// <inheritdoc cref="TryAsync(string, CancellationToken)"/>
+    public async Task<DatabaseReport> TryAsync(RepositoryOptions options, CancellationToken cancellationToken)
     {
-        var address = PostgresAddress.Parse(text);
-        var options = new RepositoryOptions { Address = text };
+        if (options.Problem is var (role, reason)) return No($"Cannot connect to database role {role}: {reason}", "See 'holdfast history status'.");
+        var address = PostgresAddress.Parse(options.Address);
         var begun = time.GetTimestamp();
         try
         {
             var connection = new NpgsqlConnectionStringBuilder(address.ConnectionString) { ApplicationName = "holdfast-test", Timeout = Seconds, CommandTimeout = Seconds, Pooling = false };
-            await using var source = new NpgsqlDataSourceBuilder(connection.ConnectionString).BuildMultiHost();
+            await using var source = PostgresDialect.Connect(connection, options.CaCertificate);
             await using var opened = await source.WithTargetSession(TargetSessionAttributes.Any).OpenConnectionAsync(cancellationToken);
             await using var transaction = await opened.BeginTransactionAsync(cancellationToken);
             await AskAsync("SET TRANSACTION READ ONLY");

@@ -10,6 +10,7 @@ using Holdfast.Cli.Databases;
 using Holdfast.Cli.Declarations;
 using Holdfast.Cli.Disks;
 using Holdfast.Cli.Events;
+using Holdfast.Cli.History;
 using Holdfast.Cli.Iscsi;
 using Holdfast.Cli.Jobs;
 using Holdfast.Cli.Machine;
@@ -42,6 +43,7 @@ internal static class HoldfastCommandLine
             Hide(ManagementCommand.Create()),
             ConsoleCommands.Create(),
             SettingsCommands.Create(),
+            HistoryCommands.Create(),
             ApprovalCommands.Create(),
             RehearsalCommand.Create(),
             ClusterCommands.Create(),

@@ -21,7 +21,7 @@ internal static class RootHelp
         ("Synchronize directories", ["sync"]),
         ("Schedule backups and jobs", ["policy", "job", "calendar", "scheduler"]),
         ("Monitor and troubleshoot", ["events", "doctor", "what-if", "can-i-reboot", "rehearse"]),
-        ("Manage access and settings", ["console", "access", "approval", "audit", "settings"]),
+        ("Manage access and settings", ["console", "access", "approval", "audit", "history", "settings"]),
     ];
 
     public static void Write(Command root, TextWriter output)

@@ -25,6 +25,7 @@ const routes: [string, Answer][] = [
   ['GET /session', () => (signedIn ? person : null)],
   ['DELETE /session', () => ((signedIn = false), undefined)],
   ['GET /overview', () => seed.overview],
+  ['GET /history', () => ({ storage: 'replicated', location: 'database role history', database: 'history', available: true, redundant: true, complete: true, missing: [], movingTo: null, moveProblem: null, importedFiles: [], warnings: [] })],
   ['GET /cluster', () => seed.cluster],
   ['GET /nodes', () => seed.cluster.nodes],
   ['GET /nodes/{node}/reboot', ({ names }) => ({ node: names[0], yes: names[0] !== 'a', reasons: ['The store keeps its majority: 2 of 3 votes.'], moves: names[0] === 'a' ? outlook : [], losesRedundancy: ['orders'] })],

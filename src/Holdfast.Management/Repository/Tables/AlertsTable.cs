@@ -9,6 +9,17 @@ namespace Holdfast.Management.Repository.Tables;
 /// <summary>Alerts and their history. Whoever judges rules keeps what is open and writes it here; written twice, it is the same.</summary>
 public sealed class AlertsTable
 {
+    internal const string OnConflict = """
+        ON CONFLICT (id) DO UPDATE SET severity = excluded.severity, sentence = excluded.sentence, because = excluded.because, hint = excluded.hint, last = excluded.last, count = excluded.count,
+            state = excluded.state, flapping = excluded.flapping, acknowledged_by = excluded.acknowledged_by, comment = excluded.comment, closed = excluded.closed
+        """;
+
+    /// <summary>Keeps the later of two rows of one alert. Acknowledging changes no time, so the state breaks a tie.</summary>
+    internal const string IfNewer = """
+        WHERE (coalesce(excluded.closed, excluded.last), CASE excluded.state WHEN 'open' THEN 0 WHEN 'acknowledged' THEN 1 ELSE 2 END)
+            > (coalesce(alerts.closed, alerts.last), CASE alerts.state WHEN 'open' THEN 0 WHEN 'acknowledged' THEN 1 ELSE 2 END)
+        """;
+
     private static readonly KeyedList List = new("alerts", "opened", "key, id, rule, severity, subject, sentence, because, hint, opened, last, count, state, flapping, acknowledged_by, comment, closed");
     private readonly RepositoryDatabase _database;
 
@@ -33,22 +44,21 @@ public sealed class AlertsTable
     /// <summary>What became of an alert, oldest first.</summary>
     /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
     public Task<ImmutableArray<AlertChange>> HistoryAsync(string id, CancellationToken cancellationToken) => _database.ReadAsync(async connection =>
-        (await connection.QueryAsync<StoredChange>(new CommandDefinition("SELECT at, state, who, note FROM alert_changes WHERE alert = @id ORDER BY key LIMIT 500", new { id }, cancellationToken: cancellationToken)))
+        (await connection.QueryAsync<StoredChange>(new CommandDefinition("SELECT at, state, who, note FROM alert_changes WHERE alert = @id ORDER BY at, key LIMIT 500", new { id }, cancellationToken: cancellationToken)))
         .Select(row => new AlertChange(Stamp.From(row.At), row.State, row.Who, row.Note)).ToImmutableArray(), cancellationToken);
 
     /// <summary>Writes an alert as it is now, and one line of its history when its state is another than before.</summary>
     /// <param name="who">Who did it; null when the rule did.</param>
     /// <exception cref="HoldfastException"><c>repository.down</c>, <c>repository.fenced</c>.</exception>
-    public Task PutAsync(AlertRow row, string? who, CancellationToken cancellationToken) => _database.WriteAsync(async transaction =>
+    public Task PutAsync(AlertRow row, string? who, CancellationToken cancellationToken, bool onlyIfNewer = false) => _database.WriteAsync(async transaction =>
     {
         var connection = transaction.Connection!;
         var before = await connection.ExecuteScalarAsync<string?>("SELECT state FROM alerts WHERE id = @Id", new { row.Id }, transaction);
-        await connection.ExecuteAsync(
-            """
+        var written = await connection.ExecuteAsync(
+            $"""
             INSERT INTO alerts (id, rule, severity, subject, sentence, because, hint, opened, last, count, state, flapping, acknowledged_by, comment, closed)
             VALUES (@Id, @Rule, @Severity, @Subject, @Sentence, @Because, @Hint, @opened, @last, @count, @State, @flapping, @AcknowledgedBy, @Comment, @closed)
-            ON CONFLICT (id) DO UPDATE SET severity = excluded.severity, sentence = excluded.sentence, because = excluded.because, hint = excluded.hint, last = excluded.last, count = excluded.count,
-                state = excluded.state, flapping = excluded.flapping, acknowledged_by = excluded.acknowledged_by, comment = excluded.comment, closed = excluded.closed
+            {OnConflict} {(onlyIfNewer ? IfNewer : "")}
             """,
             new
             {
@@ -56,7 +66,7 @@ public sealed class AlertsTable
                 flapping = row.Flapping ? 1L : 0L, row.AcknowledgedBy, row.Comment, closed = Stamp.Of(row.Closed),
             },
             transaction);
-        if (before != row.State)
+        if (written > 0 && before != row.State)
         {
             await connection.ExecuteAsync(
                 "INSERT INTO alert_changes (alert, at, state, who, note) VALUES (@Id, @at, @State, @who, @note)",

@@ -25,6 +25,18 @@ public sealed class AuditTable
         "INSERT INTO audit (at, who, origin, node, what, outcome) VALUES (@at, @Who, @From, @Node, @What, @Outcome)",
         new { at = Stamp.Of(row.At), row.Who, row.From, row.Node, row.What, row.Outcome }, transaction);
 
+    /// <summary>Adds the rows that are missing, in the order of their times.</summary>
+    internal static async Task MergeAsync(DbTransaction transaction, IReadOnlyList<AuditRow> rows)
+    {
+        if (rows.Count == 0) return;
+        await Duplicates.ExpectUntilAsync(transaction, rows.Max(row => row.At));
+        var duplicates = new Duplicates(long.MaxValue);
+        foreach (var row in rows)
+        {
+            if (!await duplicates.ContainsAsync(transaction, row)) await AddAsync(transaction, row);
+        }
+    }
+
     private sealed class Stored
     {
         public long Key { get; set; }

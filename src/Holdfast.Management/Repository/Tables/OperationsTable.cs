@@ -13,6 +13,17 @@ public sealed class OperationsTable
     /// <summary>How many runs are counted at most.</summary>
     public const int MostCounted = 20_000;
 
+    /// <summary>Which of two rows of one run is kept.</summary>
+    internal const string OnConflict = """
+        ON CONFLICT (job, run) DO UPDATE SET
+            kind = excluded.kind, started = coalesce(excluded.started, operations.started), ended = excluded.ended, state = excluded.state, reason = excluded.reason, node = excluded.node,
+            attempts = excluded.attempts, resumed = excluded.resumed, retried = excluded.retried, snapshot = excluded.snapshot, vault = coalesce(excluded.vault, operations.vault),
+            figures = excluded.figures, policy = coalesce(excluded.policy, operations.policy), thing = coalesce(excluded.thing, operations.thing),
+            provisional = excluded.provisional
+        WHERE (operations.ended IS NULL AND (excluded.ended IS NOT NULL OR excluded.attempts >= operations.attempts))
+            OR (operations.provisional > excluded.provisional AND excluded.ended IS NOT NULL)
+        """;
+
     private static readonly KeyedList List = new("operations", "due", "key, job, run, kind, due, started, ended, state, reason, node, attempts, resumed, retried, snapshot, vault, figures, policy, thing");
     private readonly RepositoryDatabase _database;
 
@@ -45,21 +56,19 @@ public sealed class OperationsTable
         query, Filter.Indexed("job", query.Job), Filter.Indexed("thing", query.Thing), Filter.Indexed("policy", query.Policy), Filter.Indexed("state", query.State), Filter.Indexed("node", query.Node), Filter.Indexed("kind", query.Kind));
 
     /// <summary>Writes what is known of a run now. What is over stays as it is, and an earlier attempt says nothing about a later one: entries of several nodes come in any order.</summary>
+    /// <param name="provisional">The row comes from a ledger, and the journal's entry replaces it.</param>
     /// <returns>Whether it changed what was known.</returns>
-    internal static async Task<bool> PutAsync(DbTransaction transaction, OperationRow row) => await transaction.Connection!.ExecuteAsync(
-        """
-        INSERT INTO operations (job, run, kind, due, started, ended, state, reason, node, attempts, resumed, retried, snapshot, vault, figures, policy, thing)
-        VALUES (@Job, @Run, @Kind, @due, @started, @ended, @State, @Reason, @Node, @attempts, @resumed, @retried, @Snapshot, @Vault, @figures, @Policy, @Thing)
-        ON CONFLICT (job, run) DO UPDATE SET
-            kind = excluded.kind, started = coalesce(excluded.started, operations.started), ended = excluded.ended, state = excluded.state, reason = excluded.reason, node = excluded.node,
-            attempts = excluded.attempts, resumed = excluded.resumed, retried = excluded.retried, snapshot = excluded.snapshot, vault = coalesce(excluded.vault, operations.vault),
-            figures = excluded.figures, policy = coalesce(excluded.policy, operations.policy), thing = coalesce(excluded.thing, operations.thing)
-        WHERE operations.ended IS NULL AND (excluded.ended IS NOT NULL OR excluded.attempts >= operations.attempts)
+    internal static async Task<bool> PutAsync(DbTransaction transaction, OperationRow row, bool provisional = false) => await transaction.Connection!.ExecuteAsync(
+        $"""
+        INSERT INTO operations (job, run, kind, due, started, ended, state, reason, node, attempts, resumed, retried, snapshot, vault, figures, policy, thing, provisional)
+        VALUES (@Job, @Run, @Kind, @due, @started, @ended, @State, @Reason, @Node, @attempts, @resumed, @retried, @Snapshot, @Vault, @figures, @Policy, @Thing, @provisional)
+        {OnConflict}
         """,
         new
         {
             row.Job, row.Run, row.Kind, due = Stamp.Of(row.Due), started = Stamp.Of(row.Started), ended = Stamp.Of(row.Ended), row.State, row.Reason, row.Node,
             attempts = (long)row.Attempts, resumed = (long)row.Resumed, retried = (long)row.Retried, row.Snapshot, row.Vault, figures = JsonSerializer.Serialize(row.Figures, StoredJson.Default.ImmutableSortedDictionaryStringInt64), row.Policy, row.Thing,
+            provisional = provisional ? 1L : 0L,
         },
         transaction) > 0;
 

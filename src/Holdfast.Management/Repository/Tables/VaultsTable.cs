@@ -8,6 +8,9 @@ namespace Holdfast.Management.Repository.Tables;
 /// <summary>The vaults that jobs worked with, or that were listed.</summary>
 public sealed class VaultsTable
 {
+    internal const string Recount =
+        "UPDATE vaults SET snapshots = (SELECT count(*) FROM snapshots WHERE vault = @vault AND status <> 'forgotten'), used = (SELECT sum(delta_bytes) FROM snapshots WHERE vault = @vault) WHERE vault = @vault";
+
     private readonly RepositoryDatabase _database;
 
     internal VaultsTable(RepositoryDatabase database) => _database = database;
@@ -32,8 +35,7 @@ public sealed class VaultsTable
         "UPDATE vaults SET snapshots = snapshots + @snapshots, used = CASE WHEN @bytes IS NULL THEN used ELSE coalesce(used, 0) + @bytes END WHERE vault = @vault", new { vault, snapshots, bytes }, transaction);
 
     /// <summary>Counts what the catalogue has of a vault anew.</summary>
-    internal static async Task RecountAsync(DbTransaction transaction, string vault) => await transaction.Connection!.ExecuteAsync(
-        "UPDATE vaults SET snapshots = (SELECT count(*) FROM snapshots WHERE vault = @vault AND status <> 'forgotten'), used = (SELECT sum(delta_bytes) FROM snapshots WHERE vault = @vault) WHERE vault = @vault", new { vault }, transaction);
+    internal static async Task RecountAsync(DbTransaction transaction, string vault) => await transaction.Connection!.ExecuteAsync(Recount, new { vault }, transaction);
 
     private sealed class Stored
     {

@@ -14,6 +14,8 @@ export type {
   EventRow,
   SnapshotFile as FileEntry,
   FoundFile,
+  HistoryGap,
+  HistoryStatus,
   JudgedSnapshot,
   MachineDetail,
   MachineInfo as MachineRow,

@@ -2,6 +2,7 @@ import { useCan } from '../api/features';
 import { usePaged } from '../api/hooks';
 import type { AuditEntry, AuditRow } from '../api/management';
 import { DataTable } from '../parts/DataTable';
+import { HistoryNotice } from '../parts/HistoryNotice';
 import { PageFrame } from '../parts/PageFrame';
 import { When } from '../parts/When';
 
@@ -14,6 +15,7 @@ export function Audit() {
   const rows = usePaged(can('GET /history/audit') ? '/history/audit' : '/audit', keyOf);
   return (
     <PageFrame title="Audit log" lead="Requested changes, with the user, source and outcome.">
+      <HistoryNotice />
       <div className="panel">
         <DataTable label="Audit log" rows={rows.items} error={rows.error} pending={rows.pending} more={rows.more} loadingMore={rows.loadingMore} rowKey={keyOf} empty="No audit entries." columns={[
           { title: 'Time', cell: row => <When at={row.at} absolute="seconds" />, look: 'tight' },

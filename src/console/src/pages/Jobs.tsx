@@ -7,6 +7,7 @@ import { State } from '../parts/Badge';
 import { JobLink, NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
 import { Filters, useFilters } from '../parts/Filters';
+import { HistoryNotice } from '../parts/HistoryNotice';
 import { OperationTable } from '../parts/OperationTable';
 import { PageFrame } from '../parts/PageFrame';
 import { JobProgress } from '../parts/JobProgress';
@@ -40,7 +41,7 @@ export function Jobs() {
 
 function Runs() {
   const query = useFilters(filters);
-  return <><Group mb="sm"><Filters of={filters} /></Group><div className="panel"><OperationTable query={query} /></div></>;
+  return <><HistoryNotice /><Group mb="sm"><Filters of={filters} /></Group><div className="panel"><OperationTable query={query} /></div></>;
 }
 
 function JobTable() {

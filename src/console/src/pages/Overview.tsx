@@ -7,6 +7,7 @@ import { State } from '../parts/Badge';
 import { ConsoleLink, JobLink } from '../parts/ConsoleLink';
 import { JobProgress } from '../parts/JobProgress';
 import { count, duration } from '../parts/format';
+import { historyState } from '../parts/history';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -32,7 +33,7 @@ export function Overview() {
               ['Owner', <span key="n">{data.service.node}, epoch <span className="mono">{data.service.epoch}</span></span>],
               ['Since', <When key="s" at={data.service.since} />],
               ['Moved from', data.service.movedFrom ? `${data.service.movedFrom}${data.service.outageSeconds ? `, downtime ${duration(data.service.outageSeconds)}` : ''}` : null],
-              ['History database', <span key="d"><State of={data.database.state} /> {data.database.kind}{data.database.reason ? `: ${data.database.reason}` : ''}</span>],
+              ['History database', <span key="d"><State of={historyState(data.database)} /> {data.database.kind}{data.database.reason ? `: ${data.database.reason}` : ''}</span>],
             ]} />
           </Panel>
         )}

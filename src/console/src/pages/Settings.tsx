@@ -5,6 +5,7 @@ import { useChange, useGet } from '../api/hooks';
 import type { Settings as SettingsData } from '../api/management';
 import { State } from '../parts/Badge';
 import { useDraft } from '../parts/drafts';
+import { HistoryStorage } from '../parts/HistoryStorage';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -16,6 +17,7 @@ export function Settings() {
   const { data, error } = useGet('/settings');
   return (
     <PageFrame title="Settings">
+      {can('GET /history') && <HistoryStorage />}
       {data ? <Form key={data.revision} start={data} /> : <ProblemNote error={error} />}
       {can('POST /database/test') && <Panel title="History database"><DatabaseTest /></Panel>}
     </PageFrame>
@@ -82,7 +84,7 @@ function DatabaseTest() {
   return (
     <form onSubmit={event => { event.preventDefault(); test.mutate({ body: { address: address || null } }); }}>
       <Stack gap="sm" align="flex-start">
-        <TextInput w="100%" maw={560} type="password" label="Connection URL" description="postgres://USER:PASSWORD@HOST/DATABASE; leave empty to test the current database. To switch databases, edit the management role." value={address} onChange={event => setAddress(event.currentTarget.value)} autoComplete="off" spellCheck={false} />
+        <TextInput w="100%" maw={560} type="password" label="Connection URL" description="postgres://USER:PASSWORD@HOST/DATABASE; leave empty to test the current database. To use an external database, edit the management role." value={address} onChange={event => setAddress(event.currentTarget.value)} autoComplete="off" spellCheck={false} />
         <Button type="submit" variant="default" loading={test.isPending}>Test connection</Button>
         <div role="status">
           <ProblemNote error={test.error} />

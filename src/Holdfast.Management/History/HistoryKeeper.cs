@@ -1,0 +1,261 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Dapper;
+using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts;
+using Holdfast.Contracts.History;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Management.Collecting;
+using Holdfast.Management.Hosting;
+using Holdfast.Management.Link;
+using Holdfast.Management.Repository;
+using Holdfast.Management.Repository.Tables;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Management.History;
+
+/// <summary>
+/// Carries out a pending move, and merges history from elsewhere into the database in use. One loop does both, so the
+/// database never changes under a merge. Each round starts from stored state, so the next owner resumes the work.
+/// </summary>
+internal sealed partial class HistoryKeeper(
+    AgentLink agent,
+    Documents documents,
+    HistoryConnection connection,
+    ClusterFollower follower,
+    Collector collector,
+    StoreBackfill backfill,
+    ManagementOptions options,
+    TimeProvider time,
+    ILogger<HistoryKeeper> logger
+)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromMinutes(5);
+    private readonly ConcurrentDictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
+    private readonly FileImporter _importer = new(
+        new AgentHistoryFiles(agent),
+        connection.Repository,
+        ManagementRole.HistoryIn(options.StateDirectory) + ".import",
+        time
+    );
+    private Dictionary<string, ImportRow>? _imports;
+    private Dictionary<string, DateTimeOffset> _collected = [];
+    private (RepositoryState? State, string Down) _backfilled;
+
+    private RepositoryDatabase Repository => connection.Repository;
+
+    private ImmutableSortedDictionary<string, FileUse> FileUses =>
+        documents.Find(FileUse.Document, HistoryJson.Default.FileUses)
+        ?? ImmutableSortedDictionary<string, FileUse>.Empty;
+
+    public HistoryStatus Report(ClusterStatus cluster)
+    {
+        var (location, uses, standings) = (connection.Location, FileUses, collector.Standings);
+        return HistoryReport.Of(
+            new()
+            {
+                Node = options.Node,
+                Path = ManagementRole.HistoryIn(options.StateDirectory),
+                IsExternal = connection.IsExternal,
+                Database = connection.Database,
+                HasStandby = connection.HasStandby,
+                IsAvailable = Repository.State.IsUp,
+                MovingTo = location.Target,
+                MoveProblem = ProblemOf($"target:{location.Target}"),
+                Former = [.. location.Former.Select(role => (role, ProblemOf($"former:{role}")))],
+                Nodes =
+                [
+                    .. cluster
+                        .Nodes.Where(node => node.Kind != NodeKind.Client && node.Intent != NodeIntent.Evicted)
+                        .Select(node => new NodeHistory(node.Name, node.Kind == NodeKind.Member, node.State == "up")
+                        {
+                            Journal = standings.GetValueOrDefault(node.Name),
+                            Collected = _collected.TryGetValue(node.Name, out var at) ? at : null,
+                            FileUse = uses.GetValueOrDefault(node.Name),
+                            Import = _imports?.GetValueOrDefault(node.Name),
+                            IsFileChecked = _attempts.ContainsKey($"file:{node.Name}"),
+                            FileProblem = ProblemOf($"file:{node.Name}"),
+                        }),
+                ],
+            }
+        );
+    }
+
+    /// <summary>Retries at once whatever failed, and checks every node's file again.</summary>
+    public void Retry() => _attempts.Clear();
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        if (!connection.IsLocal)
+            collector.Pause();
+        while (true)
+        {
+            await AttemptAsync("round", () => RunRoundAsync(cancellationToken), TimeSpan.Zero);
+            await Task.Delay(Interval, time, cancellationToken);
+        }
+    }
+
+    private async Task RunRoundAsync(CancellationToken cancellationToken)
+    {
+        if (connection.IsExternal && connection.Location is not { Database: null, Target: null })
+            await connection.ChangeAsync(location => location.SwitchedTo(null), null, cancellationToken);
+        if (connection.Location.Target is { } target)
+            await AttemptAsync($"target:{target}", () => MoveAsync(target, cancellationToken), TimeSpan.Zero);
+        if (connection.Wanted is var wanted && wanted != connection.Database)
+        {
+            collector.Pause();
+            (_imports, _collected) = (null, []);
+            _attempts.Clear();
+            await connection.SwitchAsync(wanted);
+        }
+
+        await connection.RefreshAsync(cancellationToken);
+        if (!Repository.State.IsUp || follower.Status is not { } cluster)
+            return;
+
+        await AttemptAsync("uses", () => RecordFileUseAsync(cancellationToken), TimeSpan.Zero);
+        await ReadProgressAsync(cancellationToken);
+        foreach (var role in connection.Location.Former.Where(role => role != connection.Database))
+            await AttemptAsync($"former:{role}", () => MergeFormerAsync(role, cancellationToken), TimeSpan.Zero);
+        if (!connection.IsLocal)
+            await ImportAsync(options.Node, cancellationToken);
+
+        // The collector waits for the previous database's positions. Otherwise it would report as lost what the journals
+        // have dropped and that database still has.
+        if (collector.IsPaused && Repository.State.IsUp)
+            collector.Resume();
+        var members = cluster.Nodes.Where(node => node.Kind == NodeKind.Member && node.Name != options.Node).ToList();
+        await AttemptAsync("backfill", () => BackfillAsync(members, cancellationToken), TimeSpan.Zero);
+        foreach (var node in members.Where(node => node.State == "up"))
+            await ImportAsync(node.Name, cancellationToken);
+    }
+
+    private async Task MoveAsync(string role, CancellationToken cancellationToken)
+    {
+        await agent.CallAsync(HistoryStorageApi.CreateAccount.At(role), cancellationToken);
+        await using var verified = await connection.OpenAsync(role, cancellationToken);
+        await connection.ChangeAsync(
+            location => location.Target == role ? location.SwitchedTo(role) : location,
+            null,
+            cancellationToken
+        );
+    }
+
+    private async Task MergeFormerAsync(string role, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var source = await connection.OpenAsync(role, cancellationToken);
+            await new HistoryMerge(source, Repository).RunAsync(cancellationToken);
+        }
+        catch (HoldfastException error) when (error.Code == "history.no-database")
+        {
+            var message = $"Database role {role} was deleted before its history was copied.";
+            var lost = new EventRow(
+                0,
+                time.GetUtcNow(),
+                options.Node,
+                "history.database-lost",
+                role,
+                null,
+                null,
+                message,
+                null
+            );
+            await Repository.WriteAsync(transaction => EventsTable.AddAsync(transaction, lost), cancellationToken);
+        }
+
+        await connection.ChangeAsync(
+            location => location with { Former = [.. location.Former.Where(name => name != role)] },
+            null,
+            cancellationToken
+        );
+    }
+
+    private Task ImportAsync(string node, CancellationToken cancellationToken) =>
+        AttemptAsync(
+            $"file:{node}",
+            async () =>
+            {
+                await _importer.ImportAsync(node, FileUses.GetValueOrDefault(node)?.Epoch, cancellationToken);
+                await ReadProgressAsync(cancellationToken);
+            },
+            RecheckInterval
+        );
+
+    private async Task RecordFileUseAsync(CancellationToken cancellationToken)
+    {
+        var current = connection.IsLocal
+            ? new FileUse($"{options.Epoch}", Stamp.From(Repository.Identity!.Value), null)
+            : null;
+        var before = FileUses;
+        var after = FileUse.Update(before, options.Node, current, time.GetUtcNow());
+        if (!after.SequenceEqual(before))
+            await documents.ChangeAsync(
+                FileUse.Document,
+                HistoryJson.Default.FileUses,
+                _ => after,
+                null,
+                cancellationToken
+            );
+    }
+
+    private async Task BackfillAsync(List<NodeStatus> members, CancellationToken cancellationToken)
+    {
+        var down = string.Join(',', members.Where(node => node.State != "up").Select(node => node.Name));
+        var state = Repository.State;
+        if (ReferenceEquals(state, _backfilled.State) && down == _backfilled.Down)
+            return;
+        await backfill.RestoreAlertsAsync(cancellationToken);
+        if (down.Length > 0)
+            await backfill.RestoreJournaledAsync(cancellationToken);
+        _backfilled = (state, down);
+    }
+
+    private async Task ReadProgressAsync(CancellationToken cancellationToken)
+    {
+        _imports = await Repository.ReadAsync(ImportsTable.ListAsync, cancellationToken);
+        var positions = await Repository.ReadAsync(
+            database => database.QueryAsync<(string Node, long At)>("SELECT node, at FROM positions"),
+            cancellationToken
+        );
+        _collected = positions.ToDictionary(row => row.Node, row => Stamp.From(row.At));
+    }
+
+    /// <summary>Runs a task if it is due, and remembers how it went. No failure ends the service.</summary>
+    private async Task AttemptAsync(string task, Func<Task> run, TimeSpan repeatAfter)
+    {
+        var last = _attempts.GetValueOrDefault(task);
+        if (last is not null && time.GetElapsedTime(last.Ended) < last.Pause)
+            return;
+        try
+        {
+            await run();
+            _attempts[task] = new(time.GetTimestamp(), repeatAfter, null);
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            var pause = (error as HoldfastException)?.Code switch
+            {
+                FileImporter.Damaged => RecheckInterval,
+                "repository.down" or "history.database-not-ready" => TimeSpan.Zero,
+                _ => RetryInterval,
+            };
+            _attempts[task] = new(time.GetTimestamp(), pause, error.Message);
+            if (last?.Problem != error.Message)
+                Log.Failed(logger, task, error.Message);
+        }
+    }
+
+    private string? ProblemOf(string task) => _attempts.GetValueOrDefault(task)?.Problem;
+
+    private sealed record Attempt(long Ended, TimeSpan Pause, string? Problem);
+
+    private static partial class Log // Event ids 6150-6169: moving and merging history.
+    {
+        [LoggerMessage(6150, LogLevel.Warning, "History task {Task} failed and will be retried: {Reason}")]
+        public static partial void Failed(ILogger logger, string task, string reason);
+    }
+}
