@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
@@ -26,8 +27,10 @@ internal static class HistoryGuard
         )
             return;
         var key = RegistryKeys.Management + HistoryLocation.Document;
-        if (await registry.FindAsync(key, RestJson.Default.HistoryLocation, cancellationToken) is { } location)
-            RequireUnused(location.Value, role, spec.Desired);
+        if (!(await registry.Store.ReadAsync(key, cancellationToken)).Records.TryGetValue(key, out var document))
+            return;
+        var location = JsonSerializer.Deserialize(document.Value.Span, RestJson.Default.HistoryLocation)!;
+        RequireUnused(location, role, spec.Desired);
     }
 
     internal static void RequireUnused(HistoryLocation location, RoleName role, DesiredState desired)
