@@ -142,8 +142,10 @@ public static class SynchronousRules
         PrimarySample server
     )
     {
-        var flushed = standbys.Select(copy => LinkOf(server, copy.Node)!.FlushLsn).Append(server.FlushLsn).Min();
-        var next = record with { Synchronous = standbys, FloorLsn = Math.Max(record.FloorLsn, flushed) };
+        // A flushed position can lie inside a record that a crash never completes; a replayed one cannot.
+        var links = standbys.Select(copy => LinkOf(server, copy.Node)!);
+        var replayed = links.Select(link => Math.Min(link.FlushLsn, link.ReplayLsn)).DefaultIfEmpty().Min();
+        var next = record with { Synchronous = standbys, FloorLsn = Math.Max(record.FloorLsn, replayed) };
         return new(next, NamesOf(standbys));
     }
 

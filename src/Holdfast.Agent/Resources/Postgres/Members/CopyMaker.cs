@@ -7,6 +7,8 @@ namespace Holdfast.Agent.Resources.Postgres.Members;
 /// <summary>Runs the steps that create or replace a member's data, and reports them.</summary>
 internal sealed class CopyMaker(ResourceContext context, LocalMember member, MemberReporter reporter)
 {
+    private string? _announced;
+
     public async Task CreateAsync(MemberView view, PrimaryTerm term, CancellationToken cancellationToken)
     {
         var (settings, server) = (view.Settings, member.Server);
@@ -30,7 +32,7 @@ internal sealed class CopyMaker(ResourceContext context, LocalMember member, Mem
 
     public async Task CloneAsync(MemberView view, string reason, CancellationToken cancellationToken)
     {
-        member.AddEvent("database.cloning", $"{view.Node} is cloning {view.Role}, because {reason}.");
+        Announce("database.cloning", $"{view.Node} is cloning {view.Role}, because {reason}.");
         await RunAsync(
             view,
             MemberState.Cloning,
@@ -42,7 +44,7 @@ internal sealed class CopyMaker(ResourceContext context, LocalMember member, Mem
 
     public async Task RejoinAsync(MemberView view, string reason, Lineage? lineage, CancellationToken cancellationToken)
     {
-        member.AddEvent("database.rejoining", $"{view.Node} must be rewound or cloned, because {reason}.");
+        Announce("database.rejoining", $"{view.Node} must be rewound or cloned, because {reason}.");
         await RunAsync(
             view,
             lineage == Lineage.WalRemoved ? MemberState.Cloning : MemberState.Rewinding,
@@ -50,6 +52,13 @@ internal sealed class CopyMaker(ResourceContext context, LocalMember member, Mem
             cancellationToken
         );
         member.AddEvent("database.rejoined", $"{view.Node} can follow {view.Source!.Node} again.");
+    }
+
+    /// <summary>Records the beginning of a step, but not each retry.</summary>
+    private void Announce(string kind, string message)
+    {
+        if (_announced != message)
+            member.AddEvent(kind, _announced = message);
     }
 
     private async Task RunAsync(
@@ -67,6 +76,7 @@ internal sealed class CopyMaker(ResourceContext context, LocalMember member, Mem
         try
         {
             member.SetDirectory(await step());
+            _announced = null;
         }
         catch (OperationCanceledException)
         {

@@ -58,7 +58,10 @@ internal sealed class MemberDriver(
     {
         SetProblem(view, problem);
         _retry.Postpone();
-        if (term is not null && !term.Admitted.IsCompleted && member.Sample is not { IsPrimary: true })
+
+        // An adopted server that cannot be queried may well be serving its clients.
+        var mayServe = member.Sample is { } sample ? sample.IsPrimary : term?.MayBeWritable == true;
+        if (term is not null && !term.Admitted.IsCompleted && !mayServe)
             term.Fail(problem);
     }
 

@@ -73,8 +73,18 @@ internal sealed class MemberKeeper : IAsyncDisposable
                 return null;
 
             ImmutableArray<NodeName> streaming = [.. (_member.Sample?.Standbys ?? []).Select(link => link.Node)];
+            var wasServing = _member.Sample is { IsPrimary: true };
             var stop = await StopServerAsync(cancellationToken);
             term.MayBeWritable = false;
+            if (stop is null && wasServing)
+            {
+                _member.AddEvent(
+                    "database.stop-unclean",
+                    $"The primary on {_context.Node} did not stop cleanly, so this is no switchover. If it needed "
+                        + $"more than {Durations.Format(_context.Resource.StopTimeout)}, raise its stop-timeout."
+                );
+            }
+
             return stop is { } position && _member.Copy is { } copy
                 ? new(_services, term, copy, position, streaming)
                 : null;
@@ -214,10 +224,7 @@ internal sealed class MemberKeeper : IAsyncDisposable
     }
 
     private static bool IsTransient(Exception exception) =>
-        exception
-            is StoreUnavailableException
-                or LeashRefusedException { Code: not "leash.failed" }
-                or HoldfastException { Code: "database.source-not-ready" };
+        exception is StoreUnavailableException or LeashRefusedException { Code: not "leash.failed" };
 
     /// <summary>A clone, rewind or comparison could wait for minutes for a primary that has been replaced.</summary>
     private async Task CancelIfOutdatedAsync(

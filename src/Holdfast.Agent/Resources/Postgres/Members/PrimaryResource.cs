@@ -6,6 +6,9 @@ namespace Holdfast.Agent.Resources.Postgres.Members;
 /// <summary>The role's own resource. It is online while the local member is the primary and admits clients.</summary>
 internal sealed class PrimaryResource(ResourceContext context, MemberSlot slot) : IResource
 {
+    // Clients are still served during this checkpoint, and it leaves little for the one that stop-timeout limits.
+    private static readonly TimeSpan CheckpointLimit = TimeSpan.FromMinutes(5);
+
     private readonly long _created = context.Time.GetTimestamp();
 
     public TimeSpan? CheckInterval => TimeSpan.FromMilliseconds(250);
@@ -49,7 +52,7 @@ internal sealed class PrimaryResource(ResourceContext context, MemberSlot slot) 
         if (slot is not { Term: { IsActive: true } term, Keeper: { } keeper })
             return;
 
-        await keeper.CheckpointAsync(context.Resource.StopTimeout, cancellationToken); // Replication rule 14.
+        await keeper.CheckpointAsync(CheckpointLimit, cancellationToken); // Replication rule 14.
 
         // Once the address is gone, a client that waits for an answer would never learn that its session has ended.
         if (context.Role.Resources.All(one => one.Name == context.Resource.Name || IsAddress(one.Type)))

@@ -74,6 +74,10 @@ internal sealed class Promoter(LocalMember member, PrimaryTerm term, MemberServi
             claim = claim with { Timeline = unused, Promotions = promotions };
         }
 
+        // The end of a standby's WAL can lie inside a record, which the promotion discards.
+        if (claim.FloorLsn == copy.Position.Lsn && member.Sample.ReplayLsn is { } replayed)
+            claim = claim with { FloorLsn = Math.Min(claim.FloorLsn, replayed) };
+
         _loss = kind is PromotionKind.AsynchronousFailover or PromotionKind.Forced
             ? PromotionRules.Loss(view.Cluster, view.Role, copy)
             : null;

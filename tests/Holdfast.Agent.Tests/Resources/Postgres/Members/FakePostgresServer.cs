@@ -30,6 +30,11 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
 
     public ImmutableArray<StandbyLink> Links { get; set; } = [];
 
+    /// <summary>Gets or sets what every sample fails with.</summary>
+    public HoldfastException? QueryFailure { get; set; }
+
+    public HoldfastException? SourceFailure { get; set; }
+
     public Lineage Lineage { get; set; }
 
     public Task Checkpoint { get; set; } = Task.CompletedTask;
@@ -51,7 +56,7 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
     ) => ReplaceAsync("restore");
 
     public Task<Lineage> CompareAsync(SourceServer source, CancellationToken cancellationToken) =>
-        Task.FromResult(Lineage);
+        SourceFailure is null ? Task.FromResult(Lineage) : throw SourceFailure;
 
     public Task<DataDirectory> RejoinAsync(SourceServer source, CancellationToken cancellationToken) =>
         ReplaceAsync("rejoin");
@@ -82,6 +87,8 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
     public Task<ServerSample?> SampleAsync(CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _samples);
+        if (QueryFailure is { } failure)
+            throw failure;
         var names = Configuration.SynchronousStandbys;
         var sample = new ServerSample
         {

@@ -86,6 +86,7 @@ public sealed class MemberKeeperTests
         await using var cluster = new MemberCluster(StandbyLossPolicy.Continue);
         await (await cluster.FailOverAsync()).UntilReadyAsync(default);
         cluster.DelaysRecords = true;
+        cluster.Report(C, MemberState.Standby, timeline: 3);
         cluster.Server.Links = [Link(C)];
         await UntilAsync(() => !cluster.Delayed.IsEmpty);
 
@@ -107,6 +108,7 @@ public sealed class MemberKeeperTests
         await (await cluster.FailOverAsync()).UntilReadyAsync(default);
         var checkpoint = new TaskCompletionSource();
         cluster.Server.Checkpoint = checkpoint.Task;
+        cluster.Report(C, MemberState.Standby, timeline: 3);
         cluster.Server.Links = [Link(C)];
         await UntilAsync(() => !cluster.Server.Configuration.SynchronousStandbys.IsEmpty);
         await cluster.IdleAsync();
@@ -172,6 +174,49 @@ public sealed class MemberKeeperTests
 
         cluster.Server.IsRunning = false;
         Assert.Contains("no space left", await primary.CheckAsync(default), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_adopted_primary_that_cannot_be_queried_does_not_fail_its_role()
+    {
+        await using var cluster = new MemberCluster();
+        cluster.Place(Role, B, 1);
+        cluster.Record = cluster.Record with { Primary = CopyOf(B), Synchronous = [] };
+        cluster.Server.IsPrimary = true;
+        cluster.Server.QueryFailure = new(ErrorKind.Unavailable, "database.query-failed", "too many clients");
+        await cluster.StartMemberAsync();
+        var primary = cluster.Resource(Role, 1);
+
+        await primary.TryAdoptAsync(new("orders/db", UnitKind.Process, "orders", new(0, 1), "", 0), default);
+        await cluster.IdleAsync();
+        cluster.Server.QueryFailure = null;
+
+        await primary.UntilReadyAsync(default);
+        Assert.DoesNotContain("stop", cluster.Server.Calls);
+    }
+
+    [Fact]
+    public async Task A_standby_that_cannot_reach_the_primary_reports_why()
+    {
+        await using var cluster = new MemberCluster();
+        cluster.Server.SourceFailure = new(ErrorKind.Unavailable, "database.source-not-ready", "port closed");
+
+        await cluster.StartMemberAsync();
+
+        await UntilAsync(() => cluster.View.Cluster.ReportOf(Role, B)?.Problem == "port closed");
+    }
+
+    [Fact]
+    public async Task The_floor_does_not_pass_what_a_standby_has_replayed()
+    {
+        await using var cluster = new MemberCluster();
+        cluster.Server.Links = [Link(C) with { ReplayLsn = Lsn - 10 }];
+        await (await cluster.FailOverAsync()).UntilReadyAsync(default);
+        cluster.Report(C, MemberState.Standby, timeline: 3);
+
+        await UntilAsync(() => !cluster.Record.Synchronous.IsEmpty);
+
+        Assert.Equal(Lsn - 10, cluster.Record.FloorLsn);
     }
 
     [Fact]
