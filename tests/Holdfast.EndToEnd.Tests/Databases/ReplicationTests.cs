@@ -184,7 +184,9 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
     public async Task A_primary_with_a_full_disk_fails_over_and_rejoins_when_there_is_space()
     {
         const string Filler = $"{DatabaseCluster.DataRoot}/filler";
-        await _primary.ShellAsync($"fallocate -l $(($(stat -f -c '%a * %S' {DatabaseCluster.DataRoot}))) {Filler}");
+        await _primary.ShellAsync(
+            $"fallocate -l $(($(stat -f -c '%a * %S' {DatabaseCluster.DataRoot}))) {Filler} || true"
+        );
         await lab.UntilAsync(
             async () =>
                 (

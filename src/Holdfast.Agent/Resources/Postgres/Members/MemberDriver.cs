@@ -190,7 +190,7 @@ internal sealed class MemberDriver(
                 _lineage = await member.Server.CompareAsync(view.Source!, cancellationToken);
                 var isStuck = member.Sample is { StreamingFrom: null, IsReplaying: false };
                 if (isStuck && lineage == Lineage.Follows && _lineage == Lineage.Follows)
-                    SetProblem(view, $"It does not stream from {view.Source!.Node}: {member.Server.LastError()}");
+                    ReportStuck(view);
                 return;
             case MemberAction.Start:
                 _slots.Reset();
@@ -260,6 +260,15 @@ internal sealed class MemberDriver(
                 "database.problem",
                 $"Member {view.Node} of {view.Role}: {(_lastEvent = problem).TrimEnd('.')}."
             );
+    }
+
+    /// <summary>The server's error may read differently on each attempt, so only the first is an event.</summary>
+    private void ReportStuck(MemberView view)
+    {
+        var problem = $"It does not stream from {view.Source!.Node}: {member.Server.LastError()}";
+        if (_problem is null)
+            SetProblem(view, problem);
+        _problem = problem;
     }
 
     private void ClearProblem()
