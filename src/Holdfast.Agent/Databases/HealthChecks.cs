@@ -11,7 +11,7 @@ internal sealed record LocalMember(MemberReport? Report, bool IsSynchronous, lon
 {
     public bool IsPrimary => Report is { State: MemberState.Primary, AdmitsClients: true };
 
-    public bool IsStandby => Report is { State: MemberState.Standby };
+    public bool IsStandby => Report is { State: MemberState.Standby, AdmitsClients: true };
 
     public long? ReplayLag => IsStandby && PrimaryLsn - Report!.ReplayLsn is { } lag ? Math.Max(lag, 0) : null;
 }

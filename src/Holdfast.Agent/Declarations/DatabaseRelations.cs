@@ -14,7 +14,7 @@ internal static class DatabaseRelations
     {
         if (role.StandbyOf is { } name && WhyNoStandby(role, name, all, isComplete) is { } reason)
             yield return new($"roles.{role.Name}.standby-of", reason);
-        if (role.Replication is null && !PortsOf(role).Any())
+        if (!PortsOf(role).Any() && role.Resources.All(resource => RoleDisks.FolderOf(resource) is null))
             yield break;
 
         foreach (
@@ -31,7 +31,10 @@ internal static class DatabaseRelations
                 var (path, port) in PortsOf(role).IntersectBy(PortsOf(other).Select(used => used.Port), own => own.Port)
             )
                 yield return new(path, $"role {other.Name} also uses port {port} on node {shared[0]}; choose another.");
-            if (DataOverlap(role, other, shared) is { } overlap)
+            if (
+                (role.Replication is null ? DataOverlap(other, role, shared) : DataOverlap(role, other, shared)) is
+                { } overlap
+            )
                 yield return overlap;
         }
     }

@@ -103,9 +103,26 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         if (Situation().View.Settings?.Maintenance?.IsInEffect(time.GetUtcNow()) == true) Planner.RequireNoMaintenance(Situation().View, role, time.GetUtcNow());
         await HistoryGuard.RequireUnusedAsync(registry, Situation().View, role, cancellationToken);
         var kept = Situation().View.Roles.TryGetValue(role, out var declared) ? Resources.Recoveries.RecoveryResourceType.DescribeKeptState(declared.Value) + Declarations.DatabaseChanges.DescribeKeptData(declared.Value, Situation().View) : "";
+        await RememberDataAsync(role, cancellationToken);
         await UpdateRoleAsync(role, spec => spec with { Desired = DesiredState.Offline, Deleting = true, Maintenance = null }, cancellationToken); // Its own maintenance ends with it.
         journal.Add("role.delete-asked", $"Role {role} will be stopped and deleted.", role.Value);
         return $"Role {role} will be stopped and deleted.{kept}";
+    }
+
+    /// <summary>Where an earlier database of this name left its data; null if there was none.</summary>
+    public Task<Versioned<DeletedDatabase>?> FindDeletedDatabaseAsync(RoleName role, CancellationToken cancellationToken) =>
+        registry.FindAsync(RegistryKeys.DeletedDatabases + role, RegistryJson.Default.DeletedDatabase, cancellationToken);
+
+    private async Task RememberDataAsync(RoleName role, CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; attempt < Attempts; attempt++)
+        {
+            if (Declarations.DatabaseReuse.Remember(Situation().View, role) is not { } deleted) return;
+            var revision = (await FindDeletedDatabaseAsync(role, cancellationToken))?.Revision ?? 0;
+            if (await TryAsync(await registry.PutAsync(RegistryKeys.DeletedDatabases + role, deleted, RegistryJson.Default.DeletedDatabase, revision, cancellationToken), cancellationToken)) return;
+        }
+
+        throw Contended($"database {role}");
     }
 
     /// <summary>Begins a maintenance of a role, or of every role when none is named; one that is under way is replaced.</summary>

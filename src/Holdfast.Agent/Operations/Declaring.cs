@@ -69,10 +69,15 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         List<(RoleSpec, long)> writes = [.. changed.Select(role => (role.After, role.Revision))];
         await operations.DeclareAsync(writes, cancellationToken, changedCalendars, dryRun: true); // Refuses what exceeds one transaction, before any node is asked.
         if (changed.Count > 0) await CheckOnNodesAsync(view, [.. changed.Select(role => role.After)], cancellationToken);
-        var unverified = await new PostgresVersions(self, nodes, view).RequireSameAsync(changed.Select(role => (role.Before, role.After)), cancellationToken);
+        var notes = await new PostgresVersions(self, nodes, view).RequireSameAsync(changed.Select(role => (role.Before, role.After)), cancellationToken);
+        foreach (var role in changed.Where(role => role is { Before: null, After.Replication: not null }).Select(role => role.After))
+        {
+            if (await operations.FindDeletedDatabaseAsync(role.Name, cancellationToken) is { } deleted && DatabaseReuse.Check(deleted.Value, role) is { } reuse) notes.Add(reuse);
+        }
+
         if (!dryRun && changed.Count + changedCalendars.Count > 0) await operations.DeclareAsync(writes, cancellationToken, changedCalendars);
         List<string> warnings = [.. declared.Warnings.Select(warning => warning.ToString()), .. declared.Roles.SelectMany(syncs.Warnings)];
-        warnings.AddRange([.. unverified, .. changed.SelectMany(role => DatabaseChanges.Warnings(role.Before, role.After))]);
+        warnings.AddRange([.. notes, .. changed.SelectMany(role => DatabaseChanges.Warnings(role.Before, role.After))]);
         return new ApplyResponse(
             [.. roles.Select(role => Describe(role.Before, role.After))],
             calendars.Count == 0 ? null : [.. calendars.Select(calendar => new CalendarChange(calendar.After.Name, calendar.Known is null ? "create" : calendar.Known.Value.Value == calendar.After ? "unchanged" : "update"))],

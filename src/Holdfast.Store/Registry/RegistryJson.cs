@@ -53,6 +53,7 @@ namespace Holdfast.Store.Registry;
 [JsonSerializable(typeof(EndpointRecord))]
 [JsonSerializable(typeof(TrialRecord))]
 [JsonSerializable(typeof(ReplicationRecord))]
+[JsonSerializable(typeof(DeletedDatabase))]
 [JsonSerializable(typeof(MemberReport))]
 public sealed partial class RegistryJson : JsonSerializerContext
 {

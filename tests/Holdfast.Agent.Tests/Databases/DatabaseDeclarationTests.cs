@@ -75,6 +75,7 @@ public sealed class DatabaseDeclarationTests
     [InlineData("parameters: { include: /etc/passwd }", "include")]
     [InlineData("parameters: { recovery_target_time: now }", "recovery_target_time")]
     [InlineData("parameters: { synchronous_commit: local }", "synchronous_commit")]
+    [InlineData("parameters: { max_replication_slots: 4 }", "max_replication_slots")]
     [InlineData("parameters: { fsync: f }", "fsync")]
     [InlineData("parameters: { work_mem: \"1MB\\nfsync=off\" }", "work_mem")]
     [InlineData("parameters: { 'a=b': c }", "a=b")]
@@ -224,6 +225,29 @@ public sealed class DatabaseDeclarationTests
         Assert.Equal(PostgresSettings.DefaultPgHba, Assert.Single(PostgresSettings.Find(Role())!.PgHba));
         Assert.Empty(PostgresSettings.Find(Role("adopt: a"))!.PgHba);
         Assert.Empty(PostgresSettings.Find(Read(DeclarationWriter.Write(reduced))[0])!.PgHba);
+    }
+
+    [Fact]
+    public void A_disk_cannot_be_mounted_over_an_existing_database()
+    {
+        var disk = Read("name: files\nresources: { d: { type: disk, device: /dev/sdz, target: /var/lib/postgresql } }")[
+            0
+        ];
+
+        Assert.Equal("data", KeyOf(SpecRelations.Validate([disk], [Role(), disk])));
+    }
+
+    [Fact]
+    public void The_data_of_a_deleted_database_is_reused_only_with_that_of_its_last_primary()
+    {
+        const string Adopted = "adopt: a, adopt-data: /srv/old";
+        var view = DatabaseScene.Running().Role("db", _ => Role(Adopted)).View;
+        var deleted = DatabaseReuse.Remember(view, new("db"))!;
+
+        Assert.Contains("reuses", DatabaseReuse.Check(deleted, Role(Adopted)), StringComparison.Ordinal);
+        Assert.Throws<HoldfastException>(() => DatabaseReuse.Check(deleted, Role(members: "b, c, d")));
+        Assert.Throws<HoldfastException>(() => DatabaseReuse.Check(deleted, Role()));
+        Assert.Null(DatabaseReuse.Check(deleted, Role("data: /srv/new", "b, c, d")));
     }
 
     private static RoleSpec[] Read(string yaml)

@@ -26,10 +26,11 @@ public sealed class HealthEndpointTests
         {
             BaseAddress = new(server.Urls.Single()),
         };
-        var standby = Report(MemberState.Standby) with { ReplayLsn = 1000 };
+        var standby = Report(MemberState.Standby) with { ReplayLsn = 1000, AdmitsClients = true };
         (LocalMember Member, string Passing)[] cases =
         [
             (member, ""),
+            (new(Report(MemberState.Standby), true, 1000), "/health"),
             (new(Report(MemberState.Cloning), false, 1000), ""),
             (new(Report(MemberState.Primary), false, 1000), "/health"),
             (

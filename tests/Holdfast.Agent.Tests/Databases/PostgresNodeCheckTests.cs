@@ -37,6 +37,10 @@ public sealed class PostgresNodeCheckTests : IDisposable
         Assert.Equal(["data"], await RefusedKeysAsync());
         Write("data/holdfast_member.json");
         Assert.Empty(await RefusedKeysAsync());
+        Assert.Equal(
+            ["data"],
+            await RefusedKeysAsync("restore: { vault: /srv/vault, password-file: /etc/key, database: db }")
+        );
     }
 
     [Fact]

@@ -23,7 +23,11 @@ public sealed class DatabaseCommandTests(ThreeDatabaseNodes lab, ITestOutputHelp
         );
         await RefusedAsync("database create orders --nodes a,b,c", "role.exists");
         await SqlAsync(Address, "CREATE TABLE orders AS SELECT 1 AS id");
-        Assert.Equal("t", await SqlAsync(ReadAddress, "SELECT pg_is_in_recovery()"));
+        await SqlAsync(Address, "CREATE USER app PASSWORD 'app'");
+        var application = await ShellAsync(
+            $"PGPASSWORD=app psql -XAtq 'host={Address} dbname=postgres user=app' -c 'SELECT 1'"
+        );
+        Assert.Equal("1", application.Output.Trim());
         await ThePasswordIsShownNowhereElseAsync();
         await EachMemberAnswersLoadBalancersAsync();
 
@@ -39,6 +43,10 @@ public sealed class DatabaseCommandTests(ThreeDatabaseNodes lab, ITestOutputHelp
         await OnEveryMemberAsync($"SELECT pg_postmaster_start_time() > '{now}'", "t");
 
         await AStandbyIsClonedAgainAsync();
+        await lab.UntilAsync(
+            async () => await SqlAsync(ReadAddress, "SELECT pg_is_in_recovery()", mustSucceed: false) == "t",
+            "the read address is on a standby"
+        );
         await RunAsync("database status orders; holdfast cluster status; holdfast role show orders");
         var deleted = await RunAsync("role delete orders");
         Assert.Contains($"stays in {_database.DataDirectory} on a, b, c", deleted, StringComparison.Ordinal);

@@ -97,7 +97,19 @@ internal sealed class PostgresNodeCheck(RoleSpec role, ResourceSpec resource, No
     private IEnumerable<SpecProblem> CheckData(int? dataMajor)
     {
         if (File.Exists($"{DataDirectory}/{MemberRequest.MarkerFile}"))
-            return [];
+        {
+            const string Next = "move it away, choose another directory, or remove 'restore' to reuse it";
+            return context.Present is null && _settings.Replication.IsRestored
+                ?
+                [
+                    At(
+                        Data,
+                        $"{DataDirectory} on {Here} holds an earlier database, which a restore never overwrites; {Next}."
+                    ),
+                ]
+                : [];
+        }
+
         if (_settings.Adopt is { } adopt && adopt.Node == context.Node)
             return CheckAdopted(adopt, dataMajor);
         if (File.Exists(DataDirectory))

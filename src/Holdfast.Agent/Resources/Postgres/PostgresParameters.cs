@@ -109,7 +109,7 @@ internal static partial class PostgresParameters
         {
             "wal_level" when value == "minimal" =>
                 "cannot be minimal, which has no replication; use replica or logical.",
-            "max_wal_senders" or "max_replication_slots" when value == "0" => "cannot be 0, which has no replication.",
+            "max_wal_senders" when value == "0" => "cannot be 0, which has no replication.",
             "fsync" or "full_page_writes" when IsOff(value) =>
                 "cannot be off: failover and pg_rewind rely on it after a crash.",
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Cluster.Naming;
@@ -146,6 +147,18 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
             if (PostgresParameters.WhyRefused(name, value) is { } reason)
                 yield return At($"{Parameters}.{name}", reason);
         }
+
+        // One for each member, a clone and a base backup.
+        const string Slots = "max_replication_slots";
+        var needed = role.PossibleOwners.Length + 2;
+        if (
+            int.TryParse(_settings.Parameters.GetValueOrDefault(Slots), CultureInfo.InvariantCulture, out var slots)
+            && slots < needed
+        )
+            yield return At(
+                $"{Parameters}.{Slots}",
+                $"is {slots}; the members and their backups need at least {needed}."
+            );
 
         foreach (var twins in parameters.Keys.GroupBy(name => name, StringComparer.OrdinalIgnoreCase))
         {

@@ -84,8 +84,8 @@ internal static class MemberCommands
                     return;
                 }
 
-                if (preview.CanForce)
-                    Confirmation.Ask(run, yes, $"{preview.Explanation} Promote {member}?");
+                // Also after a refusal, because the state can change before the request arrives.
+                Confirmation.Ask(run, yes, $"{preview.Explanation} Force the promotion of {member}?");
                 run.Report.Done(
                     await run.Agent.CallAsync(ReplicatedDatabaseApi.Promote.At(database, member), cancellationToken)
                 );
