@@ -39,6 +39,14 @@ public static class DefaultAlertRules
         Rule("sync-file-errors", AlertTrigger.SyncFileErrors, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(5) },
         Rule("sync-conflict", AlertTrigger.SyncConflict, AlertSeverity.Warning),
         Rule("sync-failed", AlertTrigger.SyncFailed, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(1) },
+        Rule("database-no-primary", AlertTrigger.DatabaseNoPrimary, AlertSeverity.Critical) with { For = TimeSpan.FromMinutes(1) },
+        Rule("database-writes-blocked", AlertTrigger.DatabaseWritesBlocked, AlertSeverity.Critical) with { For = TimeSpan.FromMinutes(1) },
+        Rule("database-no-failover", AlertTrigger.DatabaseNoFailover, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(2) },
+        Rule("database-member-down", AlertTrigger.DatabaseMemberDown, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(5) },
+        Rule("database-member-lag", AlertTrigger.DatabaseMemberLag, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(5) },
+        Rule("database-data-loss", AlertTrigger.DatabaseDataLoss, AlertSeverity.Critical),
+        Rule("database-diverged-wal", AlertTrigger.DatabaseDivergedWal, AlertSeverity.Warning),
+        Rule("history-incomplete", AlertTrigger.HistoryIncomplete, AlertSeverity.Warning) with { For = TimeSpan.FromHours(1) },
     ];
 
     private static AlertRule Rule(string name, AlertTrigger trigger, AlertSeverity severity) => new() { Name = name, Trigger = trigger, Severity = severity, Escalation = [new EscalationStep(TimeSpan.Zero, [Channel])] };

@@ -5,6 +5,8 @@ using Holdfast.Contracts.Policies;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Collecting;
 using Holdfast.Management.Compliance;
+using Holdfast.Management.Databases;
+using Holdfast.Management.History;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Syncs;
@@ -12,7 +14,7 @@ using Holdfast.Management.Syncs;
 namespace Holdfast.Management.Api;
 
 /// <summary>What a monitoring system reads, in the text format of Prometheus (version 0.0.4).</summary>
-internal sealed class MetricsText(ClusterFollower follower, AlertService alerts, ComplianceWatch compliance, RepositoryDatabase repository, Collector collector, SyncWatch syncs, ManagementOptions options)
+internal sealed class MetricsText(ClusterFollower follower, AlertService alerts, ComplianceWatch compliance, RepositoryDatabase repository, Collector collector, SyncWatch syncs, DatabaseWatch databases, HistoryKeeper history, ManagementOptions options)
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -31,14 +33,19 @@ internal sealed class MetricsText(ClusterFollower follower, AlertService alerts,
         Family(text, "holdfast_thing_rpo_met", "Whether the RPO of a protected item is met; absent if unknown.", compliance.Things.Where(thing => thing.State != ComplianceState.Unknown).Select(thing => (LabelsOf(thing), thing.State == ComplianceState.Met ? 1d : 0)));
         Family(text, "holdfast_thing_age_seconds", "Age of the newest recovery point of a protected item.", compliance.Things.Where(thing => thing.AgeSeconds is not null).Select(thing => (LabelsOf(thing), thing.AgeSeconds!.Value)));
         SyncMetrics.Write(text, syncs.Syncs);
+        DatabaseMetrics.Write(text, databases.Databases);
         return text.ToString();
     }
 
-    private static void OfCluster(StringBuilder text, ClusterStatus cluster)
+    private void OfCluster(StringBuilder text, ClusterStatus cluster)
     {
         Family(text, "holdfast_store_ok", "Whether the cluster has quorum.", [("", cluster.Store == "no-quorum" ? 0 : 1)]);
         Family(text, "holdfast_node_up", "Whether a node holds a valid lease.", cluster.Nodes.Select(node => ($"node=\"{Label(node.Name)}\"", node.State == "up" ? 1d : 0)));
         Family(text, "holdfast_role_online", "Whether a role is online.", cluster.Roles.Select(role => ($"role=\"{Label(role.Name)}\",node=\"{Label(role.Owner ?? "")}\"", role.State == "online" ? 1d : 0)));
+        var stored = history.Report(cluster);
+        Family(text, "holdfast_history_complete", "Whether the history is complete.", [("", stored.Complete ? 1 : 0)]);
+        if (stored.Redundant is { } redundant)
+            Family(text, "holdfast_history_redundant", "Whether the history is redundant.", [("", redundant ? 1 : 0)]);
     }
 
     private static string LabelsOf(ThingCompliance thing) => $"thing=\"{Label(thing.Key)}\",policy=\"{Label(thing.Policy)}\"";

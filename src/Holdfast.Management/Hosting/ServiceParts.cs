@@ -6,6 +6,7 @@ using Holdfast.Management.Api;
 using Holdfast.Management.Approvals;
 using Holdfast.Management.Collecting;
 using Holdfast.Management.Compliance;
+using Holdfast.Management.Databases;
 using Holdfast.Management.History;
 using Holdfast.Management.Jobs;
 using Holdfast.Management.Link;
@@ -74,11 +75,12 @@ internal sealed class ServiceParts : IAsyncDisposable
         var backfill = new StoreBackfill(agent, alertStore, _repository, policies.OriginOf);
         var history = new HistoryKeeper(agent, documents, connection, _follower, _collector, backfill, options, time, loggers.CreateLogger<HistoryKeeper>());
         _alerts = new AlertService(alertStore, sender, () => alertDesk.Settings, time, loggers.CreateLogger<AlertService>());
-        var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, time, loggers.CreateLogger<AlertWatch>());
+        var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, history, time, loggers.CreateLogger<AlertWatch>());
         var format = new FormatGuard(agent);
         var recoveries = new RecoveryService(agent, vaults, jobs, _follower, format, RecoveryDirectories.Beside(options.StateDirectory));
         var recoveryWatch = new RecoveryWatch(agent, _alerts, vaults, time, loggers.CreateLogger<RecoveryWatch>());
         var syncWatch = new SyncWatch(agent, _follower, _alerts, time, loggers.CreateLogger<SyncWatch>());
+        var databaseWatch = new DatabaseWatch(agent, _follower, _alerts, time, loggers.CreateLogger<DatabaseWatch>());
 
         // What needs a second person is one of the operations, carried out later.
         List<Operation> operations = [];
@@ -105,11 +107,11 @@ internal sealed class ServiceParts : IAsyncDisposable
         ]);
         Operations = [.. operations.Select(gate.Guard)];
         Routes = new ApiRoutes(people, _limits, new Idempotency(_repository));
-        Metrics = new MetricsText(_follower, _alerts, compliance, _repository, _collector, syncWatch, options);
+        Metrics = new MetricsText(_follower, _alerts, compliance, _repository, _collector, syncWatch, databaseWatch, history, options);
         _loops =
         [
             _follower.RunAsync, history.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, machines.RunAsync, sightKeeper.RunAsync, certificates.RunAsync, compliance.RunAsync, _alerts.RunAsync, alertWatch.RunAsync, keeper.RunAsync,
-            catalogue.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync,
+            catalogue.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync, databaseWatch.RunAsync,
         ];
     }
 

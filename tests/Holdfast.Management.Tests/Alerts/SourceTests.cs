@@ -68,6 +68,18 @@ public sealed class SourceTests
     }
 
     [Fact]
+    public void Redundancy_is_lost_when_one_failure_would_block_writes()
+    {
+        var cluster = Cluster(Node("a", "up"), Node("b", "up"));
+        FailureOutlook[] failures = [new(["b"], "ok", [], [], []) { WritesBlocked = ["db"] }];
+
+        var signal = Assert.Single(ClusterSignals.Of(cluster, failures, _ => false));
+
+        Assert.Equal((AlertTrigger.RedundancyLost, "Database db would block writes if b fails."), (signal.Trigger, signal.Sentence));
+        Assert.False(Holdfast.Management.Hosting.Redundancy.Of(cluster, failures, _ => false).Ok);
+    }
+
+    [Fact]
     public void A_dead_power_switch_is_told_before_it_is_needed()
     {
         var signal = Assert.Single(ClusterSignals.Of(Cluster(Node("a", "up"), Node("b", "up") with { PowerTrouble = "does not answer" }), null, _ => false));

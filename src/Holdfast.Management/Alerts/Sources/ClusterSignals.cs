@@ -100,6 +100,20 @@ public static class ClusterSignals
                 Because = "No other possible owner is available.", Hint = $"Run 'holdfast role standby {role.Key}' to see why each node is not eligible.",
             };
         }
+
+        foreach (var role in single.SelectMany(failure => failure.WritesBlocked).Distinct())
+        {
+            var nodes = single.Where(failure => failure.WritesBlocked.Contains(role)).Select(failure => failure.Down[0]).ToList();
+            yield return new()
+            {
+                Trigger = AlertTrigger.RedundancyLost,
+                Subject = $"role:{role}",
+                Related = [.. nodes.Select(node => $"node:{node}")],
+                Sentence = $"Database {role} would block writes if {Or(nodes)} fails.",
+                Because = "No standby would be left, and commits wait for one (on-standby-loss: block).",
+                Hint = $"Add a member, or fix the standbys that 'holdfast database status {role}' reports.",
+            };
+        }
     }
 
     private static string Or(List<string> names) => names.Count == 1 ? names[0] : $"{string.Join(", ", names[..^1])} or {names[^1]}";
