@@ -55,17 +55,17 @@ public sealed class SyncTests(Browser browser)
             await endpoint.GetByLabel("Run as").FillAsync(Environment.UserName);
         }
 
-        await CheckAsync(window, "endpoints");
+        await window.CheckLayoutAsync("sync-endpoints");
         await window.PressAsync("Next");
         await page.GetByLabel("Keep versions for").FillAsync("7d");
-        await CheckAsync(window, "options");
+        await window.CheckLayoutAsync("sync-options");
         await window.PressAsync("Next");
         await window.PressAsync("Test connection");
         await window.SeesAsync("All checks passed");
         await window.PressAsync("Preview changes");
         await window.SeesAsync(Markup);
         await window.SeesAsync(@"caf\xe9");
-        await CheckAsync(window, "preview");
+        await window.CheckLayoutAsync("sync-preview");
         Assert.Empty(Directory.GetFileSystemEntries(folders.Branch()));
 
         await window.PressAsync("Save");
@@ -92,7 +92,7 @@ public sealed class SyncTests(Browser browser)
         folders.RemoveReports();
         var held = window.Page.GetByRole(AriaRole.Region, new() { Name = "Held changes" });
         await Assertions.Expect(held).ToContainTextAsync("reports/0.txt");
-        await CheckAsync(window, "held");
+        await window.CheckLayoutAsync("sync-held");
         Assert.Equal(SyncFolders.Reports, Directory.GetFiles(folders.Branch("reports")).Length);
 
         await Api.SetAsync(HttpMethod.Put, "people/sonja", new { level = "viewer", password = "only looking here" });
@@ -118,7 +118,7 @@ public sealed class SyncTests(Browser browser)
         await page.GetByRole(AriaRole.Tab, new() { Name = "Kept versions" }).ClickAsync();
         await ChooseAsync(page.GetByRole(AriaRole.Textbox, new() { Name = "Endpoint" }), "branch");
         await window.SeesAsync("reports/7.txt");
-        await CheckAsync(window, "versions");
+        await window.CheckLayoutAsync("sync-versions");
         await window.PressAsync("Restore reports/7.txt");
         var files = page.GetByRole(AriaRole.Table, new() { Name = "Files to restore" });
         await Assertions.Expect(files).ToContainTextAsync("reports/7.txt");
@@ -134,7 +134,7 @@ public sealed class SyncTests(Browser browser)
         await Api.ApplyAsync((await Api.GetAsync("syncs/projects")).Text("declaration") + "blackout: [2001-01-01]\n");
         await window.GoAsync("/syncs", "Sync");
         await window.SeesAsync("hq ↔ branch");
-        await CheckAsync(window, "list");
+        await window.CheckLayoutAsync("sync-list");
         await window.GoAsync("/syncs/projects/edit", "Edit projects");
         await window.PressAsync("Next");
         await window.Page.GetByLabel("Bandwidth limit").FillAsync("10MiB");
@@ -156,17 +156,5 @@ public sealed class SyncTests(Browser browser)
     {
         await select.ClickAsync();
         await select.Page.GetByRole(AriaRole.Option, new() { Name = option, Exact = true }).ClickAsync();
-    }
-
-    /// <summary>Checks accessibility and width, on a phone and on a desktop.</summary>
-    private static async Task CheckAsync(Window window, string name)
-    {
-        foreach (var phone in (bool[])[true, false])
-        {
-            await window.ShowAsAsync(phone);
-            await window.Page.WaitForFunctionAsync("() => document.documentElement.scrollWidth <= window.innerWidth");
-            Assert.Empty(await window.AxeFaultsAsync());
-            await window.KeepAsync($"sync-{name}-{(phone ? "phone" : "desktop")}", wholePage: true);
-        }
     }
 }

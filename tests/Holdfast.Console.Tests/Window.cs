@@ -84,6 +84,18 @@ public sealed class Window : IAsyncDisposable
         return [.. faults.Select(fault => $"{Page.Url} {fault}")];
     }
 
+    /// <summary>Checks accessibility and width, on a phone and on a desktop, and saves a screenshot of each.</summary>
+    public async Task CheckLayoutAsync(string name)
+    {
+        foreach (var phone in (bool[])[true, false])
+        {
+            await ShowAsAsync(phone);
+            await Page.WaitForFunctionAsync("() => document.documentElement.scrollWidth <= window.innerWidth");
+            Assert.Empty(await AxeFaultsAsync());
+            await KeepAsync($"{name}-{(phone ? "phone" : "desktop")}", wholePage: true);
+        }
+    }
+
     /// <summary>Keeps what is seen.</summary>
     public Task KeepAsync(string name, bool wholePage = false) => Page.ScreenshotAsync(new() { Path = Path.Combine(_screenshots, name + ".png"), FullPage = wholePage });
 

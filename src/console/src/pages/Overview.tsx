@@ -1,10 +1,12 @@
 import { Button, Group, SimpleGrid, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
+import type { ReplicatedDatabase } from '../api/databases';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import type { Need, Overview as OverviewData } from '../api/management';
 import { State } from '../parts/Badge';
 import { ConsoleLink, JobLink } from '../parts/ConsoleLink';
+import { outages, summarize } from '../parts/database/databaseText';
 import { JobProgress } from '../parts/JobProgress';
 import { count, duration } from '../parts/format';
 import { historyState } from '../parts/history';
@@ -20,11 +22,13 @@ import { termFor } from '../parts/terms';
 /** Is all well, and what needs me. */
 export function Overview() {
   const { data, error } = useGet('/overview', {}, 30_000);
+  const can = useCan();
+  const databases = useGet(can('GET /replicated-databases') ? '/replicated-databases' : null, {}, 5_000).data?.databases ?? [];
   return (
     <PageFrame title="Overview" badge={data && <State of={data.cluster.state} />}>
       <ProblemNote error={data ? null : error} />
-      {data && <Figures of={data} />}
-      {data && <Needs needs={data.needs ?? []} />}
+      {data && <Figures of={data} databases={databases} />}
+      {data && <Needs needs={[...outages(databases), ...(data.needs ?? [])]} />}
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
         <Running />
         {data && (
@@ -42,14 +46,15 @@ export function Overview() {
   );
 }
 
-function Figures({ of }: { of: OverviewData }) {
+function Figures({ of, databases }: { of: OverviewData; databases: ReplicatedDatabase[] }) {
   const { redundancy } = of.cluster;
   const { met = 0, broken = 0, unknown = 0 } = of.things;
   const { open, critical = 0 } = of.alerts;
   const { running, failed24h = 0 } = of.jobs;
   return (
-    <SimpleGrid cols={{ base: 1, xs: 2, lg: 4 }} spacing="sm">
+    <SimpleGrid cols={{ base: 1, xs: 2, lg: databases.length > 0 ? 5 : 4 }} spacing="sm">
       <Figure title="Redundancy" tone={redundancy.ok ? 'ok' : 'bad'} value={redundancy.ok ? 'Healthy' : 'At risk'} text={redundancy.sentence} to="/cluster" />
+      {databases.length > 0 && <Figure title="Databases" {...summarize(databases)} to="/databases" />}
       {of.things.met !== undefined && <Figure title="RPO compliance" tone={broken > 0 ? 'bad' : unknown > 0 || met === 0 ? 'warn' : 'ok'} value={`${met} of ${met + broken + unknown}`} text={broken > 0 ? `${count(broken, 'item')} overdue` : unknown > 0 ? `${count(unknown, 'item')} unknown` : met === 0 ? 'No protected items yet.' : 'All items meet their RPO.'} to="/things" />}
       {open !== undefined && <Figure title="Alerts" tone={critical > 0 ? 'bad' : open > 0 ? 'warn' : 'ok'} value={String(open)} text={open === 0 ? 'No open alerts.' : `open; ${critical} critical`} to="/alerts" />}
       {running !== undefined && <Figure title="Jobs" tone={failed24h > 0 ? 'warn' : 'ok'} value={String(running)} text={`running; ${failed24h} failed in 24 h`} to="/jobs" />}

@@ -1,4 +1,6 @@
 import { Code, List, SimpleGrid, Stack, Tabs, Text } from '@mantine/core';
+import type { ReactNode } from 'react';
+import { path } from '../api/client';
 import type { RoleDetail, RoleSummary } from '../api/cluster';
 import { useCan } from '../api/features';
 import { useGet, usePaged } from '../api/hooks';
@@ -14,7 +16,7 @@ import { ProblemNote } from '../parts/ProblemNote';
 import { Rehearse } from '../parts/Rehearse';
 import { ResourceTable } from '../parts/ResourceTable';
 import { RoleActions } from '../parts/RoleActions';
-import { setQuery, usePlace } from '../parts/router';
+import { Link, setQuery, usePlace } from '../parts/router';
 import { useCluster } from '../parts/useCluster';
 import { When } from '../parts/When';
 
@@ -36,6 +38,7 @@ export function Role({ role: name }: { role: string }) {
             ['Owner', role.instances?.length ? role.instances.map(item => `${item.node}: ${item.state}`).join(', ') : <NodeLink key="o" name={role.owner} />],
             ['Reason', role.because],
             ['State', <span key="s"><State of={role.state} /> {role.reason}</span>],
+            ...(role.health ? [['Database', <Link key="d" to={path`/databases/${name}`}>{words(role.health)}: show members</Link>] satisfies [string, ReactNode]] : []),
             ['Desired state', role.desired],
             ['Epoch', <span key="e" className="mono">{role.epoch}</span>],
             ['Maintenance', role.maintenance ? `until ${moment(role.maintenance.until)}${role.maintenance.reason ? `: ${role.maintenance.reason}` : ''}` : null],

@@ -44,6 +44,7 @@ export function WhatIf({ nodes }: { nodes: string[] }) {
               { title: 'Store', cell: row => <State of={row.store} />, look: 'tight' },
               { title: 'Fails over', cell: row => some(row.moves) || '–' },
               { title: 'Offline', cell: row => some(row.offline) || '–' },
+              { title: 'Writes blocked', cell: row => some(row.writesBlocked) || '–', when: failures.data.some(row => row.writesBlocked.length > 0) },
               { title: 'Needs manual fencing', cell: row => some(row.needsWord) || '–' },
             ]} />
           </div>

@@ -34,3 +34,4 @@ export { default as SearchIcon } from '@tabler/icons-react/dist/esm/icons/IconSe
 export { default as CrownIcon } from '@tabler/icons-react/dist/esm/icons/IconCrown.mjs';
 export { default as ThingsIcon } from '@tabler/icons-react/dist/esm/icons/IconTarget.mjs';
 export { default as SyncIcon } from '@tabler/icons-react/dist/esm/icons/IconArrowsLeftRight.mjs';
+export { default as DatabasesIcon } from '@tabler/icons-react/dist/esm/icons/IconDatabaseCog.mjs';

@@ -1,4 +1,5 @@
 const terms = new Map([
+  ['blocks', 'writes blocked'],
   ['broken', 'not met'],
   ['proof', 'verification'],
   ['refused', 'rejected'],

@@ -1,0 +1,52 @@
+import { Button, Text } from '@mantine/core';
+import { useState } from 'react';
+import { touches, type ReplicatedDatabase } from '../../api/databases';
+import { useCan } from '../../api/features';
+import { Act } from '../Act';
+import { MoveDialog } from '../MoveDialog';
+import { useCluster } from '../useCluster';
+import { CredentialsDialog } from './CredentialsDialog';
+import { SettingsDialog, updates } from './SettingsDialog';
+
+export function DatabaseActions({ database }: { database: ReplicatedDatabase }) {
+  const can = useCan();
+  const role = useCluster().data?.roles.find((one) => one.name === database.name);
+  const [dialog, setDialog] = useState<'move' | 'settings' | 'credentials' | null>(null);
+  const close = () => setDialog(null);
+  return (
+    <>
+      {role && database.primary && can('POST /roles/{role}/move') && (
+        <Button onClick={() => setDialog('move')}>Switch over…</Button>
+      )}
+      {database.health !== 'stopped' && (
+        <Act
+          needs="POST /replicated-databases/{role}/restart"
+          params={{ role: database.name }}
+          touches={touches}
+          confirm={{
+            title: `Restart the members of ${database.name}?`,
+            verb: 'Restart',
+            children: (
+              <Text size="sm">The members restart one at a time. Each restart disconnects that member's clients.</Text>
+            ),
+          }}
+        >
+          Rolling restart…
+        </Act>
+      )}
+      {can(updates) && (
+        <Button variant="default" onClick={() => setDialog('settings')}>
+          Edit settings…
+        </Button>
+      )}
+      {can('GET /replicated-databases/{role}/credentials') && (
+        <Button variant="default" onClick={() => setDialog('credentials')}>
+          Show credentials
+        </Button>
+      )}
+      {dialog === 'move' && role && <MoveDialog role={role} onClose={close} />}
+      {dialog === 'settings' && <SettingsDialog database={database} onClose={close} />}
+      {dialog === 'credentials' && <CredentialsDialog role={database.name} onClose={close} />}
+    </>
+  );
+}
