@@ -16,9 +16,19 @@ internal sealed class HistoryFindings(NodeName self, ManagementFeature managemen
         {
             if (await management.AskAsync(HistoryApi.GetStatus, cancellationToken) is not { } status)
                 return [];
-            return status.Warnings.Count == 0
-                ? [new(self.Value, Check, FindingLevel.Ok, $"The history is stored in {status.Location}.")]
-                : [.. status.Warnings.Select(warning => Warn(warning.Sentence, warning.Hint))];
+            List<Finding> findings = [.. status.Warnings.Select(warning => Warn(warning.Sentence, warning.Hint))];
+            var copying = status.Missing.Where(gap => gap is { Problem: null, Source: not "journal" }).ToList();
+            if (status.Available && copying.Count > 0)
+            {
+                var sources = string.Join(", ", copying.Select(gap => gap.Name));
+                findings.Add(
+                    Warn($"History is incomplete: it is being copied from {sources}.", "See 'holdfast history status'.")
+                );
+            }
+
+            return findings.Count > 0
+                ? findings
+                : [new(self.Value, Check, FindingLevel.Ok, $"The history is stored in {status.Location}.")];
         }
         catch (HoldfastException error)
         {

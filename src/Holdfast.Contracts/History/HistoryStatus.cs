@@ -38,7 +38,7 @@ public sealed record HistoryStatus
 }
 
 /// <summary>History that exists elsewhere and is not in the database yet.</summary>
-/// <param name="Source">journal or file (both on a node), or database (a former database role).</param>
+/// <param name="Source">journal or file (both on a node), database (a former database role), or lost (for a week).</param>
 /// <param name="Name">The node or database role that has it.</param>
 /// <param name="From">The start of the period; null if it is unknown.</param>
 /// <param name="To">The end of the period; null if it lasts until now.</param>

@@ -1,8 +1,8 @@
-using System.Data.Common;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.History;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Tables;
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Management.History;
@@ -16,6 +16,8 @@ internal sealed class FileImporter(IHistoryFiles files, RepositoryDatabase targe
 
     /// <summary>The code of a failure that another attempt at the same file would repeat.</summary>
     public const string Damaged = "history.file-damaged";
+
+    public const string NoSpace = "history.no-space";
 
     // The state directory also holds the cluster store, which must not run out of space.
     private const long ReservedBytes = 256 << 20;
@@ -71,12 +73,17 @@ internal sealed class FileImporter(IHistoryFiles files, RepositoryDatabase targe
                 await new HistoryMerge(source, target).RunAsync(cancellationToken);
             }
             catch (Exception exception)
-                when (exception is DbException || (exception is HoldfastException && !source.State.IsUp))
+                when (target.State.IsUp
+                    && exception
+                        is SqliteException
+                            or HoldfastException { Code: "repository.too-new" }
+                            or HoldfastException { InnerException: SqliteException }
+                )
             {
                 throw new HoldfastException(
                     ErrorKind.Conflict,
                     Damaged,
-                    $"{file.Path} cannot be imported: {(exception.InnerException ?? exception).Message.TrimEnd('.')}.",
+                    $"{file.Path} cannot be imported completely: {(exception.InnerException ?? exception).Message.TrimEnd('.')}.",
                     $"Repair or rename the file on node {node}.",
                     exception
                 );
@@ -95,7 +102,7 @@ internal sealed class FileImporter(IHistoryFiles files, RepositoryDatabase targe
         if (new DriveInfo(scratch).AvailableFreeSpace < needed)
             throw new HoldfastException(
                 ErrorKind.Unavailable,
-                "history.no-space",
+                NoSpace,
                 $"Importing {file.Path} needs {needed >> 20} MiB of free space in {scratch} on the management node.",
                 "Free some space. The import is retried automatically."
             );

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.History;
 using Holdfast.Management.Collecting;
 using Holdfast.Management.Repository.Tables;
 
@@ -28,6 +29,9 @@ internal sealed record HistoryFacts
 
     /// <summary>Gets the database roles whose history is not copied yet.</summary>
     public IReadOnlyList<(string Role, string? Problem)> Former { get; init; } = [];
+
+    /// <summary>Gets the recent events about a file or database that disappeared before it was merged.</summary>
+    public IReadOnlyList<EventRow> Losses { get; init; } = [];
 
     public bool IsLocal => !IsExternal && Database is null;
 }

@@ -9,6 +9,7 @@ using Holdfast.Management.Collecting;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.Repository;
+using Holdfast.Management.Repository.Queries;
 using Holdfast.Management.Repository.Tables;
 using Microsoft.Extensions.Logging;
 
@@ -30,9 +31,11 @@ internal sealed partial class HistoryKeeper(
     ILogger<HistoryKeeper> logger
 )
 {
+    private const string DatabaseLost = "history.database-lost";
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan LossesShown = TimeSpan.FromDays(7);
     private readonly ConcurrentDictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
     private readonly FileImporter _importer = new(
         new AgentHistoryFiles(agent),
@@ -40,6 +43,7 @@ internal sealed partial class HistoryKeeper(
         ManagementRole.HistoryIn(options.StateDirectory) + ".import",
         time
     );
+    private List<EventRow> _losses = [];
     private Dictionary<string, ImportRow>? _imports;
     private Dictionary<string, DateTimeOffset> _collected = [];
     private (RepositoryState? State, string Down) _backfilled;
@@ -62,6 +66,7 @@ internal sealed partial class HistoryKeeper(
                 Database = connection.Database,
                 HasStandby = connection.HasStandby,
                 IsAvailable = Repository.State.IsUp,
+                Losses = _losses,
                 MovingTo = location.Target,
                 MoveProblem = ProblemOf($"target:{location.Target}"),
                 Former = [.. location.Former.Select(role => (role, ProblemOf($"former:{role}")))],
@@ -153,18 +158,9 @@ internal sealed partial class HistoryKeeper(
         catch (HoldfastException error) when (error.Code == "history.no-database")
         {
             var message = $"Database role {role} was deleted before its history was copied.";
-            var lost = new EventRow(
-                0,
-                time.GetUtcNow(),
-                options.Node,
-                "history.database-lost",
-                role,
-                null,
-                null,
-                message,
-                null
-            );
+            var lost = new EventRow(0, time.GetUtcNow(), options.Node, DatabaseLost, role, null, null, message, null);
             await Repository.WriteAsync(transaction => EventsTable.AddAsync(transaction, lost), cancellationToken);
+            await ReadProgressAsync(cancellationToken);
         }
 
         await connection.ChangeAsync(
@@ -216,6 +212,14 @@ internal sealed partial class HistoryKeeper(
 
     private async Task ReadProgressAsync(CancellationToken cancellationToken)
     {
+        List<EventRow> losses = [];
+        foreach (var kind in (string[])[FileImporter.FileLost, DatabaseLost])
+        {
+            var recent = new EventsQuery(Kind: kind) { From = time.GetUtcNow() - LossesShown };
+            losses.AddRange((await Repository.Events.ListAsync(recent, cancellationToken)).Items);
+        }
+
+        _losses = losses;
         _imports = await Repository.ReadAsync(ImportsTable.ListAsync, cancellationToken);
         var positions = await Repository.ReadAsync(
             database => database.QueryAsync<(string Node, long At)>("SELECT node, at FROM positions"),
@@ -243,9 +247,12 @@ internal sealed partial class HistoryKeeper(
                 "repository.down" or "history.database-not-ready" => TimeSpan.Zero,
                 _ => RetryInterval,
             };
-            _attempts[task] = new(time.GetTimestamp(), pause, error.Message);
-            if (last?.Problem != error.Message)
-                Log.Failed(logger, task, error.Message);
+            var problem = error is HoldfastException { Code: FileImporter.Damaged or FileImporter.NoSpace } fixable
+                ? $"{fixable.Message} {fixable.Hint}"
+                : error.Message;
+            _attempts[task] = new(time.GetTimestamp(), pause, problem);
+            if (last?.Problem != problem)
+                Log.Failed(logger, task, problem);
         }
     }
 

@@ -4,6 +4,7 @@ using Holdfast.Cluster.Fencing;
 using Holdfast.Contracts.History;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Tables;
+using Microsoft.Data.Sqlite;
 
 namespace Holdfast.Management.History;
 
@@ -15,6 +16,7 @@ internal sealed class HistoryMerge(RepositoryDatabase source, RepositoryDatabase
 {
     private const int RowsAtOnce = 200;
     private static readonly TimeSpan SqlitePause = TimeSpan.FromMilliseconds(20);
+    private HoldfastException? _damage;
 
     /// <summary>Gets what tests interrupt it with, after each transaction.</summary>
     internal Action OnCommitted { get; init; } = static () => { };
@@ -34,7 +36,19 @@ internal sealed class HistoryMerge(RepositoryDatabase source, RepositoryDatabase
             WriteAuditAsync,
             cancellationToken
         );
-        foreach (var (select, write) in MergeSteps.All)
+        await RunStepsAsync(MergeSteps.Rows, cancellationToken);
+        if (_damage is null)
+            await RunStepsAsync(MergeSteps.Progress, cancellationToken);
+        if (_damage is not null)
+            throw _damage;
+    }
+
+    private async Task RunStepsAsync(
+        IEnumerable<(string Select, string Write)> steps,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var (select, write) in steps)
         {
             await CopyAsync<dynamic>(
                 select,
@@ -46,6 +60,25 @@ internal sealed class HistoryMerge(RepositoryDatabase source, RepositoryDatabase
                 },
                 cancellationToken
             );
+        }
+    }
+
+    /// <summary>Copies a table. A damaged page in a SQLite source does not keep the other tables out.</summary>
+    private async Task CopyAsync<T>(
+        string select,
+        Func<T, long>? timeOf,
+        Func<DbTransaction, List<T>, Task> write,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await CopyRowsAsync(select, timeOf, write, cancellationToken);
+        }
+        catch (HoldfastException error) when (error.InnerException is SqliteException && !source.State.IsUp)
+        {
+            _damage ??= error;
+            await source.OpenAsync(cancellationToken);
         }
     }
 
@@ -64,7 +97,7 @@ internal sealed class HistoryMerge(RepositoryDatabase source, RepositoryDatabase
         AuditTable.MergeAsync(transaction, [.. records.Select(record => record.ToRow())]);
 
     /// <param name="timeOf">Rows with the same time stay in one transaction, where equal ones are counted.</param>
-    private Task<bool> CopyAsync<T>(
+    private Task<bool> CopyRowsAsync<T>(
         string select,
         Func<T, long>? timeOf,
         Func<DbTransaction, List<T>, Task> write,

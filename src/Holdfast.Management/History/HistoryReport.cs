@@ -19,6 +19,7 @@ internal static class HistoryReport
             : facts.HasStandby;
         List<HistoryGap> missing =
         [
+            .. facts.Losses.Select(loss => new HistoryGap("lost", loss.Role ?? loss.Node, null, loss.At, loss.Message)),
             .. facts.Former.Select(former => new HistoryGap("database", former.Role, null, null, former.Problem)),
             .. facts.Nodes.SelectMany(node => new[] { FileGap(facts, node), JournalGap(node) }).OfType<HistoryGap>(),
         ];
@@ -125,6 +126,7 @@ internal static class HistoryReport
         };
         return gap.Source switch
         {
+            "lost" => "part of it is lost",
             "journal" => $"what node {gap.Name} recorded{period} is only in its journal",
             "file" when period.Length == 0 => $"node {gap.Name} may have a SQLite file that is not imported",
             "file" => $"the history{period} is in the SQLite file on node {gap.Name}",
@@ -133,9 +135,12 @@ internal static class HistoryReport
     }
 
     private static string HintFor(HistoryGap gap) =>
-        gap.Source == "database"
-            ? $"Start role {gap.Name}. To give up that history, stop and delete the role."
-            : $"It is added automatically once it can be read. Evicting node {gap.Name} gives it up.";
+        gap.Source switch
+        {
+            "lost" => "It cannot be recovered. This warning ends after a week.",
+            "database" => $"Start role {gap.Name}. To give up that history, stop and delete the role.",
+            _ => $"It is added automatically once it can be read. If node {gap.Name} is gone for good, evict it.",
+        };
 
     private static string Format(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);

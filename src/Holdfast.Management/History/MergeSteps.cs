@@ -5,7 +5,7 @@ namespace Holdfast.Management.History;
 /// <summary>How each table with a natural key is merged: a query on the source, and a statement for each of its rows.</summary>
 internal static class MergeSteps
 {
-    public static IReadOnlyList<(string Select, string Write)> All { get; } =
+    public static IReadOnlyList<(string Select, string Write)> Rows { get; } =
     [
         // Before the samples: the collector adds samples only for runs and owners that are new to the database.
         Upsert(
@@ -97,7 +97,11 @@ internal static class MergeSteps
             """
         ),
         Upsert("idempotency", "key, fingerprint, at, status, content_type, body", "ON CONFLICT (key) DO NOTHING"),
-        // The last two claim that the rows above are present. Until then, the journals can still deliver them.
+    ];
+
+    /// <summary>Gets the steps that claim that all rows are present. Until then, the journals can still deliver them.</summary>
+    public static IReadOnlyList<(string Select, string Write)> Progress { get; } =
+    [
         Upsert(
             "positions",
             "node, journal, number, at",

@@ -88,6 +88,17 @@ public sealed class HistoryReportTests
     }
 
     [Fact]
+    public void A_lost_file_makes_the_history_incomplete()
+    {
+        EventRow loss = new(1, Noon, "a", FileImporter.FileLost, null, null, null, "The file is gone.", null);
+
+        var status = HistoryReport.Of(Facts(Healthy("b")) with { Losses = [loss] });
+
+        Assert.False(status.Complete);
+        Assert.EndsWith("The file is gone.", Assert.Single(status.Warnings).Sentence, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_new_owner_ends_the_use_of_the_previous_file()
     {
         var first = FileUse.Update(ImmutableSortedDictionary<string, FileUse>.Empty, "a", new("1.1", Noon, null), Noon);

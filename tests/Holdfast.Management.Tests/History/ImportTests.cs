@@ -107,11 +107,13 @@ public abstract class ImportTests : CollectorWorld, IHistoryFiles
             )
             .Where(column => column.Column != "key")
             .Where(column =>
-                !MergeSteps.All.Any(step =>
-                    step.Select.Split(' ', ',') is var words
-                    && words.Contains(column.Table)
-                    && words.Contains(column.Column)
-                )
+                !MergeSteps
+                    .Rows.Concat(MergeSteps.Progress)
+                    .Any(step =>
+                        step.Select.Split(' ', ',') is var words
+                        && words.Contains(column.Table)
+                        && words.Contains(column.Column)
+                    )
             );
 
         // These three are recomputed.
@@ -240,6 +242,32 @@ public abstract class ImportTests : CollectorWorld, IHistoryFiles
         Assert.Equal(FileImporter.Damaged, (await Assert.ThrowsAsync<HoldfastException>(() => ImportAsync("b"))).Code);
 
         Assert.Empty(await ColumnAsync<string>("SELECT node FROM imports"));
+    }
+
+    [Fact]
+    public async Task A_damaged_table_does_not_keep_the_others_out_or_advance_the_journal_position()
+    {
+        var file = await OpenFileAsync("a");
+        Say(3);
+        Audit("a", "intact");
+        await CollectIntoAsync(file, "a");
+        var offset = await file.ReadAsync(
+            connection =>
+                connection.ExecuteScalarAsync<long>(
+                    "SELECT (rootpage - 1) * page_size FROM sqlite_schema, pragma_page_size WHERE name = 'events'"
+                ),
+            default
+        );
+        await file.DisposeAsync(); // Moves the WAL into the file.
+        using (var handle = File.OpenHandle(FileOf("a").Describe().Path, FileMode.Open, FileAccess.Write))
+            await RandomAccess.WriteAsync(handle, new byte[64], offset);
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => ImportAsync("a"));
+
+        Assert.Equal(FileImporter.Damaged, error.Code);
+        Assert.Equal(["intact"], await ColumnAsync<string>("SELECT what FROM audit"));
+        await CollectAsync();
+        await AssertAllOnceAsync();
     }
 
     [Fact]

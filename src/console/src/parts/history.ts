@@ -11,6 +11,7 @@ export function historyState(database: Overview['database'] | undefined): string
 
 /** Which period is missing, where it is, and why it is not copied. */
 export function describeGap(gap: HistoryGap): string {
+  if (gap.source === 'lost') return gap.problem ?? 'Part of it is lost.';
   const place =
     gap.source === 'database'
       ? `Database role ${gap.name}`
