@@ -187,20 +187,18 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
         await _primary.ShellAsync(
             $"fallocate -l $(($(stat -f -c '%a * %S' {DatabaseCluster.DataRoot}))) {Filler} || true"
         );
+
+        // A restart in place can succeed on recycled WAL segments, so the client writes on.
         await lab.UntilAsync(
             async () =>
-                (
-                    await _database.TrySqlAsync(
-                        "SELECT pg_logical_emit_message(true, 'x', repeat('x', 16000000))",
-                        _primary
-                    )
-                ).ExitCode != 0,
-            "the primary runs out of space"
-        );
-
-        await _database.UntilAsync(
-            status => status.Text("primary") is not "" and var now && now != _primary.Name,
-            "failover"
+            {
+                await _database.TrySqlAsync(
+                    "SELECT pg_logical_emit_message(true, 'x', repeat('x', 8000000))",
+                    _primary
+                );
+                return (await _database.StatusAsync()).LastPromotion().Text("to") != _primary.Name;
+            },
+            "another member is promoted"
         );
         await _database.WriteAsync();
         await _primary.ShellAsync($"rm {Filler}");
