@@ -32,8 +32,13 @@ public sealed class FailoverTests
         await b.KeepSlotsAsync(a, c);
         await b.ConfigureAsync(settings => settings with { Upstream = null });
         await b.UntilAsync(seen => seen.StreamingFrom is null);
-        await a.ConfigureAsync(settings => settings with { SynchronousStandbys = [] });
-        await a.SqlAsync("INSERT INTO t VALUES ('lost')");
+
+        // Replication rule 7: a cancelled wait reports success and shows the row, which the failover then loses.
+        var unconfirmed = a.SqlAsync("INSERT INTO t VALUES ('lost')");
+        await a.UntilAsync(seen => seen.WaitingCommits == 1);
+        await a.SqlAsync("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
+        await unconfirmed;
+        Assert.Equal("1,lost", await a.RowsAsync());
         await c.CatchUpAsync(a);
         await a.CrashAsync();
 
@@ -172,7 +177,11 @@ public sealed class FailoverTests
         var marker = await File.ReadAllTextAsync($"{member.Data}/{MemberRequest.MarkerFile}");
         Assert.Equal(
             code,
-            (await Assert.ThrowsAsync<HoldfastException>(() => member.Server.RejoinAsync(source, default))).Code
+            (
+                await Assert.ThrowsAsync<HoldfastException>(() =>
+                    member.Server.RejoinAsync(source, default).WaitAsync(TestMember.Patience)
+                )
+            ).Code
         );
         Assert.Equal(marker, await File.ReadAllTextAsync($"{member.Data}/{MemberRequest.MarkerFile}"));
     }
