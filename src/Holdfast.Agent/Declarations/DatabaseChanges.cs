@@ -1,3 +1,4 @@
+using System.Globalization;
 using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
@@ -39,6 +40,15 @@ internal static class DatabaseChanges
             yield return new(
                 $"{root}.resources.{next.Replication.Resource}.{key}",
                 $"cannot change after the database is created; it is {value}."
+            );
+        }
+
+        foreach (var (name, running) in LoweredLimits(old, next, view))
+        {
+            yield return new(
+                $"{root}.resources.{next.Replication.Resource}.{PostgresKeys.Parameters}.{name}",
+                $"cannot be lowered below {running}, which the primary runs with: every member starts as a hot standby, "
+                    + $"and PostgreSQL would refuse to start it. Set at least {running}."
             );
         }
 
@@ -102,6 +112,21 @@ internal static class DatabaseChanges
             + (view.ReplicationOf(role.Name) is { } record ? $" The last primary was {record.Primary.Node}." : "")
             + string.Concat(readers.Select(reader => $" Role {reader.Name} depends on it; delete that too."));
     }
+
+    /// <summary>A higher value that has not reached the primary, such as one that does not start, can be taken back.</summary>
+    private static IEnumerable<KeyValuePair<string, int>> LoweredLimits(
+        PostgresSettings old,
+        PostgresSettings next,
+        ClusterView view
+    ) =>
+        view.ReplicationOf(old.Role) is { } record && view.ReportOf(old.Role, record.Primary.Node)?.Limits is { } limits
+            ? limits.Where(limit =>
+                next.Parameters.GetValueOrDefault(limit.Key) is { } text
+                && text != old.Parameters.GetValueOrDefault(limit.Key)
+                && int.TryParse(text, CultureInfo.InvariantCulture, out var wanted)
+                && wanted < limit.Value
+            )
+            : [];
 
     private static IEnumerable<NodeName> Removed(RoleSpec before, RoleSpec after) =>
         before.PossibleOwners.Except(after.PossibleOwners);

@@ -58,6 +58,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
             new()
             {
                 ClusterId = node.Local.Identity.ClusterId,
+                StateDirectory = node.Options.StateDirectory,
                 Feed = node.Feed,
                 Registry = node.Registry,
                 Journal = node.Journal,

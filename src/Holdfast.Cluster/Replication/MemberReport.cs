@@ -62,6 +62,9 @@ public sealed record MemberReport
     /// <summary>Gets the changed parameters that take effect at the next restart.</summary>
     public ImmutableArray<string> PendingRestart { get; init; } = [];
 
+    /// <summary>Gets the running values of <c>max_connections</c> and the other limits that cannot be lowered.</summary>
+    public IReadOnlyDictionary<string, int>? Limits { get; init; }
+
     /// <summary>Gets the server's version, such as <c>15.8</c>.</summary>
     public string? Version { get; init; }
 

@@ -17,6 +17,15 @@ public static class MountTable
         return Read().LastOrDefault(mount => mount.Target == path);
     }
 
+    /// <summary>Returns the mount that holds a path, or null. Symbolic links are followed.</summary>
+    public static MountedFileSystem? Containing(string path)
+    {
+        var directory = RealPath(path) + "/";
+        return Read()
+            .Where(mount => directory.StartsWith(mount.Target.TrimEnd('/') + "/", StringComparison.Ordinal))
+            .MaxBy(mount => mount.Target.Length);
+    }
+
     /// <summary>Parses the text of a table.</summary>
     public static IReadOnlyList<MountedFileSystem> Parse(string table)
     {

@@ -173,6 +173,20 @@ public sealed class DatabaseDeclarationTests
         );
     }
 
+    [Theory]
+    [InlineData(200, 99, "max_connections")]
+    [InlineData(200, 100, null)]
+    [InlineData(50, 50, null)]
+    public void A_limit_cannot_be_lowered_below_what_the_primary_runs_with(int before, int after, string? key)
+    {
+        var limits = new Dictionary<string, int> { ["max_connections"] = 100 };
+        var view = DatabaseScene.Running().Report("a", report => report with { Limits = limits }).View;
+
+        Assert.Equal(key, KeyOf(DatabaseChanges.Validate(With(before), With(after), view)));
+
+        static RoleSpec With(int limit) => Role($"parameters: {{ max_connections: {limit} }}");
+    }
+
     [Fact]
     public void A_create_request_becomes_YAML_in_which_its_texts_stay_texts()
     {

@@ -25,6 +25,7 @@ internal sealed class AdoptedConfiguration(string data, string source, Dictionar
         "hba_file",
         "ident_file",
         "listen_addresses",
+        "max_slot_wal_keep_size",
         "port",
         "primary_conninfo",
         "primary_slot_name",
@@ -39,6 +40,17 @@ internal sealed class AdoptedConfiguration(string data, string source, Dictionar
         "synchronous_standby_names",
         "unix_socket_directories",
     ];
+
+    /// <summary>Gets the text of <c>pg_hba.conf</c>.</summary>
+    public string Rules => files["pg_hba.conf"];
+
+    /// <summary>The value of a setting; null if no file sets it.</summary>
+    public string? ValueOf(string name) =>
+        $"{files[Main]}\n{files[Altered]}"
+            .Split('\n')
+            .Select(ConfigLine.Parse)
+            .LastOrDefault(line => line?.Name == name)
+            ?.Value;
 
     /// <summary>Reads the files and what they include. It changes nothing.</summary>
     public static async Task<AdoptedConfiguration> ReadAsync(

@@ -23,7 +23,9 @@ internal sealed class Adoption(MemberRequest request, MemberStorage directory)
         if (!isResumed)
             RequireStopped(await programs.ReadControlAsync(Data, cancellationToken), config);
         RequireCopyable();
-        await AdoptedConfiguration.ReadAsync(Data, config, cancellationToken);
+        var configuration = await AdoptedConfiguration.ReadAsync(Data, config, cancellationToken);
+        if (!isResumed && AdoptionChecks.FindObstacle(configuration, request.Role) is var (code, cause, hint))
+            throw Refusal(code, cause, hint);
         var startFile = config is null ? null : Path.Combine(config, "start.conf");
         if (File.Exists(startFile))
         {
@@ -39,6 +41,17 @@ internal sealed class Adoption(MemberRequest request, MemberStorage directory)
         else
         {
             directory.Notes.Add($"Disable any service that starts PostgreSQL on '{Data}'.");
+        }
+
+        directory.Notes.Add(
+            "The server now listens on all addresses, with a certificate of the role's own authority. "
+                + $"Socket logins as '{Environment.UserName}' use peer authentication."
+        );
+        if (directory.ListUserSlots() is { Length: > 0 } slots)
+        {
+            directory.Notes.Add(
+                $"These replication slots are now limited by 'max-slot-wal' and do not follow a failover: {slots}."
+            );
         }
 
         directory.Begin(DirectoryStep.Adopt);

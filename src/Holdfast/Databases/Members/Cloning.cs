@@ -54,9 +54,10 @@ internal sealed class Cloning(MemberRequest request, MemberStorage directory, Re
                 "Check the backup's name."
             );
 
+        await directory.SyncStagingAsync(programs, cancellationToken);
         directory.Begin(DirectoryStep.Clone, Source.SystemId, directory.Marker?.Tablespaces);
         directory.Wipe();
-        await directory.InstallAsync(programs, cancellationToken);
+        await directory.InstallAsync(cancellationToken);
         Rejoin.Complete(directory, DirectoryStep.Clone, Source);
         directory.Notes.Add(
             $"'{directory.Data}' now holds a new copy from {(request.IsStaged ? "a backup" : Source.Node)}."

@@ -20,6 +20,19 @@ internal static class DivergedWalStore
         return Directory.Exists(found?.Path) ? found : null;
     }
 
+    /// <summary>How many segments after the fork have been recycled. Their commits exist only in the data files.</summary>
+    public static long CountRecycled(MemberStorage directory, LocalWal wal, WalPosition fork)
+    {
+        var bytes = wal.Control.SegmentBytes;
+        var (first, last) = (fork.Lsn / bytes, wal.End / bytes);
+        var present = Sources(directory, wal, fork)
+            .Select(path => SegmentOf(path, bytes))
+            .OfType<WalSegment>()
+            .Select(segment => (long)segment.Number)
+            .Where(number => number < last);
+        return Math.Max(0, last - first - present.Distinct().Count());
+    }
+
     /// <summary>Copies the segments from the fork on. Repeating it for the same copy overwrites the same files.</summary>
     public static void Keep(MemberStorage directory, LocalWal wal, WalPosition fork, DateTimeOffset now)
     {
@@ -27,24 +40,8 @@ internal static class DivergedWalStore
             directory.Side,
             $"diverged-{fork.Timeline}-{fork.Lsn:X}-{directory.Marker!.CopyId![..8]}"
         );
-        var bytes = wal.Control.SegmentBytes;
-        var (first, last) = ((ulong)(fork.Lsn / bytes), (ulong)(wal.End / bytes));
-        bool IsWanted(string name) =>
-            WalFiles.HistoryOf(name) is not null
-            || (
-                WalSegment.TryParse(name.Replace(".partial", ""), bytes) is { } segment
-                && segment.Timeline >= fork.Timeline
-                && segment.Number >= first
-                && segment.Number <= last
-            );
-
         Directory.CreateDirectory(target, MemberStorage.PrivateDirectory);
-        var files = MemberStorage
-            .Entries(directory.Wal)
-            .Concat(MemberStorage.Entries(directory.PathOf(MemberDirectory.SpoolName)))
-            .Where(path => IsWanted(Path.GetFileName(path)))
-            .DistinctBy(Path.GetFileName);
-        foreach (var path in files)
+        foreach (var path in Sources(directory, wal, fork))
         {
             using var input = File.OpenRead(path);
             using var output = File.Create(Path.Combine(target, Path.GetFileName(path)));
@@ -59,9 +56,30 @@ internal static class DivergedWalStore
         directory.Notes.Add(
             $"{kept.Bytes} bytes of WAL after {fork} are not in the primary's history. They were saved in '{target}'."
         );
-        var saved = LocalWal.Segments(target, bytes).Select(segment => segment.Number).Where(number => number < last);
-        var lost = (long)(last - first) - saved.Distinct().Count();
-        if (lost > 0)
+        if (CountRecycled(directory, wal, fork) is > 0 and var lost)
             directory.Notes.Add($"{lost} of those segments had been recycled already and could not be saved.");
+    }
+
+    private static WalSegment? SegmentOf(string path, long segmentBytes) =>
+        WalSegment.TryParse(Path.GetFileName(path).Replace(".partial", ""), segmentBytes);
+
+    private static IEnumerable<string> Sources(MemberStorage directory, LocalWal wal, WalPosition fork)
+    {
+        var bytes = wal.Control.SegmentBytes;
+        var (first, last) = ((ulong)(fork.Lsn / bytes), (ulong)(wal.End / bytes));
+        return MemberStorage
+            .Entries(directory.Wal)
+            .Concat(MemberStorage.Entries(directory.PathOf(MemberDirectory.SpoolName)))
+            .Where(IsWanted)
+            .DistinctBy(Path.GetFileName);
+
+        bool IsWanted(string path) =>
+            WalFiles.HistoryOf(Path.GetFileName(path)) is not null
+            || (
+                SegmentOf(path, bytes) is { } segment
+                && segment.Timeline >= fork.Timeline
+                && segment.Number >= first
+                && segment.Number <= last
+            );
     }
 }

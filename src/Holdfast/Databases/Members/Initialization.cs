@@ -71,7 +71,8 @@ internal sealed class Initialization(MemberRequest request, MemberStorage direct
         }
 
         var programs = MemberPrograms.Of(staging, request.Bin);
-        await directory.InstallAsync(programs, cancellationToken);
+        await directory.SyncStagingAsync(programs, cancellationToken);
+        await directory.InstallAsync(cancellationToken);
         if (request.IsStaged)
         {
             await new Adoption(request, directory).ConvertAsync(programs, null, cancellationToken);

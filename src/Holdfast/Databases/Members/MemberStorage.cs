@@ -79,6 +79,20 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
             File.Delete(path);
     }
 
+    /// <summary>Whether a failure to read the control file may be caused by the directory's content.</summary>
+    public static bool IsDamage(HoldfastException failure) =>
+        failure.Code is "database.program-failed" or "database.control-unreadable";
+
+    /// <summary>The replication slots that Holdfast did not create, as a list for a note; empty for none.</summary>
+    public string ListUserSlots() =>
+        string.Join(
+            ", ",
+            Entries(PathOf("pg_replslot"))
+                .Select(path => Path.GetFileName(path))
+                .Where(name => !name.StartsWith(MemberNames.SlotPrefix, StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal)
+        );
+
     public string PathOf(string name) => Path.Combine(Data, name);
 
     /// <summary>Waits for any other step, such as one that an earlier agent started.</summary>
@@ -113,22 +127,37 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
             return (found with { Problem = Problem() }, null);
 
         var (marker, programs) = (Marker!, MemberPrograms.Of(Data, request.Bin));
-        var control = await programs.ReadControlAsync(Data, cancellationToken);
-        if (control.SystemId != marker.SystemId)
+        var timelines = Entries(Wal).Select(path => (int)(WalFiles.HistoryOf(Path.GetFileName(path)) ?? 1));
+        try
         {
-            var problem =
-                $"The database in '{Data}' was replaced by another. Move it away to have this member cloned again.";
-            return (found with { State = DataDirectoryState.Foreign, Problem = problem }, null);
+            var control = await programs.ReadControlAsync(Data, cancellationToken);
+            if (control.SystemId != marker.SystemId)
+            {
+                var problem =
+                    $"The database in '{Data}' was replaced by another. Move it away to have this member cloned again.";
+                return (found with { State = DataDirectoryState.Foreign, Problem = problem }, null);
+            }
+
+            timelines = timelines.Append(control.Checkpoint.Timeline);
+        }
+        catch (HoldfastException failure) when (IsDamage(failure))
+        {
+            // The copy keeps its ID, so that an administrator can discard it.
+            found = found with
+            {
+                Problem =
+                    $"The control file in '{Data}' cannot be read ({failure.Message}). To replace this copy, run: "
+                    + $"holdfast database reinit {request.Role} --node {request.Node}",
+            };
         }
 
-        var timelines = Entries(Wal).Select(path => (int)(WalFiles.HistoryOf(Path.GetFileName(path)) ?? 1));
         return (
             found with
             {
                 SystemId = marker.SystemId,
                 CopyId = marker.CopyId,
                 IsOriginal = marker.Step is DirectoryStep.Initialize or DirectoryStep.Adopt,
-                NewestTimeline = timelines.Append(control.Checkpoint.Timeline).Max(),
+                NewestTimeline = timelines.Append(1).Max(),
             },
             programs.Bin
         );
@@ -140,6 +169,9 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
     /// <summary>Marks the directory as unusable until <see cref="Finish"/>.</summary>
     public void Begin(DirectoryStep step, string? systemId = null, string[]? tablespaces = null)
     {
+        if (State is DataDirectoryState.Ready && ListUserSlots() is { Length: > 0 } slots)
+            Notes.Add($"These replication slots on {request.Node} are deleted with the old copy: {slots}.");
+
         var marker = New(step) with { SystemId = systemId, Tablespaces = tablespaces };
         if (step is DirectoryStep.Rewind)
         {
@@ -179,8 +211,12 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
         }
     }
 
-    /// <summary>Moves the staged database into the wiped directory, which may be a mount point.</summary>
-    public async Task InstallAsync(MemberPrograms programs, CancellationToken cancellationToken)
+    /// <summary>Makes the staged database durable, which can take minutes.</summary>
+    public Task SyncStagingAsync(MemberPrograms programs, CancellationToken cancellationToken) =>
+        programs.RunAsync("initdb", ["--sync-only", "-D", Staging], cancellationToken);
+
+    /// <summary>Moves the staged, synced database into the wiped directory, which may be a mount point.</summary>
+    public async Task InstallAsync(CancellationToken cancellationToken)
     {
         var stagedWal = Path.Combine(Staging, "pg_wal");
         Delete(Path.Combine(Staging, MemberRequest.MarkerFile));
@@ -191,13 +227,20 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
             if (entries.Length > 0)
                 await MemberPrograms.RunToolAsync("mv", ["-t", Wal, "--", .. entries], cancellationToken);
             Delete(stagedWal);
+
+            // A move to another file system is a copy.
+            await MemberPrograms.RunToolAsync(
+                "find",
+                ["-H", Wal, "-name", "lost+found", "-prune", "-o", "-exec", "sync", "{}", "+"],
+                cancellationToken
+            );
         }
 
         foreach (var path in Entries(Staging))
             Directory.Move(path, PathOf(Path.GetFileName(path)));
         RemoveStaging();
         File.SetUnixFileMode(Data, PrivateDirectory);
-        await programs.RunAsync("initdb", ["--sync-only", "-D", Data], cancellationToken);
+        DurableFolder.Sync(Data);
     }
 
     /// <summary>Makes the archiver look at copied segments again: that the source archived them proves nothing here.</summary>

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Cluster.Replication;
 using Holdfast.Linux.Files;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Protection.Databases.Postgres.Replicated;
@@ -13,6 +14,11 @@ internal sealed partial class Rejoin(MemberRequest request, MemberStorage direct
     private MemberSource Source => request.Source!;
 
     private MemberPrograms Programs => field ??= MemberPrograms.Of(directory.Data, request.Bin);
+
+    private bool IsDiscarded =>
+        directory.Marker is { CopyId: { } copy } marker
+        && copy == Source.DiscardedCopy
+        && marker.SystemId == Source.SystemId;
 
     public async Task<Lineage> CompareAsync(CancellationToken cancellationToken)
     {
@@ -71,7 +77,18 @@ internal sealed partial class Rejoin(MemberRequest request, MemberStorage direct
     /// <summary>Verifies that a ready copy may be replaced, and saves its diverged WAL.</summary>
     public async Task KeepDivergedAsync(SourcePrimary primary, CancellationToken cancellationToken)
     {
-        if (await ReadAsync(cancellationToken) is { } wal && wal.ForkFrom(primary.History) is { } fork)
+        LocalWal? wal;
+        try
+        {
+            wal = await ReadAsync(cancellationToken);
+        }
+        catch (HoldfastException failure) when (IsDiscarded && MemberStorage.IsDamage(failure))
+        {
+            directory.Notes.Add($"The discarded copy is damaged, so none of its WAL was saved: {failure.Message}");
+            return;
+        }
+
+        if (wal is not null && FindFork(wal, primary) is { } fork)
             DivergedWalStore.Keep(directory, wal, fork, time.GetUtcNow());
     }
 
@@ -124,10 +141,27 @@ internal sealed partial class Rejoin(MemberRequest request, MemberStorage direct
             );
     }
 
+    /// <summary>Where the copy has diverged. Throws if replacing it would destroy commits whose WAL is gone.</summary>
+    private WalPosition? FindFork(LocalWal wal, SourcePrimary primary)
+    {
+        if (wal.ForkFrom(primary.History) is not { } fork)
+            return null;
+        if (IsDiscarded || DivergedWalStore.CountRecycled(directory, wal, fork) == 0)
+            return fork;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "database.diverged-unsaved",
+            $"'{directory.Data}' on {request.Node} has changes after {fork} that the primary lacks. "
+                + "Part of their WAL was recycled, so this may be their only copy, and it was left unchanged.",
+            $"Dump what you need through its local socket as '{Environment.UserName}', then run: "
+                + $"holdfast database reinit {request.Role} --node {request.Node}"
+        );
+    }
+
     private Lineage Compare(LocalWal wal, SourcePrimary primary)
     {
         var (history, bytes) = (primary.History, wal.Control.SegmentBytes);
-        if (wal.ForkFrom(history) is not null)
+        if (FindFork(wal, primary) is not null)
             return Lineage.Diverged;
         if (!primary.HasSegment((ulong)(wal.End / bytes), bytes) || LacksRecoveryStart(bytes))
             return Lineage.WalRemoved;

@@ -12,7 +12,14 @@ public sealed class ConfigurationTests
     public async Task Managed_settings_stay_in_effect_whatever_the_user_configures()
     {
         await using var lab = await MemberLab.StartAsync();
-        var a = lab.Add("a", options => options with { DataDirectory = $"{lab.Root}/it's a \"dir\"/data" });
+        var time = new SkippingTime();
+        var a = lab.Add("a", options =>
+            options with
+            {
+                DataDirectory = $"{lab.Root}/it's a \"dir\"/data",
+                Time = time,
+            }
+        );
         await a.CreatePrimaryAsync();
         Assert.Equal(
             "on UTF8",
@@ -26,6 +33,7 @@ public sealed class ConfigurationTests
         await CheckAlterSystemAsync(a);
         await CheckSlotsAsync(a);
         await CheckRestartsAsync(a);
+        await CheckRetryIntervalAsync(a, lab.Add("b"), time);
     }
 
     [Fact]
@@ -69,7 +77,18 @@ public sealed class ConfigurationTests
         Assert.Contains("rejekt", Assert.Single(problems), StringComparison.Ordinal);
         Assert.Equal("1", await a.SqlAsync("SELECT 1", "app", "p"));
         await Assert.ThrowsAsync<PostgresException>(() => a.SqlAsync("SELECT 1", "guest", "p"));
+
+        await a.RebootAsync();
+        await a.StartAsync();
+        await a.PromoteAsync(3);
+        Assert.Equal("1", await a.SqlAsync("SELECT 1", "app", "p"));
+
+        // A Latin-1 name reaches the server unchanged.
+        byte[] rule = [.. "local all ren"u8, 0xE9, .. " reject\n"u8];
+        await File.AppendAllBytesAsync($"{a.Data}/pg_hba.conf", rule);
         Assert.Empty(await a.ConfigureAsync(settings => settings with { HbaLines = [] }));
+        var written = await File.ReadAllBytesAsync($"{a.Options.RunDirectory}-postgresql/orders/pg_hba.conf");
+        Assert.Equal(rule, written[^rule.Length..]);
     }
 
     private static async Task CheckParametersAsync(TestMember a)
@@ -105,7 +124,9 @@ public sealed class ConfigurationTests
         await a.SqlAsync("SELECT pg_reload_conf()");
         await a.UntilAsync(sample => sample.SynchronousStandbys.IsEmpty);
         await a.ReplaceAgentAsync();
-        await a.ConfigureAsync(settings => settings);
+        Assert.Contains(await a.ConfigureAsync(settings => settings), problem =>
+            problem.StartsWith("ALTER SYSTEM SET synchronous_standby_names was undone", StringComparison.Ordinal)
+        );
         Assert.Equal("ANY 1 (\"holdfast:b\")", await a.SqlAsync("SHOW synchronous_standby_names"));
         Assert.Equal("off", await a.SqlAsync("SHOW restart_after_crash"));
 
@@ -113,6 +134,12 @@ public sealed class ConfigurationTests
         await a.UntilAsync(sample => sample.WaitingCommits == 1);
         await a.ConfigureAsync(settings => settings with { SynchronousStandbys = [] });
         await commit;
+
+        await SetAsync(a);
+        await File.AppendAllTextAsync($"{a.Data}/postgresql.conf", "max_connections = 500\n");
+        Assert.Matches("^max_connections in .* has no effect.*'parameters'", Assert.Single(await SetAsync(a)));
+        await File.AppendAllTextAsync($"{a.Data}/postgresql.conf", "max_connections = 100\n");
+        Assert.Empty(await SetAsync(a));
     }
 
     // Replication rule 12.
@@ -151,20 +178,55 @@ public sealed class ConfigurationTests
 
         // Only a start shows that this value is bad.
         Assert.Empty(await SetAsync(a, ("max_connections", "120"), ("shared_preload_libraries", "missing")));
-        await a.Server.StopAsync(TestMember.Patience, default);
-        await a.Server.StartAsync(a.Configuration, default);
-        await MemberLab.UntilAsync(async () => !await a.Server.IsRunningAsync(default));
+        await a.RebootAsync();
+        await a.FailStartAsync();
         await a.StartAsync();
+        Assert.Equal("120", await a.SqlAsync("SHOW max_connections"));
         Assert.Contains(
             "missing",
             Assert.Single(await a.ConfigureAsync(settings => settings)),
             StringComparison.Ordinal
         );
         Assert.Empty((await a.UntilAsync(_ => true)).PendingRestart);
+
+        // A member that has never started keeps its parameters when a start fails for another reason.
+        await SetAsync(a, ("work_mem", "11MB"));
+        await a.RebootAsync();
+        Directory.Delete(a.Options.StateDirectory, recursive: true);
+        await a.Server.InspectAsync(default);
+        var marker = $"{a.Data}/{MemberRequest.MarkerFile}";
+        File.Move(marker, marker + ".away");
+        await a.FailStartAsync();
+        File.Move(marker + ".away", marker);
+        await a.StartAsync();
+        Assert.Equal("11MB", await a.SqlAsync("SHOW work_mem"));
+    }
+
+    // PostgreSQL logs every retry.
+    private static async Task CheckRetryIntervalAsync(TestMember a, TestMember stopped, SkippingTime time)
+    {
+        const string Interval = "SHOW wal_retrieve_retry_interval";
+        time.Skip(TimeSpan.FromMinutes(1));
+        await a.ConfigureAsync(settings => settings);
+        Assert.Equal("5s", await a.SqlAsync(Interval));
+        await a.ConfigureAsync(settings => settings with { Upstream = stopped.AsUpstream });
+        Assert.Equal("100ms", await a.SqlAsync(Interval));
+        time.Skip(TimeSpan.FromMinutes(1));
+        await a.ConfigureAsync(settings => settings);
+        Assert.Equal("1s", await a.SqlAsync(Interval));
     }
 
     private static Task<IReadOnlyList<string>> SetAsync(
         TestMember member,
         params (string Name, string Value)[] parameters
     ) => member.ConfigureAsync(settings => settings with { Parameters = parameters.ToDictionary() });
+
+    private sealed class SkippingTime : TimeProvider
+    {
+        private long _skipped;
+
+        public void Skip(TimeSpan time) => _skipped += (long)time.TotalSeconds * TimestampFrequency;
+
+        public override long GetTimestamp() => base.GetTimestamp() + _skipped;
+    }
 }

@@ -48,8 +48,8 @@ public sealed class DataDirectoryTests
         // b initialized a database too, but never became a primary.
         await b.Server.InitializeAsync(default);
         var source = await a.AsSourceAsync();
-        var first = await b.Server.RejoinAsync(source, default);
-        Assert.Equal(source.SystemId, first.SystemId);
+        Assert.Equal(source.SystemId, (await b.Server.RejoinAsync(source, default)).SystemId);
+        var first = await b.Server.CloneAsync(source, default);
         await MemberLab.ShellAsync($"install -d -o postgres {lab.Root}/wal", "root");
         await MemberLab.ShellAsync(
             $"cd {b.Data}; mv pg_wal/* {lab.Root}/wal; rmdir pg_wal; ln -s {lab.Root}/wal pg_wal"
@@ -59,6 +59,17 @@ public sealed class DataDirectoryTests
         await a.SqlAsync("INSERT INTO t VALUES ('1')");
         await a.RecycleWalAsync();
         await a.ConfigureAsync(settings => settings with { MaxSlotWalBytes = 1 << 30 });
+
+        // Two clones have not streamed, so a third waits for a higher limit.
+        await b.StartAsync();
+        await AssertRefusedAsync("database.clone-outrun", b.Server.CompareAsync(source, default));
+        await b.ConfigureAsync(settings =>
+            settings with
+            {
+                MaxSlotWalBytes = settings.MaxSlotWalBytes * 2,
+                Parameters = new Dictionary<string, string> { ["wal_sender_timeout"] = "0" },
+            }
+        );
         Assert.Equal(Lineage.WalRemoved, await b.Server.CompareAsync(source, default));
 
         var interrupted = source with { Fill = (_, _) => throw new OperationCanceledException() };
@@ -83,7 +94,6 @@ public sealed class DataDirectoryTests
         a.Configuration = a.Configuration with
         {
             Managed = new Dictionary<string, string> { ["archive_mode"] = "on", ["archive_command"] = "sleep 3600" },
-            Parameters = new Dictionary<string, string> { ["wal_sender_timeout"] = "0" },
         };
         await a.StartAsync();
         await a.PromoteAsync(3);
@@ -151,9 +161,33 @@ public sealed class DataDirectoryTests
         await AssertRefusedAsync("database.adopt-standby", a.Server.AdoptAsync(config, default));
         File.Delete($"{a.Data}/standby.signal");
         await AssertRefusedAsync("database.adopt-configuration", a.Server.AdoptAsync(null, default));
+        foreach (
+            var (code, file, line) in new[]
+            {
+                ("certificate", "postgresql.conf", "ssl = on"),
+                ("local-path", "postgresql.conf", "ssl_ca_file = '/etc/ca.crt'"),
+                ("local-path", "postgresql.conf", "logging_collector = on\nlog_directory = '/var/log/db'"),
+                ("trust", "pg_hba.conf", "host all all 0.0.0.0/0 trust"),
+            }
+        )
+        {
+            var original = await File.ReadAllTextAsync($"{config}/{file}");
+            await File.WriteAllTextAsync($"{config}/{file}", original + line);
+            await AssertRefusedAsync($"database.adopt-{code}", a.Server.AdoptAsync(config, default));
+            await File.WriteAllTextAsync($"{config}/{file}", original);
+        }
+
         Assert.Equal("auto\n", await File.ReadAllTextAsync($"{config}/start.conf"));
 
+        await MemberLab.ShellAsync(
+            $"""
+            echo 'host all nobody 127.0.0.1/32 trust' >>{config}/pg_hba.conf
+            echo "SELECT pg_create_physical_replication_slot('barman')" |
+                postgres --single -D {config} -c wal_level=replica template1
+            """
+        );
         var adopted = await a.Server.AdoptAsync(config, default);
+        Assert.Contains(adopted.Notes, note => note.EndsWith("a failover: barman.", StringComparison.Ordinal));
         Assert.Contains(adopted.Notes, note =>
             note.Contains("archive_command, data_directory", StringComparison.Ordinal)
         );
@@ -193,7 +227,7 @@ public sealed class DataDirectoryTests
 
     [RootFact]
     [Trait(Tier.Name, Tier.Long)]
-    public async Task A_mount_point_without_room_for_two_copies_is_emptied_first_and_says_so()
+    public async Task A_mount_point_without_room_for_two_copies_is_emptied_first_and_is_not_filled_while_unmounted()
     {
         await using var lab = await MemberLab.StartAsync();
         var (a, b) = (lab.Add("a"), lab.Add("b"));
@@ -224,9 +258,14 @@ public sealed class DataDirectoryTests
             await b.CrashAsync();
             await MemberLab.ShellAsync($"umount --lazy {b.Data}", "root");
         }
+
+        await b.ReplaceAgentAsync();
+        await AssertRefusedAsync("database.data-not-mounted", b.Server.InspectAsync(default));
+        await AssertRefusedAsync("database.data-not-mounted", b.Server.CloneAsync(source, default));
+        Assert.Empty(Directory.GetFileSystemEntries(b.Data));
     }
 
-    private static async Task<HoldfastException> AssertRefusedAsync(string code, Task step)
+    internal static async Task<HoldfastException> AssertRefusedAsync(string code, Task step)
     {
         var refusal = await Assert.ThrowsAsync<HoldfastException>(() => step);
         Assert.True(code == refusal.Code, $"{refusal.Code}: {refusal.Message}");

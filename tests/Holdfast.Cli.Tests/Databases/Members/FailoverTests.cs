@@ -25,6 +25,16 @@ public sealed class FailoverTests
         Assert.Equal([b.Options.Node, c.Options.Node], sample.SynchronousStandbys.AsEnumerable());
         await a.SqlAsync("INSERT INTO t VALUES ('1')");
 
+        // The short timeouts are for members only.
+        const string Timeouts =
+            "SELECT current_setting('wal_sender_timeout') || ' ' || current_setting('wal_receiver_timeout')";
+        Assert.Equal(("1min 1min", "1min 5s"), (await a.SqlAsync(Timeouts), await b.SqlAsync(Timeouts)));
+        Assert.Contains(
+            "-c wal_sender_timeout=5s",
+            await b.SqlAsync("SHOW primary_conninfo"),
+            StringComparison.Ordinal
+        );
+
         // Replication rule 6: a standby's checkpointer knows before any promotion that commits must wait.
         Assert.NotEqual("", await b.SqlAsync("SHOW synchronous_standby_names"));
 
@@ -100,8 +110,7 @@ public sealed class FailoverTests
 
         // A directory that was swapped for another copy is not started.
         await MemberLab.ShellAsync($"cp {b.Data}/{MemberRequest.MarkerFile} {c.Data}");
-        await c.Server.StartAsync(c.Configuration, default);
-        await MemberLab.UntilAsync(async () => !await c.Server.IsRunningAsync(default));
+        await c.FailStartAsync();
         Assert.EndsWith("no longer holds this member's copy", c.Server.LastError(), StringComparison.Ordinal);
 
         // A crashed primary returns as a standby, despite a stray placeholder and overflowed subtransactions.

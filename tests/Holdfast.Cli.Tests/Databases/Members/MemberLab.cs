@@ -116,6 +116,7 @@ internal sealed class MemberLab : IAsyncDisposable
             Unit = $"orders@{node}/db",
             Warrant = Warrant($"orders@{node}"),
             RunDirectory = $"{Root}/run-{node}",
+            StateDirectory = $"{Root}/state-{node}",
             LogFile = $"{Root}/{node}.log",
             Holdfast = [Environment.ProcessPath!, Path.Combine(AppContext.BaseDirectory, "holdfast.dll")],
             Time = TimeProvider.System,

@@ -39,6 +39,21 @@ internal sealed class TestMember : IAsyncDisposable
         Server = new(Options);
     }
 
+    /// <summary>Stops the server and forgets what a reboot would.</summary>
+    public async Task RebootAsync()
+    {
+        await Server.StopAsync(Patience, default);
+        Directory.Delete($"{Options.RunDirectory}-postgresql", recursive: true);
+        await ReplaceAgentAsync();
+    }
+
+    /// <summary>Starts a server that is expected to exit.</summary>
+    public async Task FailStartAsync()
+    {
+        await Server.StartAsync(Configuration, default);
+        await MemberLab.UntilAsync(async () => !await Server.IsRunningAsync(default));
+    }
+
     public async Task<SourceServer> AsSourceAsync()
     {
         var sample = await UntilAsync(_ => true);

@@ -144,7 +144,11 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
             AdmitsClients = AdmitsClients && Sample is not null,
             PendingRestart = PendingRestart(view),
             Version = Sample?.Version,
-            Problem = _rejected.Count > 0 ? string.Join(" ", _rejected) : _spool?.Problem,
+            Limits = Sample?.Limits,
+            Problem =
+                Sample is { IsReplayPaused: true } ? "WAL replay is paused. Run: SELECT pg_wal_replay_resume()"
+                : _rejected.Count > 0 ? string.Join(" ", _rejected)
+                : _spool?.Problem,
             Diverged = Directory?.Diverged,
         };
 
@@ -218,6 +222,7 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
             Unit = context.Unit,
             Warrant = context.Warrant,
             RunDirectory = context.RunDirectory,
+            StateDirectory = services.StateDirectory,
             LogFile = ProgramLog.Of(context.LogDirectory, context.Role.Name, context.Resource.Name),
             Holdfast = [Environment.ProcessPath!],
             Time = context.Time,

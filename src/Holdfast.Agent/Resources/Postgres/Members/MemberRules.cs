@@ -72,6 +72,8 @@ internal static class MemberRules
             return new(MemberAction.Start);
         if (facts.Sample is null)
             return new(MemberAction.Wait, "PostgreSQL is recovering");
+        if (facts.Sample.NeedsHigherLimits)
+            return new(MemberAction.Restart, "it cannot replay WAL with lower limits than the primary's");
         if (facts.IsOwner)
             return new(MemberAction.Promote);
         return
@@ -114,10 +116,12 @@ internal static class MemberRules
             return new(
                 MemberAction.Refuse,
                 $"{view.Settings.DataOn(view.Node)} holds another database (system identifier "
-                    + $"{facts.Directory.SystemId}, expected {record.SystemId}). Move it away, or replace it with: "
-                    + $"holdfast database reinit {view.Role} --node {view.Node}"
+                    + $"{facts.Directory.SystemId}, expected {record.SystemId}). Move it away to have this member cloned"
             );
         }
+
+        if (facts is { IsRunning: false, Directory.Problem: { } damage })
+            return new(MemberAction.Refuse, damage);
 
         return facts.Lineage switch
         {

@@ -11,6 +11,8 @@ internal sealed record MemberServices
 {
     public required string ClusterId { get; init; }
 
+    public required string StateDirectory { get; init; }
+
     public required ClusterFeed Feed { get; init; }
 
     public required ClusterRegistry Registry { get; init; }

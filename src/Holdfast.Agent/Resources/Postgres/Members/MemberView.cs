@@ -39,6 +39,9 @@ internal sealed record MemberView(
         && Cluster.PrimaryReportOf(Role) is not null
         && !PromotionRules.IsStale(Cluster, Role, Record!)
             ? new(primary.Node, primary.Host, Record!.SystemId, Record.Timeline)
+            {
+                DiscardedCopy = Record.Discarded.FirstOrDefault(copy => copy.Node == Node)?.Id,
+            }
             : null;
 
     /// <summary>Gets whether this member is about to be stopped.</summary>

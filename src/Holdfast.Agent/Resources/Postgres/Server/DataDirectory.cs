@@ -34,7 +34,7 @@ public sealed record DataDirectory
     /// <summary>Gets the highest timeline that it knows of. A promotion needs a higher one.</summary>
     public int NewestTimeline { get; init; }
 
-    /// <summary>Gets why it is foreign or interrupted, with the next step.</summary>
+    /// <summary>Gets why it is foreign, interrupted, or ready but damaged, with the next step.</summary>
     public string? Problem { get; init; }
 
     /// <summary>Gets the WAL that was last set aside, while its directory exists.</summary>

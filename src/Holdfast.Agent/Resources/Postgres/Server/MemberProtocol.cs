@@ -54,7 +54,15 @@ public sealed record MemberRequest
 
 /// <param name="Connection">A libpq connection string without a password.</param>
 /// <param name="Slot">This member's replication slot there.</param>
-public sealed record MemberSource(string Node, string Connection, string Slot, string SystemId, int Timeline);
+/// <param name="DiscardedCopy">See <see cref="SourceServer.DiscardedCopy"/>.</param>
+public sealed record MemberSource(
+    string Node,
+    string Connection,
+    string Slot,
+    string SystemId,
+    int Timeline,
+    string? DiscardedCopy = null
+);
 
 /// <summary>The last line that <c>holdfast database member</c> prints.</summary>
 public sealed record MemberAnswer

@@ -7,11 +7,14 @@ namespace Holdfast.Agent.Resources.Postgres.Server;
 /// Selects the user's parameters that may reach the server. One unknown name makes PostgreSQL ignore a whole reload,
 /// including the managed settings, and one bad value keeps it from starting.
 /// </summary>
-internal sealed partial class ParameterCheck(PostgresServerOptions options, RuntimeFiles files, ServerUnit unit)
+internal sealed partial class ParameterCheck(
+    PostgresServerOptions options,
+    RuntimeFiles files,
+    SavedState saved,
+    ServerUnit unit
+)
 {
     private const string Candidate = "candidate.conf";
-    private const string AcceptedFile = "parameters.accepted.json";
-    private const string StartedFile = "parameters.started.json";
 
     private Dictionary<string, string>? _declared;
     private Dictionary<string, string> _accepted = [];
@@ -27,7 +30,7 @@ internal sealed partial class ParameterCheck(PostgresServerOptions options, Runt
     {
         if (_declared is null || !Same(_declared, declared))
         {
-            var previous = Load(AcceptedFile) ?? [];
+            var previous = Load(SavedState.AcceptedParameters) ?? [];
             var accepted = declared.ToDictionary();
             var rejected = Same(previous, declared) ? [] : await RejectAsync(accepted, await bin(), cancellationToken);
             foreach (var name in rejected.Keys)
@@ -38,7 +41,7 @@ internal sealed partial class ParameterCheck(PostgresServerOptions options, Runt
                     accepted.Remove(name);
             }
 
-            files.Write(AcceptedFile, JsonSerializer.Serialize(accepted));
+            saved.Write(SavedState.AcceptedParameters, JsonSerializer.Serialize(accepted));
             _problems = [.. rejected.Select(pair => $"The parameter {pair.Key} was not applied: {pair.Value}")];
             (_declared, _accepted) = (declared.ToDictionary(), accepted);
         }
@@ -48,16 +51,16 @@ internal sealed partial class ParameterCheck(PostgresServerOptions options, Runt
     }
 
     /// <summary>Records that the server has started with the accepted parameters.</summary>
-    public void ConfirmStart() => files.Write(StartedFile, JsonSerializer.Serialize(_accepted));
+    public void ConfirmStart() => saved.Write(SavedState.StartedParameters, JsonSerializer.Serialize(_accepted));
 
     /// <summary>
     /// Returns to the parameters of the last successful start, until the declared ones change. Some values, such as
-    /// a missing library, fail only at a start. If those fail too, the parameters were not the cause.
+    /// a missing library, fail only at a start. If those fail too, the parameters were not the cause. A member that
+    /// has never started has nothing to return to.
     /// </summary>
     public void StartFailed(string cause)
     {
-        var started = Load(StartedFile) ?? [];
-        if (Same(started, _accepted))
+        if (Load(SavedState.StartedParameters) is not { } started || Same(started, _accepted))
         {
             Retry();
             return;
@@ -78,7 +81,7 @@ internal sealed partial class ParameterCheck(PostgresServerOptions options, Runt
         left.Count == right.Count && left.All(pair => right.GetValueOrDefault(pair.Key) == pair.Value);
 
     private Dictionary<string, string>? Load(string file) =>
-        files.Read(file) is { } json ? JsonSerializer.Deserialize<Dictionary<string, string>>(json) : null;
+        saved.Read(file) is { } json ? JsonSerializer.Deserialize<Dictionary<string, string>>(json) : null;
 
     private async Task<Dictionary<string, string>> RejectAsync(
         Dictionary<string, string> parameters,

@@ -30,8 +30,12 @@ public sealed partial class PostgresServer
     public Task<DataDirectory> AdoptAsync(string? configDirectory, CancellationToken cancellationToken) =>
         ChangeAsync(Request(DirectoryStep.Adopt) with { ConfigDirectory = configDirectory }, cancellationToken);
 
-    public async Task<Lineage> CompareAsync(SourceServer source, CancellationToken cancellationToken) =>
-        (await StepAsync(Request(DirectoryStep.Compare, source), cancellationToken)).Lineage!.Value;
+    public async Task<Lineage> CompareAsync(SourceServer source, CancellationToken cancellationToken)
+    {
+        var lineage = (await StepAsync(Request(DirectoryStep.Compare, source), cancellationToken)).Lineage!.Value;
+        _clones.Check(lineage, source);
+        return lineage;
+    }
 
     public async Task<DataDirectory> RejoinAsync(SourceServer source, CancellationToken cancellationToken)
     {
@@ -72,6 +76,8 @@ public sealed partial class PostgresServer
         (_inspected, _control, _isStarting) = (null, null, false);
         _parameters.Retry();
         _inspected = await StepAsync(request, cancellationToken);
+        if (request.Step is DirectoryStep.Clone)
+            _clones.CountClone();
         return _inspected.Directory!;
     }
 
@@ -89,11 +95,21 @@ public sealed partial class PostgresServer
             );
     }
 
-    private Task<MemberAnswer> StepAsync(MemberRequest request, CancellationToken cancellationToken)
+    private async Task<MemberAnswer> StepAsync(MemberRequest request, CancellationToken cancellationToken)
     {
+        // Without its disk the directory looks empty. One that is ready was moved on purpose.
+        if (_saved.FindMissingMount() is { } unmounted)
+        {
+            var found = await _unit.StepAsync(Request(DirectoryStep.Inspect), cancellationToken);
+            if (found.Directory!.State is not DataDirectoryState.Ready)
+                throw unmounted;
+        }
+
         if (request.Source is not null)
             _files.Prepare();
-        return _unit.StepAsync(request, cancellationToken);
+        var answer = await _unit.StepAsync(request, cancellationToken);
+        _saved.Observe(answer.Directory!.State);
+        return answer;
     }
 
     private MemberRequest Request(DirectoryStep step, SourceServer? source = null) =>
@@ -114,7 +130,8 @@ public sealed partial class PostgresServer
                     _settings.ConnectionTo(source.Host, "holdfast copy"),
                     MemberNames.Slot(_options.Node),
                     source.SystemId,
-                    source.Timeline
+                    source.Timeline,
+                    source.DiscardedCopy
                 ),
         };
 }

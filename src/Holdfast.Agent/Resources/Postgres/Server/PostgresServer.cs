@@ -20,11 +20,13 @@ public sealed partial class PostgresServer : IPostgresServer
 
     private readonly PostgresServerOptions _options;
     private readonly RuntimeFiles _files;
+    private readonly SavedState _saved;
     private readonly ServerSettings _settings;
     private readonly ServerUnit _unit;
     private readonly LocalConnection _connection;
     private readonly ServerConfigurator _configurator;
     private readonly ParameterCheck _parameters;
+    private readonly CloneLoopGuard _clones = new();
 
     private ControlData? _control; // As the last stop left it.
     private bool _isStarting;
@@ -34,11 +36,12 @@ public sealed partial class PostgresServer : IPostgresServer
     {
         _options = options;
         _files = new(options);
+        _saved = new(options);
         _settings = new(options, _files);
         _unit = new(options);
         _connection = new(options, _files.SocketDirectory);
-        _configurator = new(options, _files, _settings, _connection);
-        _parameters = new(options, _files, _unit);
+        _configurator = new(options, _files, _saved, _settings, _connection);
+        _parameters = new(options, _files, _saved, _unit);
     }
 
     public async Task StartAsync(ServerConfiguration configuration, CancellationToken cancellationToken)
@@ -98,6 +101,10 @@ public sealed partial class PostgresServer : IPostgresServer
             "be configured",
             _configurator.ApplyAsync(configuration, parameters, problems, cancellationToken)
         );
+        _clones.Observe(configuration);
+        _saved.Flush();
+        if (_saved.Problem is { } unsaved)
+            problems.Add(unsaved);
         return problems;
     }
 
@@ -113,7 +120,16 @@ public sealed partial class PostgresServer : IPostgresServer
             if (_isStarting)
                 _parameters.ConfirmStart();
             _isStarting = false;
-            return sample;
+            _clones.Observe(sample);
+            if (!sample.IsReplayPaused)
+                return sample;
+
+            // The control file has the primary's limits before replay pauses for them.
+            var control = await ReadControlAsync((await ReadyAsync(cancellationToken)).Bin, cancellationToken);
+            return sample with
+            {
+                NeedsHigherLimits = control.Limits.Any(limit => limit.Value > sample.Limits[limit.Key]),
+            };
         }
         catch (NpgsqlException failure)
             when (failure is not PostgresException answer || answer.SqlState.StartsWith("57", StringComparison.Ordinal))
@@ -219,10 +235,11 @@ public sealed partial class PostgresServer : IPostgresServer
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
 
     /// <summary>The control data for one start. After a stop it is known already, which shortens a switchover.</summary>
-    private async Task<ControlData> TakeControlAsync(string bin, CancellationToken cancellationToken)
+    private async Task<ControlData> TakeControlAsync(string bin, CancellationToken cancellationToken) =>
+        Interlocked.Exchange(ref _control, null) ?? await ReadControlAsync(bin, cancellationToken);
+
+    private async Task<ControlData> ReadControlAsync(string bin, CancellationToken cancellationToken)
     {
-        if (Interlocked.Exchange(ref _control, null) is { } known)
-            return known;
         try
         {
             return await _unit.ReadControlAsync(bin, cancellationToken);

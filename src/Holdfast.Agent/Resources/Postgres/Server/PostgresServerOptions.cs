@@ -43,6 +43,9 @@ public sealed record PostgresServerOptions
     /// <summary>Gets the agent's directory of this boot. See <see cref="RuntimeFiles"/>.</summary>
     public required string RunDirectory { get; init; }
 
+    /// <summary>Gets the node's state directory. See <see cref="SavedState"/>.</summary>
+    public required string StateDirectory { get; init; }
+
     public required string LogFile { get; init; }
 
     /// <summary>Gets the command that runs <c>holdfast</c>.</summary>

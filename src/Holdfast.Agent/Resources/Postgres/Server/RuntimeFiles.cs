@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text;
 using Holdfast.Linux.Accounts;
 using Holdfast.Linux.Native;
 using static System.IO.UnixFileMode;
@@ -44,8 +43,6 @@ internal sealed class RuntimeFiles(PostgresServerOptions options)
 
     public string PathOf(string name) => Path.Combine(_directory, name);
 
-    public string? Read(string name) => File.Exists(PathOf(name)) ? File.ReadAllText(PathOf(name)) : null;
-
     /// <summary>Creates the directories and what a connection to another member needs.</summary>
     public void Prepare()
     {
@@ -67,7 +64,8 @@ internal sealed class RuntimeFiles(PostgresServerOptions options)
     /// <summary>Replaces a file atomically, unless it has this content.</summary>
     public void Write(string name, string content)
     {
-        if (Read(name) == content)
+        var bytes = RawText.Encode(content);
+        if (File.Exists(PathOf(name)) && File.ReadAllBytes(PathOf(name)).AsSpan().SequenceEqual(bytes))
             return;
         var next = PathOf(name + ".new");
         var create = new FileStreamOptions
@@ -77,7 +75,7 @@ internal sealed class RuntimeFiles(PostgresServerOptions options)
             UnixCreateMode = UserRead | UserWrite,
         };
         using (var file = new FileStream(next, create))
-            file.Write(Encoding.UTF8.GetBytes(content));
+            file.Write(bytes);
         GiveToOwner(next);
         File.Move(next, PathOf(name), overwrite: true);
     }

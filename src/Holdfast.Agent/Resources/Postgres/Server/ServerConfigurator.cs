@@ -4,20 +4,23 @@ namespace Holdfast.Agent.Resources.Postgres.Server;
 internal sealed class ServerConfigurator(
     PostgresServerOptions options,
     RuntimeFiles files,
+    SavedState saved,
     ServerSettings settings,
     LocalConnection connection
 )
 {
-    private const string ValidRulesFile = "clients.valid";
-
     private const string ReadState = """
+        WITH file AS MATERIALIZED (SELECT DISTINCT ON (sourcefile, lower(name)) sourcefile, lower(name) AS name, setting
+            FROM pg_file_settings WHERE name IS NOT NULL ORDER BY sourcefile, lower(name), seqno DESC)
         SELECT coalesce(current_setting($1, true), ''), current_setting('synchronous_standby_names'), pg_is_in_recovery(),
-            coalesce(pg_read_file('pg_hba.conf', 0, 16777216, true), ''),
-            coalesce(pg_read_file('pg_ident.conf', 0, 16777216, true), ''),
-            ARRAY(SELECT DISTINCT lower(name) FROM pg_file_settings
-                WHERE sourcefile LIKE '%/postgresql.auto.conf' AND name IS NOT NULL),
+            coalesce(pg_read_binary_file('pg_hba.conf', 0, 16777216, true), ''),
+            coalesce(pg_read_binary_file('pg_ident.conf', 0, 16777216, true), ''),
+            ARRAY(SELECT name FROM file WHERE sourcefile LIKE '%/postgresql.auto.conf'),
             ARRAY(SELECT lower(name) FROM pg_settings WHERE sourcefile LIKE '%/postgresql.auto.conf' AND context <> 'postmaster'),
-            ARRAY(SELECT current_setting(name)::int4 FROM unnest($2) name)
+            ARRAY(SELECT current_setting(name)::int4 FROM unnest($2) name),
+            ARRAY(SELECT name FROM file WHERE sourcefile = $3 AND CASE WHEN name <> ALL($2) THEN true
+                WHEN setting ~ '^[0-9]{1,9}$' THEN setting::int4 > current_setting(name)::int4 END),
+            EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')
         """;
 
     private const string IsLoaded = """
@@ -32,10 +35,14 @@ internal sealed class ServerConfigurator(
         """;
 
     private static readonly TimeSpan ReloadLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
 
     private (string Declared, string[] Valid, string? Problem)? _rules;
     private bool _checkpointerHasList;
+    private (Upstream? Upstream, long Since)? _waiting;
+
+    private string OwnSettings => Path.Combine(options.DataDirectory, "postgresql.conf");
 
     /// <summary>Writes the files for a start, with the gate closed.</summary>
     public void WriteForStart(
@@ -44,8 +51,10 @@ internal sealed class ServerConfigurator(
         IReadOnlyDictionary<string, int> floors
     )
     {
+        _waiting = null;
         Write(
             configuration,
+            ServerSettings.Defaults(isStandby: true, isIdle: false, configuration.Upstream),
             parameters,
             settings.Managed(configuration, isStandby: true, parameters, floors, []),
             [],
@@ -66,7 +75,16 @@ internal sealed class ServerConfigurator(
         var managed = settings.Managed(configuration, state.IsStandby, parameters, state.Limits, problems);
         string[] owned = [.. managed.Keys, .. ServerSettings.Forbidden, ServerSettings.DigestSetting];
         foreach (var name in state.Altered.Intersect(owned))
+        {
             await connection.ExecuteAsync($"ALTER SYSTEM RESET {name}", [], cancellationToken);
+            problems.Add($"ALTER SYSTEM SET {name} was undone. {Instead(name)}");
+        }
+
+        problems.AddRange(
+            state
+                .Edited.Intersect(managed.Keys.Except(parameters.Keys))
+                .Select(name => $"{name} in {OwnSettings} has no effect; remove it there. {Instead(name)}")
+        );
         problems.AddRange(
             state
                 .Altered.Intersect(parameters.Keys.Except(owned))
@@ -80,7 +98,8 @@ internal sealed class ServerConfigurator(
                 cancellationToken
             )
             : [];
-        var digest = Write(configuration, parameters, managed, rules, state.Ident);
+        var defaults = ServerSettings.Defaults(state.IsStandby, IsIdle(state, configuration), configuration.Upstream);
+        var digest = Write(configuration, defaults, parameters, managed, rules, state.Ident);
         if (digest != state.Digest || state.AlteredInEffect.Intersect(owned).Any())
             await ReloadAsync(digest, owned, cancellationToken);
 
@@ -97,8 +116,22 @@ internal sealed class ServerConfigurator(
         }
     }
 
+    private static string Instead(string name) =>
+        PostgresParameters.WhyRefused(name, "") is { } refusal
+            ? $"It {refusal}"
+            : $"Set it in the role's '{PostgresKeys.Parameters}'.";
+
+    /// <summary>Whether a standby has not streamed from its present upstream for a while.</summary>
+    private bool IsIdle(State state, ServerConfiguration configuration)
+    {
+        if (state.IsStreaming || _waiting is null || _waiting.Value.Upstream != configuration.Upstream)
+            _waiting = (configuration.Upstream, options.Time.GetTimestamp());
+        return options.Time.GetElapsedTime(_waiting.Value.Since) >= IdleLimit;
+    }
+
     private string Write(
         ServerConfiguration configuration,
+        string defaults,
         IReadOnlyDictionary<string, string> parameters,
         IReadOnlyDictionary<string, string> managed,
         string[] clientRules,
@@ -106,7 +139,7 @@ internal sealed class ServerConfigurator(
     )
     {
         var (text, hba, ident) = (
-            settings.Render(parameters, managed),
+            settings.Render(defaults, parameters, managed),
             Hba(clientRules),
             AccessRules.Ident(options, ownIdent)
         );
@@ -147,11 +180,15 @@ internal sealed class ServerConfigurator(
                 // The rule's options are left out, because they may hold an LDAP password.
                 var rule = rules.ElementAtOrDefault(index)?.Split('=')[0];
                 var problem = $"The pg-hba rules were not applied, because of '{rule}': {cause}";
-                _rules = (declared, files.Read(ValidRulesFile)?.Split('\n') ?? rules[..Math.Max(index, 0)], problem);
+                _rules = (
+                    declared,
+                    saved.Read(SavedState.ValidRules)?.Split('\n') ?? rules[..Math.Max(index, 0)],
+                    problem
+                );
             }
             else
             {
-                files.Write(ValidRulesFile, declared);
+                saved.Write(SavedState.ValidRules, declared);
                 _rules = (declared, rules, null);
             }
         }
@@ -195,16 +232,18 @@ internal sealed class ServerConfigurator(
         string[] limits = [.. ControlData.LimitLabels.Keys];
         var rows = await connection.QueryAsync(
             ReadState,
-            [ServerSettings.DigestSetting, limits],
+            [ServerSettings.DigestSetting, limits, OwnSettings],
             row => new State(
                 row.GetString(0),
                 row.GetString(1),
                 row.GetBoolean(2),
-                row.GetString(3),
-                row.GetString(4),
+                RawText.Decode(row.GetFieldValue<byte[]>(3)),
+                RawText.Decode(row.GetFieldValue<byte[]>(4)),
                 row.GetFieldValue<string[]>(5),
                 row.GetFieldValue<string[]>(6),
-                limits.Zip(row.GetFieldValue<int[]>(7)).ToDictionary()
+                limits.Zip(row.GetFieldValue<int[]>(7)).ToDictionary(),
+                row.GetFieldValue<string[]>(8),
+                row.GetBoolean(9)
             ),
             cancellationToken
         );
@@ -213,6 +252,7 @@ internal sealed class ServerConfigurator(
 
     /// <param name="Hba">The data directory's own <c>pg_hba.conf</c>.</param>
     /// <param name="Altered">The settings in <c>postgresql.auto.conf</c>.</param>
+    /// <param name="Edited">The settings in the data directory's <c>postgresql.conf</c>; limits only if they are higher.</param>
     private sealed record State(
         string Digest,
         string SynchronousSetting,
@@ -221,6 +261,8 @@ internal sealed class ServerConfigurator(
         string Ident,
         string[] Altered,
         string[] AlteredInEffect,
-        Dictionary<string, int> Limits
+        Dictionary<string, int> Limits,
+        string[] Edited,
+        bool IsStreaming
     );
 }

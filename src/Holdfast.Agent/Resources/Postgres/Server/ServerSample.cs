@@ -25,6 +25,14 @@ public sealed record ServerSample
     /// </summary>
     public bool IsReplaying { get; init; }
 
+    public bool IsReplayPaused { get; init; }
+
+    /// <summary>Gets whether replay is paused until a restart adopts the primary's higher <see cref="Limits"/>.</summary>
+    public bool NeedsHigherLimits { get; init; }
+
+    /// <summary>Gets the running values of <see cref="ControlData.LimitLabels"/>.</summary>
+    public IReadOnlyDictionary<string, int> Limits { get; init; } = ImmutableDictionary<string, int>.Empty;
+
     /// <summary>Gets the host that a standby is streaming from now.</summary>
     public string? StreamingFrom { get; init; }
 

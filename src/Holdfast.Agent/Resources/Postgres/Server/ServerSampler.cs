@@ -27,7 +27,9 @@ internal static class ServerSampler
             (SELECT sender_host FROM pg_stat_wal_receiver WHERE status = 'streaming'),
             current_setting('synchronous_standby_names'),
             (SELECT count(*)::int4 FROM pg_stat_activity WHERE wait_event_type = 'IPC' AND wait_event = 'SyncRep'),
-            ARRAY(SELECT name FROM pg_settings WHERE pending_restart ORDER BY name)
+            ARRAY(SELECT name FROM pg_settings WHERE pending_restart ORDER BY name),
+            EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event = 'RecoveryPause'),
+            ARRAY(SELECT current_setting(name)::int4 FROM unnest($1) name)
         """;
 
     public static async Task<ServerSample> SampleAsync(
@@ -52,9 +54,10 @@ internal static class ServerSampler
                     : null,
             cancellationToken
         );
+        string[] limits = [.. ControlData.LimitLabels.Keys];
         var samples = await connection.QueryAsync(
             Server,
-            [],
+            [(object)limits],
             row => new ServerSample
             {
                 IsPrimary = !row.GetBoolean(0),
@@ -67,6 +70,8 @@ internal static class ServerSampler
                 SynchronousStandbys = [.. MemberNames.ParseSynchronousSetting(row.GetString(7))],
                 WaitingCommits = row.GetInt32(8),
                 PendingRestart = [.. row.GetFieldValue<string[]>(9)],
+                IsReplayPaused = row.GetBoolean(10),
+                Limits = limits.Zip(row.GetFieldValue<int[]>(11)).ToDictionary(),
                 Standbys = links.OfType<StandbyLink>().ToImmutableArray(),
             },
             cancellationToken

@@ -14,14 +14,7 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
     // has a list, so that the first commit after its promotion waits (replication rule 6). This one matches nobody.
     private const string NoStandby = "\"holdfast:-\"";
 
-    // The data directory's postgresql.conf and the user's parameters may override these.
-    private const string Defaults = """
-        wal_keep_size = '256MB'
-        wal_sender_timeout = '5s'
-        wal_receiver_timeout = '5s'
-        wal_receiver_status_interval = '1s'
-        wal_retrieve_retry_interval = '100ms'
-        """;
+    private const string MemberTimeout = "5s";
 
     /// <summary>Gets settings that no file may hold, because they could end recovery without a warrant.</summary>
     public static string[] Forbidden { get; } =
@@ -60,8 +53,27 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
     public static string Line(string name, string value) =>
         $"{name} = '{value.Replace(@"\", @"\\").Replace("'", "''").Replace("\n", @"\n").Replace("\r", @"\r")}'";
 
+    /// <summary>The settings that the data directory's <c>postgresql.conf</c> and the user's parameters may override.</summary>
+    /// <param name="isIdle">Whether a standby has had nothing to stream from for a while. Every retry is logged.</param>
+    public static string Defaults(bool isStandby, bool isIdle, Upstream? upstream)
+    {
+        var retry =
+            !isIdle ? "100ms"
+            : upstream is null ? "5s"
+            : "1s";
+
+        // On a primary, these would apply to the user's subscriptions.
+        string[] receiver =
+        [
+            Line("wal_receiver_timeout", MemberTimeout),
+            Line("wal_receiver_status_interval", "1s"),
+            Line("wal_retrieve_retry_interval", retry),
+        ];
+        return string.Join('\n', (isStandby ? receiver : []).Prepend(Line("wal_keep_size", "256MB")));
+    }
+
     /// <summary>The libpq connection string for another member. Only members have certificates of this CA.</summary>
-    public string ConnectionTo(string host, string applicationName)
+    public string ConnectionTo(string host, string applicationName, string senderTimeout = "")
     {
         (string Key, string Value)[] parts =
         [
@@ -77,6 +89,7 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
             ("keepalives_idle", "5"),
             ("keepalives_interval", "2"),
             ("tcp_user_timeout", "15000"),
+            ("options", senderTimeout.Length == 0 ? "" : $"-c wal_sender_timeout={senderTimeout.Replace(" ", "")}"),
         ];
         return string.Join(
             ' ',
@@ -101,7 +114,11 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
         {
             ["primary_conninfo"] = upstream is null
                 ? ""
-                : ConnectionTo(upstream.Host, MemberNames.Standby(options.Node)),
+                : ConnectionTo(
+                    upstream.Host,
+                    MemberNames.Standby(options.Node),
+                    parameters.GetValueOrDefault("wal_sender_timeout", MemberTimeout)
+                ),
             ["primary_slot_name"] = MemberNames.Slot(options.Node),
             ["synchronous_standby_names"] =
                 isStandby && configuration.SynchronousStandbys.IsEmpty
@@ -128,12 +145,16 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
     }
 
     /// <summary>The text of <c>postgresql.conf</c>, in which later lines win.</summary>
-    public string Render(IReadOnlyDictionary<string, string> parameters, IReadOnlyDictionary<string, string> managed) =>
+    public string Render(
+        string defaults,
+        IReadOnlyDictionary<string, string> parameters,
+        IReadOnlyDictionary<string, string> managed
+    ) =>
         string.Join(
             '\n',
             [
                 "# Written by Holdfast. Change the role's 'parameters' instead.",
-                Defaults,
+                defaults,
                 Line("include_if_exists", Path.Combine(options.DataDirectory, "postgresql.conf")),
                 .. parameters
                     .OrderBy(pair => pair.Key, StringComparer.Ordinal)

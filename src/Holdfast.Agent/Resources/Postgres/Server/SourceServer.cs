@@ -7,6 +7,9 @@ public sealed record SourceServer(NodeName Node, string Host, string SystemId, i
 {
     /// <summary>Gets what fills an empty directory with a base backup, in place of <c>pg_basebackup</c>.</summary>
     public Func<string, CancellationToken, Task>? Fill { get; init; }
+
+    /// <summary>Gets the ID of a copy that an administrator gave up. It is replaced even if its WAL cannot be saved.</summary>
+    public string? DiscardedCopy { get; init; }
 }
 
 /// <summary>How a data directory relates to the primary.</summary>

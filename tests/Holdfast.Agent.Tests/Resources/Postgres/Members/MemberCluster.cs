@@ -55,6 +55,7 @@ internal sealed class MemberCluster : IClusterStore
             new()
             {
                 ClusterId = "test",
+                StateDirectory = "/nonexistent",
                 Feed = _feed,
                 Registry = new(this),
                 Journal = _journal,

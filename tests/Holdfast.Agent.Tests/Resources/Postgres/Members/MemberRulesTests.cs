@@ -77,6 +77,40 @@ public sealed class MemberRulesTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal(MemberAction.Clone, Next(Stopped));
     }
 
+    [Fact]
+    public void A_damaged_copy_is_replaced_only_when_it_is_discarded()
+    {
+        var damaged = Stopped with { Directory = Ready with { Problem = "damaged" } };
+        Assert.Equal(MemberAction.Refuse, Next(damaged));
+
+        _cluster.Record = _cluster.Record with { Discarded = [CopyOf(B)], Synchronous = [CopyOf(C)] };
+
+        Assert.Equal(MemberAction.Clone, Next(damaged));
+        Assert.Equal(CopyOf(B).Id, _cluster.View.Source!.DiscardedCopy);
+    }
+
+    [Fact]
+    public void A_standby_that_needs_higher_limits_restarts_and_is_not_promoted()
+    {
+        var paused = Stopped with
+        {
+            IsRunning = true,
+            Sample = new()
+            {
+                IsPrimary = false,
+                SystemId = "",
+                Version = "",
+                Position = new(2, 1),
+                NeedsHigherLimits = true,
+            },
+        };
+
+        Assert.Equal(
+            (MemberAction.Restart, MemberAction.Restart),
+            (Next(paused), Next(paused with { IsOwner = true }))
+        );
+    }
+
     // Replication rule 12.
     [Fact]
     public void A_standby_advances_the_slots_of_other_members_and_an_absent_member_loses_its_slot()
