@@ -1,6 +1,6 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text;
+using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 
 namespace Holdfast.Linux.Notify;
@@ -8,12 +8,7 @@ namespace Holdfast.Linux.Notify;
 /// <summary>A read-only descriptor of a file that some process is opening.</summary>
 public sealed unsafe class OpenedFile : IDisposable
 {
-    private const int SetSignal = 10; // F_SETSIG
-    private const int SetLease = 1024; // F_SETLEASE
     private const int DuplicateCloseOnExec = 1030; // F_DUPFD_CLOEXEC
-    private const int ReadLease = 0;
-    private const int NoLease = 2;
-    private const int IgnoredSignal = 23; // SIGURG
     private const int MaxHandleLength = 128;
 
     internal OpenedFile(int descriptor, int processId)
@@ -39,14 +34,7 @@ public sealed unsafe class OpenedFile : IDisposable
 
     /// <summary>Whether any process has the file open or mapped for writing, or waits at the gate to do so.</summary>
     /// <remarks>The kernel counts a writer before it asks the gate, and then refuses a read lease.</remarks>
-    public bool HasWriters()
-    {
-        _ = LibC.fcntl(Descriptor, SetSignal, IgnoredSignal); // A broken lease would send SIGIO, which is fatal.
-        if (LibC.fcntl(Descriptor, SetLease, ReadLease) != 0)
-            return Marshal.GetLastPInvokeError() == Errno.WouldBlock;
-        _ = LibC.fcntl(Descriptor, SetLease, NoLease);
-        return false;
-    }
+    public bool HasWriters() => FileLease.HasWriters(Descriptor);
 
     /// <summary>Whether the kernel has the leases that <see cref="HasWriters"/> needs.</summary>
     internal static bool AreLeasesEnabled() =>
