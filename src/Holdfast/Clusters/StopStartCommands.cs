@@ -3,7 +3,9 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Roles;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Syncs;
 
 namespace Holdfast.Cli.Clusters;
 
@@ -30,7 +32,9 @@ internal static class StopStartCommands
             {
                 Confirmation.Ask(run, yes, "Stop all roles and jobs until 'holdfast cluster start'?");
                 var done = await run.Agent.CallAsync(ClusterApi.Stop, cancellationToken);
+                var begun = run.Surroundings.Time.GetTimestamp();
                 await WaitAsync(run, done, run.Get(timeout), IsStopped, cancellationToken);
+                await WaitForSyncsAsync(run, begun, run.Get(timeout), cancellationToken);
                 run.Report.Done(new Done("The cluster is stopped. To start it again: holdfast cluster start"));
             }
         );
@@ -79,5 +83,31 @@ internal static class StopStartCommands
             await RoleWait.UntilAsync(run, names, request.Message, limit, IsDone, before: null, cancellationToken);
 
         bool IsDone(RoleSummary? role) => role is null || reached(role);
+    }
+
+    // The status stream has no syncs, so they are polled.
+    private static async Task WaitForSyncsAsync(
+        Invocation run,
+        long begun,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    )
+    {
+        var time = run.Surroundings.Time;
+        foreach (var sync in (await run.Agent.CallAsync(SyncApi.List, cancellationToken)).Syncs)
+        {
+            while (!IsStopped((await run.Agent.CallAsync(RoleApi.Get.At(sync.Name), cancellationToken)).Summary))
+            {
+                if (time.GetElapsedTime(begun) >= limit)
+                {
+                    throw new WaitTimeoutException(
+                        $"Timed out after {Durations.Format(limit)}: sync {sync.Name} has not stopped.",
+                        $"The operation continues in the background; see 'holdfast sync show {sync.Name}'."
+                    );
+                }
+
+                await Task.Delay(TimeSpan.FromMilliseconds(200), time, cancellationToken);
+            }
+        }
     }
 }
