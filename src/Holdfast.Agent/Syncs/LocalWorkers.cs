@@ -77,8 +77,17 @@ internal sealed class LocalWorkers(SyncContext node)
             throw new HoldfastException(
                 ErrorKind.Unavailable,
                 "sync.timeout",
-                $"The sync worker {id} on {node.Name} did not answer in {Durations.Format(OwnCommand.Limit)}.",
-                "It may still be working. Check the result, and use a narrower request if it is needed again."
+                $"The sync worker {id} on {node.Name} did not finish within the limit of {Durations.Format(OwnCommand.Limit)}.",
+                request.Operation switch
+                {
+                    SyncOperation.Preview =>
+                        "Nothing was changed. For larger trees, use 'holdfast sync run --dry-run', which has no limit.",
+                    SyncOperation.Undo when !request.DryRun =>
+                        "Some files may be restored. Run 'holdfast sync undo FOLDER' on that node, which has no limit.",
+                    SyncOperation.Undo or SyncOperation.ListVersions =>
+                        "Select a path or a time, or run 'holdfast sync undo FOLDER' on that node, which has no limit.",
+                    _ => "It may still be working. Check the result before you try again.",
+                }
             );
         }
 

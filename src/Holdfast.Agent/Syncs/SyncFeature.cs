@@ -189,6 +189,7 @@ internal sealed class SyncFeature : IAgentFeature
                 "sync.undone",
                 sync,
                 $"Files restored at {undo.Endpoint} of sync {sync.Name}: {result.Total}."
+                    + (result.Failed > 0 ? $" Not restored: {result.Failed}." : "")
             );
         return result;
     }

@@ -163,13 +163,13 @@ internal sealed class SyncOperations(
         return message;
     }
 
-    private static void RequireHeld(SyncInstance sync, BrakeDecision decision)
+    internal static void RequireHeld(SyncInstance sync, BrakeDecision decision)
     {
         var problem = sync.Stored.Value switch
         {
             null or { Report.Held: null } => $"Sync {sync.Name} holds no changes.",
             { Report.Held.Id: var id } when id != decision.Id => $"Sync {sync.Name} now holds other changes ({id}).",
-            // The reverse is allowed, because a session cannot reject every change, such as a replaced root.
+            // The reverse is allowed, so that a rejection which no session has taken can be corrected.
             { Decision.Confirmed: true } when !decision.Confirmed =>
                 $"These changes of sync {sync.Name} were already confirmed.",
             _ => null,
@@ -178,6 +178,16 @@ internal sealed class SyncOperations(
         {
             var hint = $"Review them with 'holdfast sync show {sync.Name}'.";
             throw new HoldfastException(ErrorKind.Conflict, "sync.not-held", $"{problem} Nothing was changed.", hint);
+        }
+
+        if (!decision.Confirmed && sync.Stored.Value?.Report.Held is { CanReject: false } held)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "sync.cannot-reject",
+                $"The hold of sync {sync.Name} cannot be rejected, because the directory of {held.Source} was replaced.",
+                $"{held.NextStep(sync.Name.Value)}."
+            );
         }
     }
 

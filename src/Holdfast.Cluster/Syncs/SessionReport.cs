@@ -103,6 +103,7 @@ public sealed record SyncFailureInfo(
 /// <param name="Message">One sentence that says what would happen, and where.</param>
 /// <param name="Source">The endpoint that the changes come from.</param>
 /// <param name="Paths">Some of the affected paths.</param>
+/// <param name="CanReject">False for a replaced root, which must be mounted again or confirmed.</param>
 public sealed record HeldChange(
     string Id,
     string Message,
@@ -110,8 +111,16 @@ public sealed record HeldChange(
     long Deletions,
     long Overwrites,
     IReadOnlyList<string> Paths,
-    DateTimeOffset Since
-);
+    DateTimeOffset Since,
+    bool CanReject = true
+)
+{
+    /// <summary>How to end the hold, without a final period.</summary>
+    public string NextStep(string sync) =>
+        CanReject
+            ? $"Run 'holdfast sync confirm {sync}' or 'holdfast sync reject {sync}'"
+            : $"Mount the right disk, or run 'holdfast sync confirm {sync}'";
+}
 
 /// <summary>An administrator's answer to the <see cref="HeldChange"/> with this ID.</summary>
 public sealed record BrakeDecision(string Id, bool Confirmed);

@@ -8,19 +8,23 @@ public sealed record SyncTestResult(bool Passed, IReadOnlyList<SyncEndpointTest>
 
 public sealed record SyncEndpointTest(string Endpoint, string? Node, IReadOnlyList<SyncCheck> Checks);
 
-/// <param name="Name">What was checked: reachability, identity or permissions.</param>
+/// <param name="Name">What was checked: reachability, identity, permissions or locking.</param>
 public sealed record SyncCheck(string Name, bool Passed, string Message);
 
 /// <param name="Counts">The number of changes for each action.</param>
 /// <param name="Bytes">The size of the files to transfer.</param>
 /// <param name="Held">What the brake would hold.</param>
+/// <param name="FailedPaths">The number of paths that are known to fail.</param>
+/// <param name="Warnings">The number of warnings.</param>
 public sealed record SyncPreview(
     long Total,
     IReadOnlyDictionary<string, long> Counts,
     long Bytes,
     IReadOnlyList<SyncPlannedChange> Changes,
     IReadOnlyList<SyncFailureInfo> Failures,
-    HeldChange? Held = null
+    HeldChange? Held = null,
+    long FailedPaths = 0,
+    long Warnings = 0
 );
 
 /// <param name="Action">Such as create, update, rename, delete or conflict.</param>
@@ -36,16 +40,24 @@ public sealed record SyncLockList(long Total, IReadOnlyList<SyncLockInfo> Locks)
 /// <param name="Holder">The process or account that opened it, if that is known.</param>
 public sealed record SyncLockInfo(string Path, string Endpoint, DateTimeOffset Since, string? Holder = null);
 
-public sealed record SyncVersionList(long Total, IReadOnlyList<SyncVersionInfo> Versions);
+/// <param name="Failures">Why versions are missing from the list.</param>
+public sealed record SyncVersionList(
+    long Total,
+    IReadOnlyList<SyncVersionInfo> Versions,
+    IReadOnlyList<SyncFailureInfo> Failures
+);
 
 /// <param name="Time">When it was replaced or deleted.</param>
 /// <param name="Reason">Why it was kept, such as deleted or overwritten.</param>
 public sealed record SyncVersionInfo(string Path, DateTimeOffset Time, long Size, string Reason);
 
 /// <param name="Total">The number of files that were restored, or that a dry run would restore.</param>
+/// <param name="Failures">Errors, then warnings. The undo is complete only if there is no error.</param>
+/// <param name="Failed">The number of files that could not be restored.</param>
 public sealed record SyncUndoResult(
     long Total,
     IReadOnlyList<SyncVersionInfo> Restored,
     IReadOnlyList<SyncFailureInfo> Failures,
-    bool DryRun
+    bool DryRun,
+    long Failed = 0
 );

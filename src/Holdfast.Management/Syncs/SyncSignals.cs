@@ -54,8 +54,7 @@ internal sealed class SyncSignals(IReadOnlySet<string> upNodes, IReadOnlyList<Al
                 AlertTrigger.SyncHeld,
                 "is held by its brake",
                 held.Message,
-                $"Check {held.Source}, then run 'holdfast sync confirm {sync.Name}' or "
-                    + $"'holdfast sync reject {sync.Name}'."
+                $"Check {held.Source}. {held.NextStep(sync.Name)}."
             );
 
     private AlertSignal? Waiting(SyncInfo sync)

@@ -6,6 +6,8 @@ namespace Holdfast.Sync.Deltas;
 /// <summary>Turns files into records, leaving out what the receiver has.</summary>
 internal sealed class DeltaEncoder(BlockWriter writer) : IDisposable
 {
+    public const long CheckInterval = 16 << 20;
+
     private readonly ContentDigest _digest = new();
 
     /// <summary>
@@ -14,27 +16,34 @@ internal sealed class DeltaEncoder(BlockWriter writer) : IDisposable
     /// <param name="isUnchanged">Asked every few megabytes. When it says no, the result is null.</param>
     public BlobId? Encode(Descriptor file, long size, Signature? signature, Func<bool> isUnchanged)
     {
-        const long CheckInterval = 64 << 20;
         if (_digest.Length > 0)
             _digest.Finish();
         if (signature is { Pieces: > 0 })
             Resume(file, size, signature);
+        var checkedAt = 0L;
         foreach (var (first, last) in FileExtents.Data(file, _digest.Length, size))
         {
             WriteHole(first);
-            var step = signature is { HasChunks: true } ? long.MaxValue : CheckInterval;
-            while (_digest.Length < last)
-            {
-                var end = _digest.Length + Math.Min(step, last - _digest.Length);
-                if (!(signature is { HasChunks: true } ? WriteDelta(file, end, signature) : WriteData(file, end)))
-                    return null;
-                if (end < last && !isUnchanged())
-                    return null;
-            }
+            if (
+                !(
+                    signature is { HasChunks: true }
+                        ? WriteDelta(file, last, signature, Proceeds)
+                        : WriteData(file, last, Proceeds)
+                )
+            )
+                return null;
         }
 
         WriteHole(size);
         return _digest.Finish();
+
+        bool Proceeds()
+        {
+            if (_digest.Length - checkedAt < CheckInterval)
+                return true;
+            checkedAt = _digest.Length;
+            return isUnchanged();
+        }
     }
 
     public void Dispose() => _digest.Dispose();
@@ -60,10 +69,12 @@ internal sealed class DeltaEncoder(BlockWriter writer) : IDisposable
         _digest.AppendZeros(end - _digest.Length);
     }
 
-    private bool WriteData(Descriptor file, long end)
+    private bool WriteData(Descriptor file, long end, Func<bool> proceeds)
     {
         while (_digest.Length < end)
         {
+            if (!proceeds())
+                return false;
             var data = writer.GetDataSpan(end - _digest.Length);
             if (!FileExtents.TryRead(file, data, _digest.Length))
                 return false;
@@ -74,13 +85,19 @@ internal sealed class DeltaEncoder(BlockWriter writer) : IDisposable
         return true;
     }
 
-    private bool WriteDelta(Descriptor file, long end, Signature signature) =>
-        signature.Chunker.Split(file, _digest.Length, end, (chunk, _) =>
-        {
-            _digest.Append(chunk);
-            if (signature.TryFind(chunk, out var offset))
-                writer.WriteCopy(offset, chunk.Length);
-            else
-                writer.WriteData(chunk);
-        });
+    private bool WriteDelta(Descriptor file, long end, Signature signature, Func<bool> proceeds) =>
+        signature.Chunker.Split(
+            file,
+            _digest.Length,
+            end,
+            (chunk, _) =>
+            {
+                _digest.Append(chunk);
+                if (signature.TryFind(chunk, out var offset))
+                    writer.WriteCopy(offset, chunk.Length);
+                else
+                    writer.WriteData(chunk);
+            },
+            proceeds
+        );
 }

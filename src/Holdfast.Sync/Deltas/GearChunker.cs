@@ -21,13 +21,20 @@ internal sealed class GearChunker(int shift)
     private int MaxLength => 4 << shift;
 
     /// <summary>Passes each chunk of a range and its offset on. Returns false if the file ends first.</summary>
-    public bool Split(Descriptor file, long start, long end, Action<ReadOnlySpan<byte>, long> onChunk)
+    /// <param name="proceeds">Asked before each read. When it says no, the result is false.</param>
+    public bool Split(
+        Descriptor file,
+        long start,
+        long end,
+        Action<ReadOnlySpan<byte>, long> onChunk,
+        Func<bool>? proceeds = null
+    )
     {
         using var buffer = new PooledBuffer(Math.Max(512 << 10, 2 * MaxLength));
         for (var held = 0; start < end; )
         {
             var data = buffer.Bytes.AsSpan(0, (int)Math.Min(buffer.Bytes.Length, end - start));
-            if (!FileExtents.TryRead(file, data[held..], start + held))
+            if (proceeds?.Invoke() == false || !FileExtents.TryRead(file, data[held..], start + held))
                 return false;
             var isLast = start + data.Length == end;
             while (data.Length >= (isLast ? 1 : MaxLength))

@@ -1,3 +1,4 @@
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Index;
 using Holdfast.Sync.Model;
@@ -88,13 +89,19 @@ internal static class Batch
         && index.Get(operation.Entry.Path) is { Kind: EntryKind.File, Entry.Hash: not null } row
         && row.Entry.Sequence == operation.ExpectedSequence
         && row.Entry.Size < operation.Entry.Size
+        && MayLease(row)
         && (!row.IsRacy || row.Entry.Size <= PathExaminer.MaxVerifiedSize)
             ? row.Entry
             : null;
 
+    // Only root and a file's owner can take the lease that reveals its writers.
+    private static bool MayLease(IndexRow row) => Environment.IsPrivilegedProcess || row.OnDisk.Uid == LibC.geteuid();
+
     private static void Apply(Replica replica, PathExaminer examiner, Stager stager, List<BatchItem> items)
     {
         var index = examiner.Index;
+        if (items.Exists(item => item is { Result: null, Operation.Kind: not OperationKind.SetMetadata }))
+            replica.Keeper.MarkRun();
         ReserveVersions(replica, index, items);
         IntentJournal.Write(index, items.Where(item => item.Result is null));
 
@@ -138,25 +145,41 @@ internal static class Batch
             )
             .Where(item => index.Get(item.Path)?.Kind is EntryKind.File or EntryKind.Symlink)
             .ToList();
+        var moving = items.FindAll(item =>
+            item is { Result: null, Staged: not null, Operation.Kind: OperationKind.Move }
+        );
         try
         {
-            var slots = replica.Keeper.Reserve(displacing.ConvertAll(Describe));
+            // The content lives on in the copy, unless an undetected writer has the origin open.
+            moving.RemoveAll(item => MayLease(item.Origin!) && IsNative(index.VolumeOf(item.Origin!.Path)));
+            var slots = replica.Keeper.Reserve([
+                .. displacing.Select(item => Describe(item.Path, item.Operation.Kind == OperationKind.Delete)),
+                .. moving.Select(item => Describe(item.Origin!.Path, wasDeleted: true)),
+            ]);
             foreach (var (item, slot) in displacing.Zip(slots))
                 item.Slot = slot;
+            foreach (var (item, slot) in moving.Zip(slots.Skip(displacing.Count)))
+                item.OriginSlot = slot;
         }
         catch (LinuxError error)
         {
-            foreach (var item in displacing)
+            foreach (var item in displacing.Concat(moving))
                 item.Result = SyncProblems.ResultOf(error);
         }
 
-        VersionRecord Describe(BatchItem item) =>
+        bool IsNative(SyncPath volume)
+        {
+            using var top = replica.Root.OpenDirectory(volume);
+            return VolumeStat.Of(top).IsNative;
+        }
+
+        VersionRecord Describe(SyncPath path, bool wasDeleted) =>
             new(
-                item.Path,
-                item.Volume,
-                item.Operation.Kind == OperationKind.Delete,
-                ancestors.GetValueOrDefault(item.Path.Parent)
-                    ?? (ancestors[item.Path.Parent] = [.. item.Path.Ancestors().Select(AccessOf)])
+                path,
+                index.VolumeOf(path),
+                wasDeleted,
+                ancestors.GetValueOrDefault(path.Parent)
+                    ?? (ancestors[path.Parent] = [.. path.Ancestors().Select(AccessOf)])
             );
 
         // With an ACL, the group bits are its mask. A restore sets no ACL, and must not give them to the group.

@@ -38,4 +38,10 @@ internal sealed class BatchItem(SyncOperation operation, SyncPath volume, IndexR
 
     /// <summary>Gets or sets the result. It is null while the operation can still be applied.</summary>
     public OperationResult? Result { get; set; }
+
+    /// <summary>Gets or sets the place in the version store for the origin of a move that is done by copying.</summary>
+    public Versions.VersionSlot? OriginSlot { get; set; }
+
+    /// <inheritdoc cref="FileReplacer.Rescued"/>
+    public SyncPath? Rescued { get; set; }
 }

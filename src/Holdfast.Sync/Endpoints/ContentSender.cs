@@ -48,7 +48,10 @@ internal sealed class ContentSender(Replica replica, CancellationToken cancellat
             else
             {
                 var kind = reading.Error is null ? RecordKind.Stale : RecordKind.Unreadable;
-                writer.EndFile(kind, Encoding.UTF8.GetBytes(reading.Error?.Message ?? ""));
+                writer.EndFile(
+                    kind,
+                    Encoding.UTF8.GetBytes(reading.Error is { } error ? SyncProblems.Unreadable(error).Message : "")
+                );
             }
         }
 

@@ -31,6 +31,9 @@ public sealed record EndpointOptions
     /// <summary>Gets whether everything that would write in the tree is refused.</summary>
     public bool DryRunOnly { get; init; }
 
+    /// <summary>Gets whether a description says if files can be locked.</summary>
+    public bool ChecksLocking { get; init; }
+
     /// <summary>Gets how often a watching endpoint scans network mounts.</summary>
     public TimeSpan PollInterval { get; init; } = new Watching.WatcherOptions().PollInterval;
 

@@ -1,7 +1,9 @@
-using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Reconciling;
 using Holdfast.Sync.Scanning;
 
 namespace Holdfast.Sync.Endpoints;
@@ -10,26 +12,28 @@ namespace Holdfast.Sync.Endpoints;
 /// Replaces or removes a file without losing a concurrent edit. A check before a rename always leaves a window, so the
 /// file is moved aside first, checked there, and put back if it changed or is open for writing.
 /// </summary>
+/// <param name="path">The target's path in the tree.</param>
 /// <param name="expected">The target as it was last examined.</param>
 /// <param name="aside">The name on the same file system that the target gets.</param>
-internal sealed class FileReplacer(Location target, StatIdentity expected, Location aside) : IDisposable
+internal sealed class FileReplacer(SyncPath path, Location target, StatIdentity expected, Location aside) : IDisposable
 {
-    private const int SetSignal = 10;
-    private const int SetLease = 1024;
-    private const int ReadLease = 0;
-    private const int NoLease = 2;
-
-    // A broken lease raises SIGIO by default, which would end the process. SIGURG is ignored.
-    private const int IgnoredSignal = 23;
-
     private readonly bool _isNative = VolumeStat.Of(target.Directory).IsNative;
     private Descriptor? _probe;
 
     /// <summary>Gets whether <c>aside</c> is a name in the tree, which a user may take at any time.</summary>
     public bool IsConflict { get; init; }
 
-    /// <summary>An unused name in the tree for a file that has lost its own.</summary>
-    public static Location RescueName(Descriptor directory) => new(directory, $"sync-rescued-{Guid.NewGuid():N}");
+    /// <summary>Gets where an edit was saved that lost its name to another. The caller must report it.</summary>
+    public SyncPath? Rescued { get; private set; }
+
+    /// <summary>An unused path for a file that has lost its own, such as <c>report.rescued-1a2b3c4d.docx</c>.</summary>
+    public static SyncPath RescuePath(SyncPath path)
+    {
+        var marker = $".rescued-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+
+        // If the path has no room for the marker, only the name of the result is valid.
+        return ConflictName.Mark(path, marker) ?? SyncPath.Parse(marker[1..]);
+    }
 
     /// <summary>Returns false if the target changed. The replacement then has its old name.</summary>
     /// <param name="isPrivate">
@@ -110,7 +114,13 @@ internal sealed class FileReplacer(Location target, StatIdentity expected, Locat
     }
 
     // Two edits arrived within one replacement. The one that lost its name stays visible beside the other.
-    private void Rescue() => aside.TryMoveTo(RescueName(target.Directory));
+    private void Rescue()
+    {
+        SyncPath rescued;
+        do rescued = RescuePath(path);
+        while (!aside.TryMoveTo(new(target.Directory, rescued.Name)));
+        Rescued = rescued;
+    }
 
     private void RefuseIfOpenForWriting()
     {
@@ -121,15 +131,5 @@ internal sealed class FileReplacer(Location target, StatIdentity expected, Locat
             throw new LinuxError(Errno.WouldBlock, "lease");
     }
 
-    // The kernel grants a read lease only if nobody has the file open for writing.
-    private bool HasWriter()
-    {
-        if (_probe is null)
-            return false;
-        _ = LibC.fcntl(_probe.Number, SetSignal, IgnoredSignal);
-        if (LibC.fcntl(_probe.Number, SetLease, ReadLease) != 0)
-            return Marshal.GetLastPInvokeError() == Errno.WouldBlock;
-        _ = LibC.fcntl(_probe.Number, SetLease, NoLease);
-        return false;
-    }
+    private bool HasWriter() => _probe is not null && FileLease.HasWriters(_probe.Number);
 }

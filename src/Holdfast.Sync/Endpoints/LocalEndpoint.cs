@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Holdfast.Sync.Deltas;
 using Holdfast.Sync.Index;
+using Holdfast.Sync.Locking;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Versions;
 
@@ -16,7 +17,14 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
     private readonly string _restoreRun = VersionKeeper.NewRun();
 
     public Task<EndpointDescription> DescribeAsync(CancellationToken cancellationToken) =>
-        RunUnopenedAsync(() => RootDescriber.Describe(_options), cancellationToken);
+        RunUnopenedAsync(
+            () =>
+                RootDescriber.Describe(_options) with
+                {
+                    LockProblem = _options.ChecksLocking ? LockSupport.FindProblem(_options.Root) : null,
+                },
+            cancellationToken
+        );
 
     public Task<IndexState> RefreshAsync(IReadOnlyList<SyncPath>? paths, CancellationToken cancellationToken) =>
         RunAsync((replica, token) => replica.Refresh(paths, token), cancellationToken);
@@ -163,17 +171,16 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
     public Task ResetIndexAsync(CancellationToken cancellationToken) =>
         RunAsync(replica => replica.ResetIndex(FencingEpoch), cancellationToken);
 
-    public async IAsyncEnumerable<IReadOnlyList<KeptVersion>> ListVersionsAsync(
+    public async IAsyncEnumerable<VersionPage> ListVersionsAsync(
         VersionQuery query,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var versions = await WithRootAsync(
-            root => VersionStore.List(root, query, cancellationToken),
-            cancellationToken
-        );
-        foreach (var page in versions.Chunk(ISyncEndpoint.MaxBatch))
-            yield return page;
+        var all = await WithRootAsync(root => VersionListing.Read(root, query, cancellationToken), cancellationToken);
+        foreach (var problems in all.Problems.Chunk(ISyncEndpoint.MaxBatch))
+            yield return new([], problems);
+        foreach (var versions in all.Versions.Chunk(ISyncEndpoint.MaxBatch))
+            yield return new(versions, []);
     }
 
     public Task<IReadOnlyList<OperationResult>> RestoreVersionsAsync(

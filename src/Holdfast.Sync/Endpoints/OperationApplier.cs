@@ -14,10 +14,28 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
     private readonly TouchedPaths _touched = new(replica.Root);
     private readonly RowRecorder _recorder = new(replica, examiner.Index);
     private readonly VersionHistory _history = new(replica, examiner.Index);
-    private readonly Dictionary<SyncPath, Descriptor> _buckets = [];
-    private readonly List<SyncPath> _conflictCopies = [];
+    private readonly Displacer _displacer = new(replica, examiner.Index, stager);
+    private readonly List<(BatchItem Item, IndexRow Origin)> _copiedOrigins = [];
 
-    public OperationResult Apply(BatchItem item)
+    public OperationResult Apply(BatchItem item) => SyncProblems.WithRescue(ApplyChecked(item), item.Rescued);
+
+    /// <summary>Records side effects and makes the changes durable. It must precede the index's commit.</summary>
+    public void Finish()
+    {
+        // A copy must be durable before its origin is removed.
+        if (_copiedOrigins.Count > 0)
+            _touched.Flush();
+        foreach (var (item, origin) in _copiedOrigins)
+            RemoveCopiedOrigin(item, origin);
+        _recorder.Links.RefreshAll();
+        foreach (var copy in _displacer.Copies)
+            examiner.Examine(copy);
+        _touched.Flush();
+    }
+
+    public void Dispose() => _displacer.Dispose();
+
+    private OperationResult ApplyChecked(BatchItem item)
     {
         var (operation, path) = (item.Operation, item.Path);
         if (replica.Filter.Excludes(path))
@@ -55,28 +73,13 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
                 return Stale;
             var result = Change(item, kind == EntryKind.Deleted ? null : row, origin);
             if (operation.ConflictPath is { } conflict)
-                _conflictCopies.Add(conflict);
+                _displacer.Copies.Add(conflict);
             return result;
         }
         catch (LinuxError error)
         {
             return SyncProblems.ResultOf(error);
         }
-    }
-
-    /// <summary>Records side effects and makes the changes durable. It must precede the index's commit.</summary>
-    public void Finish()
-    {
-        _recorder.Links.RefreshAll();
-        foreach (var copy in _conflictCopies)
-            examiner.Examine(copy);
-        _touched.Flush();
-    }
-
-    public void Dispose()
-    {
-        foreach (var bucket in _buckets.Values)
-            bucket.Dispose();
     }
 
     private OperationResult Applied(IndexRow row, params SyncProblem?[] warnings) =>
@@ -120,7 +123,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
             return Displace(item, target, current!, null)
                 ? Applied(
                     _recorder.Tombstone(item.Path, item.Entry.Version, operation.IsResolution),
-                    Keep(item, current)
+                    _displacer.Keep(item, current)
                 )
                 : Stale;
         }
@@ -136,8 +139,8 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
         if (operation.Kind == OperationKind.HardLink)
             _recorder.Links.Note(staged.Row);
         if (operation.Kind == OperationKind.Move)
-            RemoveCopiedOrigin(item, origin!);
-        return Applied(row, Thin(item, current), Keep(item, current), staged.Warning);
+            _copiedOrigins.Add((item, origin!));
+        return Applied(row, staged.Warning, Thin(item, current), _displacer.Keep(item, current));
     }
 
     private OperationResult Move(BatchItem item, Location target, IndexRow? current, IndexRow origin)
@@ -145,7 +148,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
         using var from = Open(origin.Path.Parent, item.Volume);
         var source = from.Locate(origin.Path);
         var isRespelled =
-            current is null && origin.Path.Parent == item.Path.Parent && TryRespell(source, target, origin);
+            current is null && origin.Path.Parent == item.Path.Parent && TryRespell(item, source, target, origin);
         if (isRespelled)
             examiner.Forget(item.Path.Parent);
         else if (Place(item, source, target, current) is { } refusal)
@@ -154,15 +157,16 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
         if (origin.Entry.Metadata != item.Entry.Metadata)
             _touched.AddMetadata(item);
         var (row, warning) = _recorder.Update(target, origin, item.Entry, item.Operation.IsResolution);
-        return Applied(row, Thin(item, current), Keep(item, current), warning);
+        return Applied(row, warning, Thin(item, current), _displacer.Keep(item, current));
     }
 
     // Where case is ignored, the new name already finds the file, so it takes a detour. The third name is in the tree,
     // so that a crash cannot hide the file.
-    private static bool TryRespell(Location source, Location target, IndexRow origin)
+    private bool TryRespell(BatchItem item, Location source, Location target, IndexRow origin)
     {
         var found = target.TryStat()?.Identity;
-        var detour = FileReplacer.RescueName(source.Directory);
+        var third = FileReplacer.RescuePath(origin.Path);
+        var detour = new Location(source.Directory, third.Name);
         if ((found?.Size, found?.Modified) != (origin.Stat.Size, origin.Stat.Modified) || !source.TryMoveTo(detour))
             return false;
         var isMoved = false;
@@ -172,32 +176,37 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
         }
         finally
         {
-            if (!isMoved)
-                detour.TryMoveTo(source);
+            if (!isMoved && !detour.TryMoveTo(source))
+                _displacer.NoteRescue(item, third);
         }
     }
 
-    // The content lives on at the new path, so no version is kept. An origin that changed meanwhile stays.
+    // An origin that changed meanwhile stays, and the next plan sees it.
     private void RemoveCopiedOrigin(BatchItem item, IndexRow origin)
     {
+        if (examiner.Index.Get(origin.Path)?.Entry.Sequence != origin.Entry.Sequence)
+            return;
         var volume = examiner.Index.VolumeOf(origin.Path);
         try
         {
             using var from = Open(origin.Path.Parent, volume);
-            var aside = stager.AreaOf(volume).NewTemporary();
-            using var replacer = new FileReplacer(from.Locate(origin.Path), origin.Stat, aside);
-            _touched.Flush();
-            if (!replacer.Remove())
-                return;
-            aside.Discard();
-            _touched.AddDirectory(origin.Path.Parent, volume, from.Stat);
-            _recorder.Tombstone(origin.Path, item.Operation.OriginVersion, isResolution: false);
+            if (_displacer.MoveAside(item, origin, from.Locate(origin.Path), item.OriginSlot))
+            {
+                _recorder.Links.Note(origin);
+                _recorder.Tombstone(origin.Path, item.Operation.OriginVersion, isResolution: false);
+            }
+            else
+            {
+                examiner.Examine(origin.Path);
+            }
         }
         catch (LinuxError)
         {
             // The next plan deletes it, and reports why it cannot.
             examiner.Index.Append(origin, origin, isChange: false);
         }
+
+        item.Result = SyncProblems.WithRescue(item.Result!.Value, item.Rescued);
     }
 
     private StagedFile? Link(BatchItem item, IndexRow origin)
@@ -235,38 +244,14 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
             return replacement?.TryMoveTo(target) ?? true;
         }
 
-        var conflict = item.Operation.ConflictPath;
-        var aside =
-            conflict is { } name ? new Location(target.Directory, name.Name)
-            : item.Slot is { } slot ? new(BucketOf(item.Volume, slot.Bucket), slot.FileName)
-            : stager.AreaOf(item.Volume).NewTemporary();
-        using var replacer = new FileReplacer(target, current.Stat, aside) { IsConflict = conflict is not null };
-        if (
-            !(
-                replacement is { } source
-                    ? replacer.Replace(source, isPrivate: item.Staged is not null)
-                    : replacer.Remove()
-            )
-        )
+        if (!_displacer.MoveAside(item, current, target, item.Slot, item.Operation.ConflictPath, replacement))
             return false;
-        if (conflict is null && item.Slot is null)
-            aside.Discard();
         _recorder.Links.Note(current);
         return true;
     }
 
-    private SyncProblem? Keep(BatchItem item, IndexRow? displaced) =>
-        displaced is not null && _buckets.TryGetValue(item.Volume, out var bucket) && item.Slot is not null
-            ? replica.Keeper.Account(displaced.Entry, item.Entry, bucket)
-            : null;
-
     private SyncProblem? Thin(BatchItem item, IndexRow? displaced) =>
         displaced is not null && _history.Add(item, displaced) ? SyncProblems.VersionsThinned(item.Path) : null;
-
-    private Descriptor BucketOf(SyncPath volume, string bucket) =>
-        _buckets.TryGetValue(volume, out var open)
-            ? open
-            : _buckets[volume] = replica.Keeper.OpenBucket(volume, bucket);
 
     private WritableDirectory Open(SyncPath path, SyncPath volume)
     {

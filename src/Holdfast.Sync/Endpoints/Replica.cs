@@ -45,6 +45,9 @@ internal sealed partial class Replica : IAsyncDisposable
 
     public StateDirectory State => _storage.State;
 
+    /// <inheritdoc cref="ReplicaStorage.Warning"/>
+    public SyncProblem? Warning => _storage.Warning;
+
     public TimeProvider Time => Options.Time;
 
     /// <summary>Gets the keeper of displaced files. Use it under the lock.</summary>

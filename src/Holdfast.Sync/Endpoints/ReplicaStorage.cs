@@ -56,6 +56,9 @@ internal sealed class ReplicaStorage : IDisposable
 
     public FileIndex Index { get; }
 
+    /// <summary>Gets why a dry run does not use the stored index.</summary>
+    public SyncProblem? Warning { get; private set; }
+
     /// <summary>Gets the epoch that was stored before this open.</summary>
     public long Epoch { get; private set; }
 
@@ -118,11 +121,17 @@ internal sealed class ReplicaStorage : IDisposable
 
             index = new(State.Directory, Root.Name, original?.Home ?? 0);
             index.CheckIntegrity();
+            if (index.WasCopied)
+                Warning = SyncProblems.IndexIgnored("was copied from another directory");
             return index;
         }
         catch (Exception error) when (error is LinuxError or IndexException { IsDamage: true })
         {
-            // It belongs to another account, or its owner rewrote it during the copy.
+            Warning = SyncProblems.IndexIgnored(
+                error is LinuxError
+                    ? $"cannot be read ({error.Message})"
+                    : $"is damaged, or a running sync changed it while it was read ({error.Message})"
+            );
             index?.Dispose();
             State.SetIndexAside();
             return new(State.Directory, Root.Name, 0);

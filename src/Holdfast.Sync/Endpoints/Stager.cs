@@ -143,7 +143,7 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
             if (decoder.FinishFile() is { Kind: RecordKind.Unreadable } last)
             {
                 var cause = string.Concat(Encoding.UTF8.GetString(last.Payload.Span).Where(c => !char.IsControl(c)));
-                item.Result = new(OperationOutcome.SourceFailed, Problem: SyncProblems.Unreadable(cause));
+                item.Result = new(OperationOutcome.SourceFailed, Problem: new(SyncProblems.UnreadableCode, cause));
             }
         }
 

@@ -7,6 +7,8 @@ namespace Holdfast.Sync.Endpoints;
 /// <summary>The problems of single paths, and warnings.</summary>
 internal static class SyncProblems
 {
+    public const string UnreadableCode = "sync.unreadable";
+
     public static SyncProblem SpecialFile { get; } =
         new("sync.special-file", "Sockets, FIFOs and devices are not synced. Exclude it to silence this warning.");
 
@@ -65,10 +67,48 @@ internal static class SyncProblems
     public static SyncProblem RestoreBlocked { get; } =
         new("sync.restore-blocked", "A directory has this name, or a parent is not a directory. Rename it and retry.");
 
-    public static SyncProblem Unreadable(LinuxError error) => Unreadable(error.Message);
+    public static SyncProblem PathChanged { get; } =
+        new("sync.undo-failed", "It changed during the restore. Restore it again.");
 
-    public static SyncProblem Unreadable(string cause) =>
-        new("sync.unreadable", $"It cannot be read ({cause}). Fix its permissions or exclude it.");
+    public static SyncProblem Unreadable(LinuxError error) =>
+        new(UnreadableCode, $"It cannot be read ({error.Message}). {AdviceFor(error)}");
+
+    public static SyncProblem ManifestDamaged(string bucket) =>
+        new(
+            "sync.manifest-damaged",
+            $"The manifest in .holdfast/versions/{bucket} is damaged or has a newer format, so some versions are not "
+                + "listed. Their content is in the numbered files there. Copy what you need, then delete the directory."
+        );
+
+    public static SyncProblem VersionsUnavailable(SyncPath volume) =>
+        new(
+            "sync.versions-unavailable",
+            $"Some versions were kept in {volume}/.holdfast/versions, which is missing. Mount the file system there."
+        );
+
+    public static SyncProblem IndexIgnored(string cause) =>
+        new(
+            "sync.index-ignored",
+            $"The sync index {cause}, so this plan treats the folder as new. "
+                + "If a real run can use the index, it may delete or overwrite other files."
+        );
+
+    /// <summary>Adds the news of a rescued edit to a result.</summary>
+    public static OperationResult WithRescue(OperationResult result, SyncPath? rescued)
+    {
+        if (rescued is not { } path)
+            return result;
+        var text = $"It was edited twice while it was being replaced. One edit was saved as {path}. Merge the two.";
+        return result with
+        {
+            Problem = result is { Outcome: not OperationOutcome.Applied, Problem: { } cause }
+                ? cause with
+                {
+                    Message = $"{cause.Message} {text}",
+                }
+                : new("sync.edit-rescued", text),
+        };
+    }
 
     public static SyncProblem MetadataLost(string what) =>
         new(
@@ -102,8 +142,22 @@ internal static class SyncProblems
             Errno.NoSuchFile or Errno.NotAFolder => new(OperationOutcome.Stale),
             Errno.NotEmpty => new(OperationOutcome.NotEmpty),
             Errno.WouldBlock => Failed(InUse),
-            _ => Failed(new("sync.write-failed", $"It cannot be written ({error.Message}). Check the destination.")),
+            _ => Failed(new("sync.write-failed", $"It cannot be written ({error.Message}). {AdviceFor(error)}")),
         };
 
     public static OperationResult Failed(SyncProblem problem) => new(OperationOutcome.Failed, Problem: problem);
+
+    private static string AdviceFor(LinuxError error) =>
+        error.Number switch
+        {
+            Errno.AccessDenied or Errno.NotPermitted =>
+                "Check the permissions of the path and its directory for the sync's account, or exclude it.",
+            Errno.ReadOnlyFileSystem => "Remount the file system read-write.",
+            Errno.NameTooLong or Errno.InvalidArgument =>
+                "This file system may not allow its name. Rename or exclude it.",
+            Errno.CrossDevice or Errno.Busy =>
+                "It may be a mount point, or have its own quota or encryption key. Give it a sync of its own.",
+            Errno.NotConnected or Errno.Stale => "Check the file server, and mount the share again.",
+            _ => "Check the kernel log, and the disk or file server.",
+        };
 }

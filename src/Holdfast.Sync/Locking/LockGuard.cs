@@ -57,16 +57,8 @@ internal sealed class LockGuard : IDisposable
         _stopMarking.Dispose();
     }
 
-    private static OpenGate OpenGateFor(string root)
-    {
-        using (var directory = OpenDirectory.Open(root))
-        {
-            if (directory is { IsOnSharedFileSystem: true })
-                throw new NotSupportedException("it is on a network or FUSE file system");
-        }
-
-        return OpenGate.FindProblem() is { } problem ? throw new NotSupportedException(problem) : new();
-    }
+    private static OpenGate OpenGateFor(string root) =>
+        LockSupport.FindProblem(root) is { } problem ? throw new NotSupportedException(problem) : new();
 
     private void Answer()
     {

@@ -41,8 +41,8 @@ public sealed class LockGuardProcess : ILockPeer, IAsyncDisposable
     public static async Task<LockGuardProcess> StartAsync(LockGuardOptions options, CancellationToken cancellationToken)
     {
         options = options with { Root = Path.GetFullPath(options.Root) };
-        if (!Environment.IsPrivilegedProcess)
-            throw LockErrors.Unavailable(options.Root, "the endpoint does not run as root");
+        if (LockSupport.FindProblem(options.Root) is { } problem)
+            throw LockErrors.Unavailable(options.Root, problem);
 
         string[] command =
         [

@@ -100,10 +100,8 @@ internal sealed class LockingEndpoint(string name, ISyncEndpoint inner, Func<Can
 
     public Task ResetIndexAsync(CancellationToken cancellationToken) => inner.ResetIndexAsync(cancellationToken);
 
-    public IAsyncEnumerable<IReadOnlyList<KeptVersion>> ListVersionsAsync(
-        VersionQuery query,
-        CancellationToken cancellationToken
-    ) => inner.ListVersionsAsync(query, cancellationToken);
+    public IAsyncEnumerable<VersionPage> ListVersionsAsync(VersionQuery query, CancellationToken cancellationToken) =>
+        inner.ListVersionsAsync(query, cancellationToken);
 
     public Task<IReadOnlyList<OperationResult>> RestoreVersionsAsync(
         IReadOnlyList<string> ids,

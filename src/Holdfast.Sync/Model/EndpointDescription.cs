@@ -40,4 +40,7 @@ public sealed record EndpointDescription
     public string FileSystem { get; init; } = "";
 
     public long FreeBytes { get; init; }
+
+    /// <summary>Gets why files cannot be locked here. Only an endpoint that is under test checks that.</summary>
+    public string? LockProblem { get; init; }
 }

@@ -106,10 +106,7 @@ public interface ISyncEndpoint : IAsyncDisposable
     Task ResetIndexAsync(CancellationToken cancellationToken);
 
     /// <summary>Lists the tree's kept versions, newest first. Needs no <see cref="OpenAsync"/>.</summary>
-    IAsyncEnumerable<IReadOnlyList<KeptVersion>> ListVersionsAsync(
-        VersionQuery query,
-        CancellationToken cancellationToken
-    );
+    IAsyncEnumerable<VersionPage> ListVersionsAsync(VersionQuery query, CancellationToken cancellationToken);
 
     /// <summary>
     /// Restores kept versions to their paths as local changes, and keeps what they replace. Needs no

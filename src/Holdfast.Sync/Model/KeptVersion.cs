@@ -22,9 +22,20 @@ public sealed record KeptVersion
 
     /// <summary>Gets whether it was deleted rather than overwritten.</summary>
     public required bool WasDeleted { get; init; }
+
+    /// <summary>
+    /// Gets whether an older version of the path that the query also selects was restored after this one was kept.
+    /// Restoring this one would reverse that undo.
+    /// </summary>
+    public bool IsUndone { get; init; }
 }
+
+/// <summary>A part of a list of kept versions.</summary>
+/// <param name="Problems">Why versions that the query may select are missing from the list.</param>
+public sealed record VersionPage(IReadOnlyList<KeptVersion> Versions, IReadOnlyList<SyncProblem> Problems);
 
 /// <summary>Selects kept versions.</summary>
 /// <param name="Path">A file, or a directory with everything beneath it. The root selects all.</param>
 /// <param name="Since">If given, only versions that were kept at or after this time.</param>
-public sealed record VersionQuery(SyncPath Path = default, DateTimeOffset? Since = null);
+/// <param name="LastRun">Only the versions of the last sync run that changed files here. An undo is no such run.</param>
+public sealed record VersionQuery(SyncPath Path = default, DateTimeOffset? Since = null, bool LastRun = false);

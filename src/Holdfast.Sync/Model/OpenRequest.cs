@@ -30,7 +30,11 @@ public sealed record OpenRequest
 
 /// <summary>The index that an endpoint opened. It stays the same while the connection lasts.</summary>
 /// <param name="FilterId">Changes whenever the filters do, which makes the session compare every path again.</param>
-public sealed record ReplicaInfo(ReplicaId Replica, string FilterId);
+public sealed record ReplicaInfo(ReplicaId Replica, string FilterId)
+{
+    /// <summary>Gets why a dry run does not use the stored index.</summary>
+    public SyncProblem? Warning { get; init; }
+}
 
 /// <summary>A summary of an index, available in constant time.</summary>
 /// <param name="Sequence">The highest committed sequence number.</param>

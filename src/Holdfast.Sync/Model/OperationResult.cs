@@ -27,6 +27,6 @@ public enum OperationOutcome
 /// <summary>The result of one operation.</summary>
 /// <param name="Sequence">The path's new sequence number, if the operation was applied.</param>
 /// <param name="Problem">
-/// The cause of a failure. With <see cref="OperationOutcome.Applied"/>, a warning, such as attributes that were lost.
+/// The cause of a failure. If the operation was applied or is stale, a warning, such as attributes that were lost.
 /// </param>
 public readonly record struct OperationResult(OperationOutcome Outcome, long Sequence = 0, SyncProblem? Problem = null);

@@ -18,14 +18,20 @@ internal static class ConflictName
     public static SyncPath? For(SyncEntry loser, int attempt = 1)
     {
         var digest = (loser.Hash ?? BlobId.Of(loser.LinkTarget.Span)).ToShortString();
-        var marker = Encoding.ASCII.GetBytes(attempt == 1 ? $".conflict-{digest}" : $".conflict-{digest}-{attempt}");
+        return Mark(loser.Path, attempt == 1 ? $".conflict-{digest}" : $".conflict-{digest}-{attempt}");
+    }
 
-        var name = loser.Path.Name;
+    /// <summary>Inserts a marker before the extension, and shortens the name if needed.</summary>
+    /// <returns>Null if the path leaves no room.</returns>
+    public static SyncPath? Mark(SyncPath original, string text)
+    {
+        var marker = Encoding.ASCII.GetBytes(text);
+        var name = original.Name;
         var dot = name.LastIndexOf((byte)'.');
         var stem = dot > 0 && name.Length - dot <= MaxExtensionLength ? dot : name.Length;
         var extension = name[stem..];
 
-        var limit = Math.Min(SyncPath.MaxNameLength, SyncPath.MaxLength - (loser.Path.Bytes.Length - name.Length));
+        var limit = Math.Min(SyncPath.MaxNameLength, SyncPath.MaxLength - (original.Bytes.Length - name.Length));
         var room = limit - marker.Length - extension.Length;
         if (room < 0)
             return null;
@@ -37,6 +43,6 @@ internal static class ConflictName
                 stem--;
         }
 
-        return loser.Path.Parent.TryAppend([.. name[..stem], .. marker, .. extension], out var path) ? path : null;
+        return original.Parent.TryAppend([.. name[..stem], .. marker, .. extension], out var path) ? path : null;
     }
 }

@@ -140,9 +140,11 @@ internal sealed partial class EndpointService(ConnectionOptions options) : Wire.
         ServerCallContext context
     ) => RunAsync(context, async token =>
         {
-            await foreach (var batch in Target.ListVersionsAsync(Decode(request), token))
+            await foreach (var page in Target.ListVersionsAsync(Decode(request), token))
             {
-                foreach (var part in WireLimits.Split(batch.Select(Encode)))
+                foreach (var problem in page.Problems)
+                    await responseStream.WriteAsync(new() { Problems = { Encode(problem) } }, token);
+                foreach (var part in WireLimits.Split(page.Versions.Select(Encode)))
                     await responseStream.WriteAsync(new() { Items = { part } }, token);
             }
         });

@@ -112,7 +112,7 @@ public sealed partial class RemoteEndpoint : ISyncEndpoint
     public Task ResetIndexAsync(CancellationToken cancellationToken) =>
         _connection.CallAsync(call => Client.ResetIndexAsync(new(), call), cancellationToken);
 
-    public async IAsyncEnumerable<IReadOnlyList<KeptVersion>> ListVersionsAsync(
+    public async IAsyncEnumerable<VersionPage> ListVersionsAsync(
         VersionQuery query,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )

@@ -27,7 +27,8 @@ internal static class WireDecoder
 
     public static FileQuery[] Decode(Wire.Queries queries) => List(queries.Items, Decode);
 
-    public static KeptVersion[] Decode(Wire.Versions versions) => List(versions.Items, Decode);
+    public static VersionPage Decode(Wire.Versions versions) =>
+        new(List(versions.Items, Decode), List(versions.Problems, problem => Decode(problem)!));
 
     public static ReadOnlyMemory<byte>[] Decode(Wire.Signatures signatures) => List(signatures.Items, Signature);
 
@@ -39,10 +40,11 @@ internal static class WireDecoder
 
     public static IndexState Decode(Wire.State state) => new(NotNegative(state.Sequence), NotNegative(state.Files));
 
-    public static ReplicaInfo Decode(Wire.Replica replica) => new(new(replica.Id), Name(replica.FilterId));
+    public static ReplicaInfo Decode(Wire.Replica replica) =>
+        new(new(replica.Id), Name(replica.FilterId)) { Warning = Decode(replica.Warning) };
 
     public static VersionQuery Decode(Wire.VersionFilter filter) =>
-        new(SyncPath.Create(filter.Path.Span), filter.HasSince ? Time(filter.Since) : null);
+        new(SyncPath.Create(filter.Path.Span), filter.HasSince ? Time(filter.Since) : null, filter.LastRun);
 
     public static OpenRequest Decode(Wire.Opening opening) =>
         new()
@@ -72,6 +74,7 @@ internal static class WireDecoder
             CanSetOwner = description.CanSetOwner,
             FileSystem = Name(description.FileSystem),
             FreeBytes = NotNegative(description.FreeBytes),
+            LockProblem = description.LockProblem is "" ? null : Shorten(description.LockProblem),
         };
 
     /// <summary>Text for a system call, such as a path.</summary>
@@ -171,6 +174,7 @@ internal static class WireDecoder
             KeptAt = Time(version.KeptAt),
             WasDeleted = version.WasDeleted,
             Run = Name(version.Run),
+            IsUndone = version.IsUndone,
         };
 
     private static EntryReference Decode(Wire.Reference reference) =>

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf;
 using Holdfast.Sync.Model;
 using Holdfast.Vault.Blobs;
@@ -76,7 +77,13 @@ internal static class WireEncoder
 
     public static Wire.State Encode(IndexState state) => new() { Sequence = state.Sequence, Files = state.Files };
 
-    public static Wire.Replica Encode(ReplicaInfo info) => new() { Id = info.Replica.Value, FilterId = info.FilterId };
+    public static Wire.Replica Encode(ReplicaInfo info) =>
+        new()
+        {
+            Id = info.Replica.Value,
+            FilterId = info.FilterId,
+            Warning = Encode(info.Warning),
+        };
 
     public static Wire.Opening Encode(OpenRequest request) =>
         new()
@@ -106,12 +113,18 @@ internal static class WireEncoder
             CanSetOwner = description.CanSetOwner,
             FileSystem = description.FileSystem,
             FreeBytes = description.FreeBytes,
+            LockProblem = description.LockProblem ?? "",
         };
 
     public static Wire.VersionFilter Encode(VersionQuery query) =>
         query.Since is { } since
-            ? new() { Path = Encode(query.Path), Since = since.UtcTicks }
-            : new() { Path = Encode(query.Path) };
+            ? new()
+            {
+                Path = Encode(query.Path),
+                Since = since.UtcTicks,
+                LastRun = query.LastRun,
+            }
+            : new() { Path = Encode(query.Path), LastRun = query.LastRun };
 
     public static Wire.OldVersion Encode(KeptVersion version) =>
         new()
@@ -124,6 +137,7 @@ internal static class WireEncoder
             KeptAt = version.KeptAt.UtcTicks,
             WasDeleted = version.WasDeleted,
             Run = version.Run,
+            IsUndone = version.IsUndone,
         };
 
     private static Wire.Xattr Encode(ExtendedAttribute attribute) =>
@@ -151,7 +165,8 @@ internal static class WireEncoder
     private static Wire.Reference Encode(EntryReference reference) =>
         new() { Path = Encode(reference.Path), Sequence = reference.Sequence };
 
-    private static Wire.Problem? Encode(SyncProblem? problem) =>
+    [return: NotNullIfNotNull(nameof(problem))]
+    public static Wire.Problem? Encode(SyncProblem? problem) =>
         problem is null ? null : new() { Code = problem.Code, Message = WireLimits.Shorten(problem.Message) };
 
     private static ByteString Encode(BlobId? hash)

@@ -50,8 +50,6 @@ internal readonly struct DiskStat(in LibC.Statx stat)
 
     public bool IsMountRoot { get; } = (stat.Attributes & MountRootAttribute) != 0;
 
-    public bool IsSparse { get; } = stat.Blocks * 512 < stat.Size;
-
     public static unsafe DiskStat Of(Descriptor file)
     {
         LibC.Statx result;

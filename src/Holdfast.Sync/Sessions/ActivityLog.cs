@@ -10,11 +10,13 @@ internal sealed class ActivityLog(SyncOptions options)
     private readonly Lock _gate = new();
     private readonly Queue<SyncConflict> _conflicts = new();
     private readonly Queue<SyncFailure> _warnings = new();
-    private readonly HashSet<(string Endpoint, SyncPath Path, string Code)> _warned = [];
+    private readonly HashSet<(string Endpoint, SyncPath Path, SyncProblem Problem)> _warned = [];
     private long _transferred;
     private long _processed;
 
     public SyncTotals Totals { get; private set; } = new();
+
+    public long Warnings { get; private set; }
 
     public long BytesTransferred => Volatile.Read(ref _transferred);
 
@@ -48,12 +50,13 @@ internal sealed class ActivityLog(SyncOptions options)
         );
         lock (_gate)
         {
-            if (_warned.Contains((endpoint, path, problem.Code)))
+            if (_warned.Contains((endpoint, path, problem)))
                 return;
             if (_warned.Count == MaxRemembered)
                 _warned.Clear();
-            _warned.Add((endpoint, path, problem.Code));
+            _warned.Add((endpoint, path, problem));
             Append(_warnings, warning);
+            Warnings++;
         }
 
         options.OnFailure?.Invoke(warning);

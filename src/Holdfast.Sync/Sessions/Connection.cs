@@ -58,6 +58,8 @@ internal sealed class Connection(
         {
             await context.Changed.WaitUntilAsync(() => _request is not null, Lost);
             _info = await endpoint.OpenAsync(_request!, Lost);
+            if (_info.Warning is { } warning)
+                context.Log.Warn(Name, SyncPath.Root, warning);
             context.Changed.Set();
             Update(await endpoint.RefreshAsync(null, Lost));
             OneWayEnd = await OneWayHistory.UpdateAsync(context, endpoint, State.Sequence, Lost);

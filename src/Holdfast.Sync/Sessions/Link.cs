@@ -3,6 +3,10 @@ using Holdfast.Sync.Reconciling;
 
 namespace Holdfast.Sync.Sessions;
 
+/// <summary>How a link's run ended.</summary>
+/// <param name="WasCutShort">Whether it stopped at a limit, so that changes may be left.</param>
+internal readonly record struct LinkResult(bool HasChanged, bool WasCutShort);
+
 /// <summary>
 /// Syncs two connected endpoints in passes: plan the changes since the position, ask the brake, execute, advance. After
 /// an error it is discarded, and the next link starts from the stored cursor.
@@ -62,19 +66,28 @@ internal sealed class Link : IDisposable
 
     public async Task<List<PlanItem>> PreviewAsync()
     {
-        var plan = await new Planner(_context, _ends, _pending).PlanAsync(
-            _position,
-            Sequences,
-            _pending.TakeNext(),
-            _tasks.Token
-        );
+        var plan = await PlanAllAsync();
         await _brake.HoldsAsync(plan, _context.Holds.Generation, _tasks.Token);
         return plan;
     }
 
+    /// <summary>Fails the paths that are still not in sync, and returns their number. It changes nothing.</summary>
+    public async Task<int> FailLeftoversAsync()
+    {
+        var changes = (await PlanAllAsync())
+            .Where(item => item.Verdict is Verdict.Put or Verdict.Delete or Verdict.Metadata)
+            .Select(item => (item.Path, Side: item.Target.Other()))
+            .Concat(_pending.TakeNext().Select(path => (Path: path, Side: Side.Left)));
+        var failed = _route.Failures().Select(failure => failure.Path).ToHashSet();
+        var leftovers = changes.Where(change => failed.Add(change.Path)).ToList();
+        foreach (var (path, side) in leftovers)
+            _route.Fail(path, side, SessionProblems.LeftOver);
+        _route.IsIdle = true;
+        return leftovers.Count;
+    }
+
     /// <summary>Runs until the endpoints are in sync or, when watching, until it is cancelled.</summary>
-    /// <returns>Whether it changed anything.</returns>
-    public async Task<bool> RunAsync()
+    public async Task<LinkResult> RunAsync()
     {
         NoteUnplanned(_position);
         await PassAsync();
@@ -114,12 +127,15 @@ internal sealed class Link : IDisposable
         if (_held is null)
             await SaveAsync();
         _route.IsIdle = true;
-        return _outcomes.Applied > 0;
+        return new(_outcomes.Applied > 0, _passes >= MaxPassesPerRun || _pending.HasLeftovers);
     }
 
     public void Dispose() => _outcomes.Dispose();
 
     private static TimeSpan? Earliest(TimeSpan? a, TimeSpan? b) => a is null || b < a ? b : a;
+
+    private Task<List<PlanItem>> PlanAllAsync() =>
+        new Planner(_context, _ends, _pending).PlanAsync(_position, Sequences, _pending.TakeNext(), _tasks.Token);
 
     private TimeSpan? NextPass()
     {

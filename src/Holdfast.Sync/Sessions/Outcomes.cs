@@ -100,6 +100,8 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
                 Succeed(step, result);
                 break;
             case OperationOutcome.Stale:
+                if (result.Problem is { } warning)
+                    context.Log.Warn(route.Slots[item.Target].Name, item.Path, warning);
                 if (!EndIfParentIsMissing(item))
                     Retry(item);
                 break;

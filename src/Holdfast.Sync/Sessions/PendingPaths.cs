@@ -37,6 +37,16 @@ internal sealed class PendingPaths(SessionContext context, Route route, IEnumera
         }
     }
 
+    /// <summary>Gets whether <see cref="LeaveIfSentTooOften"/> has left a path.</summary>
+    public bool HasLeftovers
+    {
+        get
+        {
+            lock (_gate)
+                return _nextRun.Count > 0;
+        }
+    }
+
     // A file that is being written is normal for a monitor, but a run has to end.
     private int MaxAttempts => context.Mode == SessionMode.Watch ? 50 : 6;
 
@@ -109,8 +119,8 @@ internal sealed class PendingPaths(SessionContext context, Route route, IEnumera
     }
 
     /// <summary>
-    /// Leaves a large file that keeps changing to the next run, because two such files could take turns for ever. If
-    /// none of its transfers succeeded, it is already among the failures.
+    /// Leaves a large file that keeps changing to the next run, because two such files could take turns for ever. The
+    /// session reports it when the run ends.
     /// </summary>
     public bool LeaveIfSentTooOften(SyncPath path)
     {

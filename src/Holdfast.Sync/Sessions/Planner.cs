@@ -76,6 +76,9 @@ internal sealed class Planner(SessionContext context, Pair<Connection> ends, Pen
         var (path, decision) = (candidate.Path, comparison.Decision);
         switch (decision.Verdict)
         {
+            case Verdict.None when BlockedSide(comparison.Entries) is { } blocked:
+                pending.Fail(path, blocked, SessionProblems.Blocked);
+                return;
             case Verdict.None:
                 pending.Settle(path);
                 WarnOfSpecialFiles(comparison);
@@ -110,13 +113,20 @@ internal sealed class Planner(SessionContext context, Pair<Connection> ends, Pen
         }
     }
 
+    // A special file is never replaced, so a file of that name cannot arrive.
+    private Side? BlockedSide(Pair<SyncEntry> entries) =>
+        IsSpecial(entries.Right) && entries.Left.Exists ? Side.Right
+        : IsSpecial(entries.Left) && entries.Right.Exists && context.Options.Rule == SyncRule.MultiWay ? Side.Left
+        : null;
+
+    private static bool IsSpecial(SyncEntry entry) => entry is { Kind: EntryKind.Excluded, Problem: not null };
+
     private void WarnOfSpecialFiles(Comparison comparison)
     {
         foreach (var side in Sides.Both)
         {
-            var matters =
-                side == Side.Left || context.Options.Rule == SyncRule.MultiWay || comparison.Entries.Left.Exists;
-            if (matters && comparison.Entries[side] is { Kind: EntryKind.Excluded, Problem: { } problem } entry)
+            var sends = side == Side.Left || context.Options.Rule == SyncRule.MultiWay;
+            if (sends && comparison.Entries[side] is { Kind: EntryKind.Excluded, Problem: { } problem } entry)
                 context.Log.Warn(ends[side].Name, entry.Path, problem);
         }
     }

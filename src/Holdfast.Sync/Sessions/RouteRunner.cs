@@ -96,6 +96,9 @@ internal sealed class RouteRunner(SessionContext context, Route route)
             await context.Changed.WaitUntilAsync(() => false, cancellationToken);
         }
 
+        if (cursors.RolledBack is { } behind)
+            context.Log.Warn(ends[behind].Name, SyncPath.Root, SessionProblems.RolledBackInPreview);
+
         Link? link = null;
         try
         {

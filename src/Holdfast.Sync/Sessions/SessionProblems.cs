@@ -17,10 +17,28 @@ internal static class SessionProblems
             "It is a directory here but not at the source, and this sync never deletes. Move the directory away."
         );
 
+    public static SyncProblem Blocked { get; } =
+        new(
+            Clash.Code,
+            "A socket, FIFO or device has this name here, so the file cannot be synced. Remove or exclude it."
+        );
+
     public static SyncProblem KeepsChanging { get; } =
         new(
             "sync.file-changing",
             "It changed during every attempt to sync it. Sync again when it is no longer being written."
+        );
+
+    public static SyncProblem LeftOver { get; } =
+        new(
+            "sync.changes-left",
+            "The run ended before this change was synced, because files kept changing. Sync again."
+        );
+
+    public static SyncProblem RolledBackInPreview { get; } =
+        new(
+            "sync.index-rolled-back",
+            "The folder was restored to an earlier state. A real run rebuilds its index, and may differ from this plan."
         );
 
     public static SyncProblem NotEmpty { get; } =

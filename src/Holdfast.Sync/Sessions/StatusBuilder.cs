@@ -30,21 +30,18 @@ internal static class StatusBuilder
             BytesProcessed = context.Log.BytesProcessed,
             Conflicts = conflicts,
             FailedPaths = slots.Sum(slot => (long)slot.FailedPaths.Count),
+            Warnings = context.Log.Warnings,
             Failures = [.. failures.Concat(warnings).Take(SyncStatus.MaxListed)],
         };
     }
 
     private static IEnumerable<string?> WaitReasons(List<EndpointSlot> slots, List<Route> routes) =>
         slots
-            .Select(slot => slot.WaitReason is { } reason ? WaitingFor(slot.Name, reason) : null)
-            .Concat(routes.Select(route => route.Error))
+            .Select(slot => slot.WaitReason is { } reason ? $"Waiting for {slot.Name}: {reason}" : null)
+            .Concat(
+                routes.Select(route => route.Error is { } error ? $"Waiting to retry after an error: {error}" : null)
+            )
             .Concat(routes.Select(route => route.Full is { } name ? $"Waiting for free space at {name}." : null));
-
-    // Outside a cluster, the name ends with the root that the error names too.
-    private static string WaitingFor(string name, string reason) =>
-        reason.Split(" is unavailable: ", 2) is [var root, var cause] && name.EndsWith(root, StringComparison.Ordinal)
-            ? $"Waiting for {name}: {cause}"
-            : $"Waiting for {name}: {reason}";
 
     private static EndpointStatus Describe(SessionContext context, EndpointSlot slot, List<Route> routes)
     {

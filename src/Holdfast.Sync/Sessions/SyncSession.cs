@@ -112,12 +112,16 @@ public sealed class SyncSession
             mode,
             async tasks =>
             {
-                for (var round = 1; ; round++)
+                var (isUnsettled, wasCutShort) = (true, false);
+                for (var round = 1; isUnsettled && round <= MaxRounds; round++)
                 {
-                    var changed = await OnEveryRouteAsync(link => link.RunAsync(), tasks);
-                    if (!_context.IsMesh || !changed.Contains(true) || round == MaxRounds)
-                        break;
+                    var results = await OnEveryRouteAsync(link => link.RunAsync(), tasks);
+                    isUnsettled = _context.IsMesh && results.Any(result => result.HasChanged);
+                    wasCutShort = results.Any(result => result.WasCutShort);
                 }
+
+                if ((isUnsettled || wasCutShort) && Status.Hold is null)
+                    await OnEveryRouteAsync(link => link.FailLeftoversAsync(), tasks);
 
                 var status = Status;
                 return status.Hold is { } hold ? throw new SyncHeldException(hold) : status;

@@ -51,7 +51,10 @@ public sealed record SyncStatus
     /// <summary>Gets the number of paths that currently fail. A run is complete only if it is 0.</summary>
     public long FailedPaths { get; init; }
 
-    /// <summary>Gets the current failures, followed by recent warnings.</summary>
+    /// <summary>Gets the number of warnings so far.</summary>
+    public long Warnings { get; init; }
+
+    /// <summary>Gets the first current failures, followed by recent warnings.</summary>
     public required IReadOnlyList<SyncFailure> Failures { get; init; }
 }
 

@@ -30,6 +30,20 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, 
     public bool IsGrowing(SyncPath path) =>
         _growing.TryGetValue(path, out var keptAt) && time.GetUtcNow() - keptAt < TimeSpan.FromHours(1);
 
+    /// <summary>Makes this the tree's last run. Call it before each change, because syncs may share a tree.</summary>
+    public void MarkRun()
+    {
+        try
+        {
+            if (UndoMarks.ReadLastRun(root) != run)
+                UndoMarks.WriteLastRun(root, run);
+        }
+        catch (LinuxError)
+        {
+            // A full disk must not stop deletions. Without the mark, an undo of the last run is refused.
+        }
+    }
+
     /// <summary>Durably records where the files come from, before any of them is moved.</summary>
     public List<VersionSlot> Reserve(List<VersionRecord> records)
     {
@@ -51,7 +65,7 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, 
             LibC.WriteOnly | (_length == 0 ? LibC.Create | LibC.Exclusive : 0),
             OwnDirectory.FileMode
         );
-        var bytes = VersionManifest.Encode(records, now, isFirst: _length == 0);
+        var bytes = VersionManifest.Encode(records, now, _records);
         manifest.Write(bytes, _length);
         FileSync.Flush(manifest);
         if (_length == 0)

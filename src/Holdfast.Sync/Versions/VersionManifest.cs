@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Globalization;
+using System.Security.Cryptography;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Deltas;
@@ -22,7 +24,7 @@ internal sealed record VersionRecord(
     public DateTimeOffset KeptAt { get; init; }
 }
 
-/// <summary>The place of one kept file. Its number is its record's position in the bucket's manifest.</summary>
+/// <summary>The place of one kept file. Its number is that of its record in the bucket's manifest.</summary>
 internal readonly record struct VersionSlot(string Bucket, int Number)
 {
     public const int RunLength = 8;
@@ -34,59 +36,95 @@ internal readonly record struct VersionSlot(string Bucket, int Number)
     public string Id => $"{Bucket}.{FileName}";
 }
 
-/// <summary>The append-only list of a bucket's records.</summary>
+/// <summary>
+/// The append-only list of a bucket's records. Each has its own header, so damage to one does not hide the next.
+/// </summary>
 internal static class VersionManifest
 {
     public const string FileName = "manifest";
 
-    private const byte Format = 1;
+    private const int ChecksumLength = 8;
     private const int MaxLength = 256 << 20;
 
-    public static byte[] Encode(IEnumerable<VersionRecord> records, DateTimeOffset keptAt, bool isFirst)
+    // The last byte is the format. No path contains a zero, so a file name cannot pass for a record.
+    private static ReadOnlySpan<byte> Magic => "\0HV\u0001"u8;
+
+    public static byte[] Encode(IEnumerable<VersionRecord> records, DateTimeOffset keptAt, int firstNumber)
     {
         using var buffer = new MemoryStream();
         using var writer = new BinaryWriter(buffer);
-        if (isFirst)
-            writer.Write(Format);
-        foreach (var record in records)
+        foreach (var (index, record) in records.Index())
         {
-            RowCodec.WriteBytes(writer, record.Path.Bytes);
-            RowCodec.WriteBytes(writer, record.Volume.Bytes);
-            writer.Write(record.WasDeleted);
-            foreach (var directory in record.Ancestors)
-            {
-                writer.Write((ushort)directory.Mode);
-                writer.Write(directory.Uid);
-                writer.Write(directory.Gid);
-            }
-
-            writer.Write(keptAt.UtcTicks);
+            var body = EncodeBody(firstNumber + index, record, keptAt);
+            writer.Write(Magic);
+            writer.Write(SHA256.HashData(body), 0, ChecksumLength);
+            writer.Write(body.Length);
+            writer.Write(body);
         }
 
         return buffer.ToArray();
     }
 
-    /// <summary>Reads the records up to the end, or up to one that a crash cut off before its file was moved.</summary>
-    public static List<VersionRecord> Read(Descriptor bucket, string rootName)
+    /// <summary>Reads the intact records by number. A crash may cut off the last, before its file was moved.</summary>
+    public static Dictionary<int, VersionRecord> Read(Descriptor bucket)
     {
-        List<VersionRecord> records = [];
+        Dictionary<int, VersionRecord> records = [];
         using var file = OwnDirectory.TryOpen(bucket, FileName, LibC.NonBlocking);
         var bytes = new byte[file is null ? 0 : Math.Min(DiskStat.Of(file).Identity.Size, MaxLength)];
         if (bytes.Length == 0 || !FileExtents.TryRead(file!, bytes, 0))
             return records;
-        if (bytes[0] > Format)
-            throw EndpointErrors.NewerFormat($"The version store in {rootName}", bytes[0], Format);
+        for (ReadOnlySpan<byte> rest = bytes; rest.IndexOf(Magic) is >= 0 and var start; )
+        {
+            rest = rest[(start + Magic.Length)..];
+            if (TryTakeBody(ref rest) is { } body && TryDecode(body) is var (number, record))
+                records.TryAdd(number, record);
+        }
 
-        using var reader = new BinaryReader(new MemoryStream(bytes, 1, bytes.Length - 1));
+        return records;
+    }
+
+    private static byte[] EncodeBody(int number, VersionRecord record, DateTimeOffset keptAt)
+    {
+        using var buffer = new MemoryStream();
+        using var writer = new BinaryWriter(buffer);
+        writer.Write(number);
+        RowCodec.WriteBytes(writer, record.Path.Bytes);
+        RowCodec.WriteBytes(writer, record.Volume.Bytes);
+        writer.Write(record.WasDeleted);
+        foreach (var directory in record.Ancestors)
+        {
+            writer.Write((ushort)directory.Mode);
+            writer.Write(directory.Uid);
+            writer.Write(directory.Gid);
+        }
+
+        writer.Write(keptAt.UtcTicks);
+        return buffer.ToArray();
+    }
+
+    private static byte[]? TryTakeBody(ref ReadOnlySpan<byte> rest)
+    {
+        const int Start = ChecksumLength + sizeof(int);
+        var length = rest.Length < Start ? -1 : BinaryPrimitives.ReadInt32LittleEndian(rest[ChecksumLength..]);
+        if (length < 0 || length > rest.Length - Start)
+            return null;
+        var body = rest.Slice(Start, length);
+        if (!SHA256.HashData(body).AsSpan().StartsWith(rest[..ChecksumLength]))
+            return null;
+        rest = rest[(Start + length)..];
+        return body.ToArray();
+    }
+
+    private static (int Number, VersionRecord Record)? TryDecode(byte[] body)
+    {
+        using var reader = new BinaryReader(new MemoryStream(body));
         try
         {
-            while (reader.BaseStream.Position < reader.BaseStream.Length)
-                records.Add(ReadRecord(reader));
-            return records;
+            return (reader.ReadInt32(), ReadRecord(reader));
         }
         catch (Exception error) when (error is IOException or FormatException or ArgumentException or HoldfastException)
         {
-            return records;
+            return null;
         }
     }
 

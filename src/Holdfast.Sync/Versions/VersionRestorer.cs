@@ -9,7 +9,7 @@ namespace Holdfast.Sync.Versions;
 /// <summary>Renames kept versions back. To a sync, that is a change like any user's.</summary>
 internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, string run)
 {
-    private readonly Dictionary<(string Bucket, ulong Inode), List<VersionRecord>> _manifests = [];
+    private readonly Dictionary<(string Bucket, ulong Inode), Dictionary<int, VersionRecord>> _manifests = [];
     private readonly TouchedPaths _touched = new(root);
 
     // What a restore replaces is kept even where the sync keeps nothing.
@@ -42,9 +42,14 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, st
             if (!OwnDirectory.IsOwn(home) || !OwnDirectory.IsOwn(bucket ?? home))
                 return SyncProblems.Failed(SyncProblems.ForeignVersion);
             var kept = new Location(bucket!, slot.FileName);
-            return bucket is not null && kept.TryStat()?.Kind is EntryKind.File or EntryKind.Symlink
-                ? Restore(kept, record)
-                : SyncProblems.Failed(SyncProblems.VersionNotFound);
+            if (bucket is null || kept.TryStat()?.Kind is not (EntryKind.File or EntryKind.Symlink))
+                return SyncProblems.Failed(SyncProblems.VersionNotFound);
+            var lost = EnsureDirectories(record);
+            var result = Restore(kept, record);
+            if (result.Outcome != OperationOutcome.Applied)
+                return result with { Problem = result.Problem ?? SyncProblems.PathChanged };
+            var unmarked = MarkRestored(bucket, slot);
+            return result with { Problem = lost ?? unmarked };
         }
         catch (LinuxError error)
         {
@@ -67,14 +72,12 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, st
         // By inode and not by name, which another directory can take between two calls.
         var key = (slot.Bucket, DiskStat.Of(bucket).Identity.Inode);
         if (!_manifests.TryGetValue(key, out var records))
-            _manifests[key] = records = VersionManifest.Read(bucket, root.Name);
-        return records.ElementAtOrDefault(slot.Number) is { Path.IsRoot: false } record ? record : null;
+            _manifests[key] = records = VersionManifest.Read(bucket);
+        return records.GetValueOrDefault(slot.Number) is { Path.IsRoot: false } record ? record : null;
     }
 
     private OperationResult Restore(Location kept, VersionRecord record)
     {
-        foreach (var (directory, metadata) in record.Path.Ancestors().Zip(record.Ancestors).Reverse())
-            EnsureDirectory(directory, metadata, record.Volume);
         using var parent = new WritableDirectory(root, record.Path.Parent);
         _touched.AddDirectory(record.Path.Parent, record.Volume, parent.Stat);
         var target = parent.Locate(record.Path);
@@ -85,22 +88,52 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, st
 
         var slot = _keeper.Reserve([record with { WasDeleted = false }])[0];
         using var bucket = _keeper.OpenBucket(record.Volume, slot.Bucket);
-        using var replacer = new FileReplacer(target, current.Identity, new(bucket, slot.FileName));
-        return new(replacer.Replace(kept, isPrivate: true) ? OperationOutcome.Applied : OperationOutcome.Stale);
+        using var replacer = new FileReplacer(record.Path, target, current.Identity, new(bucket, slot.FileName));
+        var outcome = replacer.Replace(kept, isPrivate: true) ? OperationOutcome.Applied : OperationOutcome.Stale;
+        return SyncProblems.WithRescue(new(outcome), replacer.Rescued);
     }
 
-    private void EnsureDirectory(SyncPath path, EntryMetadata metadata, SyncPath volume)
+    private SyncProblem? MarkRestored(Descriptor bucket, VersionSlot slot)
+    {
+        try
+        {
+            UndoMarks.WriteRestored(bucket, slot, options.Time.GetUtcNow());
+            return null;
+        }
+        catch (LinuxError error)
+        {
+            return new(
+                "sync.undo-unrecorded",
+                $"The restore cannot be recorded ({error.Message}). Do not repeat this undo."
+            );
+        }
+    }
+
+    // Returns a warning if a new directory did not get its owner or mode.
+    private SyncProblem? EnsureDirectories(VersionRecord record)
+    {
+        SyncProblem? warning = null;
+        foreach (var (directory, metadata) in record.Path.Ancestors().Zip(record.Ancestors).Reverse())
+        {
+            if (EnsureDirectory(directory, metadata, record.Volume) is { } lost)
+                warning ??= lost with { Message = $"Directory {directory}: {lost.Message}" };
+        }
+
+        return warning;
+    }
+
+    private SyncProblem? EnsureDirectory(SyncPath path, EntryMetadata metadata, SyncPath volume)
     {
         using var existing = root.TryOpenDirectory(path);
         if (existing is not null)
-            return;
+            return null;
         using var parent = new WritableDirectory(root, path.Parent);
         var location = parent.Locate(path);
         if (!location.TryCreateDirectory(OwnDirectory.DirectoryMode))
-            return;
+            return null;
         _touched.AddDirectory(path.Parent, volume, parent.Stat);
         var stat = location.Stat();
-        MetadataApplier.Apply(
+        return MetadataApplier.Apply(
             location,
             stat.Identity.Inode,
             metadata with

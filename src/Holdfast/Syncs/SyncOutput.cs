@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
+using Holdfast.Protection.Databases;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Remote;
 using Holdfast.Sync.Sessions;
@@ -97,8 +98,7 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
             SyncState.Idle => "Watching for changes.",
             SyncState.Paused =>
                 $"Paused: {line.Reason} If this is intended, restart with {SyncRunOptions.AllowMassChange}.",
-            _ when line.Reason?.StartsWith("Waiting", StringComparison.Ordinal) == true => line.Reason,
-            _ => $"Waiting: {line.Reason}",
+            _ => line.Reason!,
         };
         _display.Line(() => run.Report.Result(line, SyncLines.Default.SyncStateLine, _ => run.Report.Line(text)));
     }
@@ -138,15 +138,10 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
         };
     }
 
-    private static string Quote(string word) =>
-        word.All(c => char.IsLetterOrDigit(c) || "/._-@:+".Contains(c, StringComparison.Ordinal))
-            ? word
-            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
-
     private string Progress(SyncStatus status)
     {
         if (status.State != SyncState.Syncing)
-            return $"Scanning: {status.Endpoints.Sum(endpoint => endpoint.Files)} files";
+            return $"Scanning: {Phrases.Count((int)status.Endpoints.Sum(endpoint => endpoint.Files), "file", "files")}";
         var total = status.BytesProcessed + status.Endpoints.Sum(endpoint => endpoint.BacklogBytes);
         var bar = total > 0 ? RunDisplay.Bar(Math.Clamp((double)status.BytesProcessed / total, 0, 1)) : "";
         var rate = SizeText.Format((long)(status.BytesProcessed / Elapsed.TotalSeconds));
@@ -208,6 +203,6 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
             return $"The old files in {SyncFolder.NameOf(folder)} were not kept, because of --keep-days 0.";
         string[] words = [SyncFolder.NameOf(folder), .. folder.Host is null ? [] : request.SshArguments];
         return $"The old files are kept for {Phrases.Count(days, "day", "days")}. To restore them: "
-            + $"holdfast sync undo {string.Join(' ', words.Select(Quote))} --last";
+            + ShellCommand.Format(["holdfast", "sync", "undo", .. words, "--last"]);
     }
 }

@@ -1,5 +1,4 @@
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Sync.Locking;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Remote;
@@ -63,7 +62,7 @@ internal static class SyncRunCommand
                 // Rapid logins fill the server's log and trip its rate limits.
                 MaxReconnectDelay = TimeSpan.FromSeconds(10),
                 OnAction = request.DryRun ? null : output.Action,
-                OnFailure = request.DryRun ? null : output.Failure,
+                OnFailure = output.Failure,
                 Time = time,
             }
         );
@@ -81,11 +80,10 @@ internal static class SyncRunCommand
         );
         foreach (var action in preview.Actions)
             output.Action(action);
-        foreach (var failure in preview.Failures)
-            output.Failure(failure);
         output.Summary(session.Status with { Totals = preview.Totals, Hold = preview.Hold });
         if (preview.Hold is { } hold)
             output.Warn($"{hold.Message} A real run needs {SyncRunOptions.AllowMassChange}.");
+        SyncOutcomes.RequireSynced(session.Status.FailedPaths, dryRun: true);
     }
 
     private static async Task RunOnceAsync(SyncSession session, SyncOutput output, CancellationToken cancellationToken)
@@ -116,15 +114,7 @@ internal static class SyncRunCommand
         }
 
         output.Summary(status);
-        if (status.FailedPaths > 0)
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "sync.incomplete",
-                $"{Phrases.Count((int)status.FailedPaths, "path", "paths")} could not be synced.",
-                "Fix the problems listed above and run the sync again. Everything else is synced."
-            );
-        }
+        SyncOutcomes.RequireSynced(status.FailedPaths, dryRun: false);
     }
 
     private static async Task WatchAsync(

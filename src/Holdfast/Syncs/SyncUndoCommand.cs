@@ -25,7 +25,7 @@ internal sealed class SyncUndoCommand
     };
     private readonly Option<bool> _last = new("--last")
     {
-        Description = "Restore what the last run overwrote or deleted.",
+        Description = "Restore what the last run that changed FOLDER overwrote or deleted.",
     };
     private readonly Option<string?> _since = Arguments.Text(
         "--since",
@@ -107,41 +107,58 @@ internal sealed class SyncUndoCommand
         var matches = await selection.FindAsync(endpoint, cancellationToken);
         if (run.Get(_list) || selection.IsEmpty)
         {
-            List(run.Report, folder.Name, matches);
+            List(run.Report, folder.Name, matches.Versions);
+            Finish(run.Report, matches, failed: 0);
             return;
         }
 
         var chosen = selection.Choose(matches, folder.Name);
         var failed = 0;
-        foreach (var batch in chosen.Chunk(ISyncEndpoint.MaxBatch))
-        {
-            var results = run.Get(_dryRun)
-                ? new OperationResult[batch.Length]
-                : await endpoint.RestoreVersionsAsync([.. batch.Select(version => version.Id)], cancellationToken);
-            foreach (var (version, result) in batch.Zip(results))
-                failed += ShowResult(run.Report, version, result, run.Get(_dryRun)) ? 0 : 1;
-        }
+        await foreach (
+            var (version, result) in VersionSelection.RestoreAsync(
+                endpoint,
+                chosen,
+                run.Get(_dryRun),
+                cancellationToken
+            )
+        )
+            failed += ShowResult(run.Report, version, result, run.Get(_dryRun)) ? 0 : 1;
 
         var files = Phrases.Count(chosen.Count - failed, "file", "files");
         run.Report.Line(
             run.Get(_dryRun) ? $"Dry run: {files} would be restored." : $"Restored {files} in {folder.Name}."
         );
-        if (failed > 0)
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "sync.undo-incomplete",
-                $"{Phrases.Count(failed, "file", "files")} could not be restored.",
-                "Fix the problems listed above, then restore those files by name."
-            );
-        }
+        Finish(run.Report, matches, failed);
     }
 
-    private static void List(Report report, string folder, List<KeptVersion> versions)
+    private static void Finish(Report report, VersionPage matches, int failed)
+    {
+        foreach (var problem in matches.Problems)
+            ShowProblem(report, "error", null, problem);
+        SyncOutcomes.RequireRestored(failed, hasHidden: matches.Problems.Count > 0);
+    }
+
+    private static void ShowProblem(Report report, string type, SyncPath? path, SyncProblem problem)
+    {
+        var line = new SyncProblemLine(
+            type,
+            null,
+            path is { } known ? SyncPathJson.Of(known) : null,
+            problem.Code,
+            problem.Message
+        );
+        var text = NameText.ForPeople(
+            $"{(path is null ? "" : $"{path.Value.ToText()}: ")}{problem.Message} [{problem.Code}]"
+        );
+        report.Result(line, SyncLines.Default.SyncProblemLine, _ => report.Warn(text));
+    }
+
+    private static void List(Report report, string folder, IReadOnlyList<KeptVersion> versions)
     {
         if (report.Json)
         {
-            versions.ForEach(version => report.JsonLine(LineOf("version", version), SyncLines.Default.SyncVersionLine));
+            foreach (var version in versions)
+                report.JsonLine(LineOf("version", version), SyncLines.Default.SyncVersionLine);
             return;
         }
 
@@ -179,18 +196,8 @@ internal sealed class SyncUndoCommand
             );
         }
 
-        if (!isRestored || result.Problem is not null)
-        {
-            var message = result.Problem?.Message ?? "The path changed during the restore. Try again.";
-            var line = new SyncProblemLine(
-                isRestored ? "warning" : "error",
-                null,
-                SyncPathJson.Of(version.Path),
-                result.Problem?.Code,
-                message
-            );
-            report.Result(line, SyncLines.Default.SyncProblemLine, _ => report.Warn($"{path}: {message}"));
-        }
+        if (result.Problem is { } problem)
+            ShowProblem(report, isRestored ? "warning" : "error", version.Path, problem);
 
         return isRestored;
     }

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using Holdfast.Cli.CommandLine;
 using Holdfast.Sync.Model;
 
 namespace Holdfast.Cli.Syncs;
@@ -17,47 +19,82 @@ internal sealed record VersionSelection
     public bool IsEmpty => Paths.Count == 0 && Ids.Count == 0 && Since is null && !LastRun;
 
     /// <summary>The matching versions, newest first.</summary>
-    public async Task<List<KeptVersion>> FindAsync(ISyncEndpoint endpoint, CancellationToken cancellationToken)
+    public async Task<VersionPage> FindAsync(ISyncEndpoint endpoint, CancellationToken cancellationToken)
     {
-        var query = new VersionQuery(Paths is [var only] && !LastRun ? only : SyncPath.Root, Since);
-        var versions = new List<KeptVersion>();
-        await foreach (var batch in endpoint.ListVersionsAsync(query, cancellationToken))
-            versions.AddRange(batch);
-        var lastRun = versions.FirstOrDefault()?.Run;
-        return versions.FindAll(version =>
-            (!LastRun || version.Run == lastRun)
-            && (Ids.Count == 0 || Ids.Contains(version.Id))
-            && (Paths.Count == 0 || Paths.Any(path => Contains(path, version)))
-        );
+        var query = new VersionQuery(Paths is [var only] ? only : SyncPath.Root, Since, LastRun);
+        var pages = await endpoint.ListVersionsAsync(query, cancellationToken).ToListAsync(cancellationToken);
+        var versions = pages
+            .SelectMany(page => page.Versions)
+            .Where(version =>
+                (Ids.Count == 0 || Ids.Contains(version.Id))
+                && (Paths.Count == 0 || Paths.Any(path => Contains(path, version)))
+            )
+            .ToList();
+
+        // What else is hidden does not matter once every ID is found.
+        var isComplete = Ids.Count > 0 && Ids.All(id => versions.Exists(version => version.Id == id));
+        return new(versions, isComplete ? [] : [.. pages.SelectMany(page => page.Problems)]);
     }
 
     /// <summary>
     /// Picks one version of each file: the oldest for a run or a time, which is the file as it was before; otherwise
-    /// the newest.
+    /// the newest. A run or a time leaves out the files that an earlier undo has restored.
     /// </summary>
-    /// <exception cref="HoldfastException">A path or an ID matches nothing.</exception>
-    public List<KeptVersion> Choose(List<KeptVersion> matches, string folder)
+    /// <exception cref="HoldfastException">A path or an ID matches nothing, or two IDs are of one file.</exception>
+    public List<KeptVersion> Choose(VersionPage matches, string folder)
     {
-        var unmatched = Ids.Where(id => !matches.Exists(version => version.Id == id))
-            .Concat(Paths.Where(path => !matches.Exists(version => Contains(path, version))).Select(path => $"{path}"))
+        var wantsOldest = LastRun || Since is not null;
+        var versions = matches.Versions.Where(version => !(wantsOldest && version.IsUndone)).ToList();
+        var unmatched = Ids.Where(id => !versions.Exists(version => version.Id == id))
+            .Concat(Paths.Where(path => !versions.Exists(version => Contains(path, version))).Select(path => $"{path}"))
             .FirstOrDefault();
-        if (unmatched is not null || matches.Count == 0)
+        if (unmatched is not null || versions.Count == 0)
+            throw NotFound(folder, unmatched, matches.Problems);
+
+        var files = versions.GroupBy(version => version.Path).OrderBy(file => file.Key).ToList();
+        if (Ids.Count > 0 && files.Find(file => file.Count() > 1) is { } twice)
         {
-            throw new HoldfastException(
-                ErrorKind.NotFound,
-                "sync.version-not-found",
-                $"No kept version in {folder} matches {(unmatched is null ? "the selection" : $"'{unmatched}'")}.",
-                "Nothing was restored. Paths are relative to the top directory of the sync. Use --list to see them."
+            throw new UsageException(
+                "conflicting-options",
+                $"--id names several versions of '{twice.Key}': {string.Join(", ", twice.Select(one => one.Id))}.",
+                "Nothing was restored. Name one version of each file."
             );
         }
 
-        var wantsOldest = LastRun || Since is not null;
-        return
-        [
-            .. matches
-                .GroupBy(version => version.Path, (_, versions) => wantsOldest ? versions.Last() : versions.First())
-                .OrderBy(version => version.Path),
-        ];
+        return files.ConvertAll(file => wantsOldest ? file.Last() : file.First());
+    }
+
+    /// <summary>Restores the chosen versions, and returns each with its result. A dry run changes nothing.</summary>
+    public static async IAsyncEnumerable<(KeptVersion Version, OperationResult Result)> RestoreAsync(
+        ISyncEndpoint endpoint,
+        List<KeptVersion> chosen,
+        bool dryRun,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        foreach (var batch in chosen.Chunk(ISyncEndpoint.MaxBatch))
+        {
+            var results = dryRun
+                ? new OperationResult[batch.Length]
+                : await endpoint.RestoreVersionsAsync([.. batch.Select(version => version.Id)], cancellationToken);
+            foreach (var pair in batch.Zip(results))
+                yield return pair;
+        }
+    }
+
+    private HoldfastException NotFound(string folder, string? unmatched, IReadOnlyList<SyncProblem> problems)
+    {
+        var cause =
+            problems is [var first, ..] ? first.Message
+            : LastRun ? "The last run that changed files there kept none, or they were already restored."
+            : Since is not null ? "None was kept since that time, or they were already restored."
+            : "Paths are relative to the top directory of the sync.";
+        return new(
+            ErrorKind.NotFound,
+            "sync.version-not-found",
+            $"No kept version in {folder} matches {(unmatched is null ? "the selection" : $"'{unmatched}'")}.",
+            $"{cause} Nothing was restored. Use --list to see the versions."
+        );
     }
 
     private static bool Contains(SyncPath path, KeptVersion version) =>

@@ -79,6 +79,19 @@ public sealed class SyncDecisionTests
     }
 
     [Fact]
+    public void A_replaced_root_can_be_confirmed_but_not_rejected()
+    {
+        var sync = Report(View(), "first", r => r with { Held = Held with { CanReject = false } }).Instance();
+
+        SyncOperations.RequireHeld(sync, new("h1", Confirmed: true));
+        var refusal = Assert.Throws<HoldfastException>(() =>
+            SyncOperations.RequireHeld(sync, new("h1", Confirmed: false))
+        );
+
+        Assert.Equal("sync.cannot-reject", refusal.Code);
+    }
+
+    [Fact]
     public void The_brake_its_decision_and_the_totals_survive_a_failover()
     {
         var conflict = new SyncConflictInfo("a", "a.conflict", "x", Now);

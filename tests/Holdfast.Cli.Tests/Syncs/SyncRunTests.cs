@@ -151,6 +151,27 @@ public sealed class SyncRunTests : IDisposable
     }
 
     [Fact]
+    public async Task A_dry_run_lists_every_path_that_would_fail_and_fails_too()
+    {
+        await ShellAsync("mkdir -p b/name{1..120}; touch a/name{1..120}");
+
+        var ran = await SyncAsync("run A B --dry-run");
+
+        Assert.Equal((4, 120), (ran.Exit, ran.Error.AsSpan().Count("[sync.type-clash]")));
+        Assert.Contains("120 paths would not be synced", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_dry_run_says_when_it_cannot_use_the_index()
+    {
+        await SyncAsync("run A B");
+        Assert.Empty((await SyncAsync("run A B --dry-run")).Error);
+        await ShellAsync("for index in b/.holdfast/sync/*/index.db; do yes | head -c 8K >$index || true; done");
+
+        Assert.Contains("[sync.index-ignored]", (await SyncAsync("run A B --dry-run")).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public Task A_watch_confirms_only_the_mass_deletion_that_it_finds_at_the_start() =>
         ShellAsync(
             """

@@ -4,6 +4,8 @@ using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Sync.Reconciling;
+using Holdfast.Sync.Sessions;
 
 namespace Holdfast.Cli.Tests.Syncs;
 
@@ -86,6 +88,32 @@ public sealed class SyncWorkerTests : IAsyncLifetime
         Assert.True((await last.ResultAsync()).Completed);
         await last.SessionAsync(report => report.Released == held.Id);
         Assert.False(File.Exists(In("copy/file")));
+    }
+
+    [Fact]
+    public void The_hold_of_a_replaced_root_offers_no_rejection()
+    {
+        var hold = new SyncHold
+        {
+            Id = "1",
+            Reason = HoldReason.ReplacedRoot,
+            Source = "source",
+            Destination = "copy",
+            Deletions = 0,
+            Overwrites = 0,
+            Files = 1,
+            Examples = [],
+            Since = default,
+        };
+        var report = new SessionReport
+        {
+            Fingerprint = "",
+            Port = 0,
+            Held = SessionMapping.HeldOf(hold),
+        };
+
+        Assert.False(report.Held!.CanReject);
+        Assert.DoesNotContain("reject", SessionWorker.ResultOf("docs", report).Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -18,6 +18,10 @@ public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
         var node = (await Api.GetAsync("cluster")).Text("answeredBy");
         await File.WriteAllTextAsync(file, Declaration(folders.Branch("missing")));
         Assert.Contains("Some checks failed.", await RunAsync(exitCode: 5, "sync", "test", "-f", file));
+        var locking = Declaration(folders.Branch())
+            .Replace("mirror\nsource: hq", "multi-way\nlocking: true", StringComparison.Ordinal);
+        await File.WriteAllTextAsync(file, locking);
+        Assert.Matches("locking +failed", await RunAsync(exitCode: 5, "sync", "test", "-f", file));
         await File.WriteAllTextAsync(file, Declaration(folders.Branch()));
         Assert.Contains("1 sync (projects)", await RunAsync(0, "config", "check", file));
         Assert.Matches(@"create +branch +5 B +plan\.txt", await SyncAsync("preview", "-f", file));
@@ -29,6 +33,11 @@ public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
         Assert.Contains("All checks passed.", await SyncAsync("test", "projects"));
         Assert.Matches("projects +mirror +idle", await SyncAsync("list"));
         Assert.Contains("does not lock files", await SyncAsync("locks", "projects"));
+
+        await RunAsync(0, "cluster", "stop", "--yes");
+        Assert.Equal("released", (await Api.GetAsync("roles/projects")).GetProperty("summary").Text("phase"));
+        await RunAsync(0, "cluster", "start");
+        await WaitForStateAsync("idle");
 
         await HoldAsync(folders);
         await ConfirmWithApprovalAsync(folders);

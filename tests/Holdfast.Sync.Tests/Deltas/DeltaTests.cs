@@ -1,3 +1,5 @@
+using Holdfast.Protection.Scanning;
+using Holdfast.Sync.Deltas;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Tests.Endpoints;
 using Holdfast.Sync.Tests.Support;
@@ -78,5 +80,19 @@ public sealed class DeltaTests : IDisposable
                 random.Next(1, 256);
             return copy;
         }
+    }
+
+    [Fact]
+    public void A_delta_stops_early_when_its_file_changes()
+    {
+        const int Size = 2 * (int)DeltaEncoder.CheckInterval;
+        _sync.A.Write("file", new byte[Size]);
+        using var file = Descriptor.OpenToRead(LinuxPath.Of(_sync.A["file"]), directory: false);
+        using var signature = new Signature(Signature.Create(file, null, default));
+        using var writer = new BlockWriter(block => block.Buffer.Dispose());
+        using var encoder = new DeltaEncoder(writer);
+
+        Assert.True(signature is { HasChunks: true });
+        Assert.Null(encoder.Encode(file, Size, signature, () => false));
     }
 }

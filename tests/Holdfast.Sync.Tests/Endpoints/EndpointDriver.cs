@@ -58,7 +58,12 @@ internal static class EndpointDriver
     public static async Task<List<KeptVersion>> VersionsAsync(this TestTree tree, VersionQuery? query = null)
     {
         await using var endpoint = tree.Connect();
-        return [.. (await endpoint.ListVersionsAsync(query ?? new(), default).ToListAsync()).SelectMany(page => page)];
+        return
+        [
+            .. (await endpoint.ListVersionsAsync(query ?? new(), default).ToListAsync()).SelectMany(page =>
+                page.Versions
+            ),
+        ];
     }
 
     public static string[] Partials(this TestTree tree) =>

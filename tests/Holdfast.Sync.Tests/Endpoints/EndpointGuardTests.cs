@@ -171,7 +171,12 @@ public sealed class EndpointGuardTests : IDisposable
         A.Write("staged", "new");
         using var directory = Descriptor.OpenToRead(LinuxPath.Of(A.Root), directory: true);
         var target = new Location(directory, "target");
-        using var replacer = new FileReplacer(target, target.Stat().Identity, new(directory, "aside"));
+        using var replacer = new FileReplacer(
+            SyncPath.Parse("file"),
+            target,
+            target.Stat().Identity,
+            new(directory, "aside")
+        );
         A.Write("target", "edited");
 
         Assert.False(replacer.Replace(new(directory, "staged"), exchange));

@@ -169,4 +169,36 @@ public sealed class KeptVersionTests
             Assert.Equal(OperationOutcome.Applied, (await source.SendAsync(target, "file")).Outcome);
         }
     }
+
+    [Fact]
+    public async Task Damage_to_any_byte_of_a_manifest_hides_one_version_and_is_reported()
+    {
+        using var sync = new SyncFixture();
+        await sync.A.ShellAsync("echo new | tee x y z");
+        await sync.B.ShellAsync("touch x y z");
+        await sync.SyncAsync(SyncRule.Copy);
+        var manifest = Assert.Single(Directory.GetFiles(sync.B[".holdfast"], "manifest", SearchOption.AllDirectories));
+        var intact = await File.ReadAllBytesAsync(manifest);
+        var all = await sync.B.VersionsAsync();
+        await using var endpoint = sync.B.Connect();
+
+        for (var i = 0; i < intact.Length; i++)
+        {
+            var page = await ListAsync([.. intact[..i], (byte)(intact[i] ^ 1), .. intact[(i + 1)..]]);
+            Assert.Equal("sync.manifest-damaged", Assert.Single(page.Problems).Code);
+            Assert.Equal((2, 2), (page.Versions.Count, page.Versions.Intersect(all).Count()));
+        }
+
+        Assert.Single((await ListAsync([])).Problems);
+
+        // A crash cut this record off before its file was moved.
+        Assert.Empty((await ListAsync([.. intact, .. intact[..20]])).Problems);
+
+        async Task<VersionPage> ListAsync(byte[] bytes)
+        {
+            await File.WriteAllBytesAsync(manifest, bytes);
+            var pages = await endpoint.ListVersionsAsync(new(), default).ToListAsync();
+            return new([.. pages.SelectMany(page => page.Versions)], [.. pages.SelectMany(page => page.Problems)]);
+        }
+    }
 }

@@ -112,7 +112,7 @@ public sealed class FolderSyncTests : IDisposable
         await using var endpoint = B.Connect();
         var kept = await endpoint
             .ListVersionsAsync(new(), CancellationToken.None)
-            .SelectMany(batch => batch)
+            .SelectMany(page => page.Versions)
             .SingleAsync();
         Assert.Equal(("source", "source", "stays"), (B.Read("edited"), B.Read("deleted"), B.Read("extra")));
         Assert.Equal(("edited", "destination".Length), (kept.Path.ToText(), (int)kept.Size));
@@ -156,4 +156,19 @@ public sealed class FolderSyncTests : IDisposable
     }
 
     public void Dispose() => _sync.Dispose();
+
+    [Theory]
+    [InlineData(SyncRule.Mirror)]
+    [InlineData(SyncRule.MultiWay)]
+    public async Task A_file_whose_name_a_FIFO_has_taken_fails_until_that_is_removed(SyncRule rule)
+    {
+        A.Write("name", "text");
+        TestMount.Run("mkfifo", B["name"]);
+
+        var failure = Assert.Single((await SyncFixture.RunAsync(_sync.Options(rule))).Failures);
+        B.Delete("name");
+        await _sync.SyncAsync(rule);
+
+        Assert.Equal(("sync.type-clash", false, "text"), (failure.Code, failure.IsWarning, B.Read("name")));
+    }
 }

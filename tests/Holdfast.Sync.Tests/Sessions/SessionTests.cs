@@ -39,7 +39,10 @@ public sealed class SessionTests
         sync.Wait(1);
         var waiting = session.Status;
         Assert.Equal(sync.A.List(), sync.C.List());
-        Assert.Equal((SyncState.Waiting, "Waiting for b: it is offline."), (waiting.State, waiting.WaitReason));
+        Assert.Equal(
+            (SyncState.Waiting, "Waiting for b: b is unavailable: it is offline."),
+            (waiting.State, waiting.WaitReason)
+        );
         Assert.Equal(
             [(true, 0), (false, 6), (true, 0)],
             waiting.Endpoints.Select(end => (end.Connected, end.Lag.Seconds))
@@ -159,7 +162,8 @@ public sealed class SessionTests
         }
 
         Assert.True(run.IsCompletedSuccessfully);
-        sync.RunOnce();
+        Assert.NotEqual(0, sync.Scheduler.Run(run).FailedPaths);
+        Assert.Equal(0, sync.RunOnce().FailedPaths);
         Assert.Equal(sync.A.List(), sync.B.List());
 
         void Rewrite()

@@ -177,10 +177,8 @@ internal sealed class MemoryEndpoint(MemoryTree tree, Random random) : ISyncEndp
     public Task ResetIndexAsync(CancellationToken cancellationToken) =>
         throw new InvalidOperationException("A crash was mistaken for a rollback, which is never simulated.");
 
-    public IAsyncEnumerable<IReadOnlyList<KeptVersion>> ListVersionsAsync(
-        VersionQuery query,
-        CancellationToken cancellationToken
-    ) => throw new NotSupportedException("The simulation must lose nothing even without kept versions.");
+    public IAsyncEnumerable<VersionPage> ListVersionsAsync(VersionQuery query, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("The simulation must lose nothing even without kept versions.");
 
     public Task<IReadOnlyList<OperationResult>> RestoreVersionsAsync(
         IReadOnlyList<string> ids,

@@ -11,6 +11,9 @@ internal sealed class InterceptedEndpoint(ISyncEndpoint inner) : ISyncEndpoint
     /// <summary>Gets what runs after the plan has been made and before a batch is applied.</summary>
     public Action<IReadOnlyList<SyncOperation>>? BeforeApply { get; init; }
 
+    /// <summary>Gets what answers a batch in place of the endpoint, unless it returns null.</summary>
+    public Func<IReadOnlyList<OperationResult>?>? Answer { get; init; }
+
     public Task<IndexState> RefreshAsync(IReadOnlyList<SyncPath>? paths, CancellationToken cancellationToken)
     {
         if (paths is null)
@@ -25,7 +28,9 @@ internal sealed class InterceptedEndpoint(ISyncEndpoint inner) : ISyncEndpoint
     )
     {
         BeforeApply?.Invoke(operations);
-        return inner.ApplyAsync(operations, content, cancellationToken);
+        return Answer?.Invoke() is { } results
+            ? Task.FromResult(results)
+            : inner.ApplyAsync(operations, content, cancellationToken);
     }
 
     public Task<EndpointDescription> DescribeAsync(CancellationToken cancellationToken) =>
@@ -75,10 +80,8 @@ internal sealed class InterceptedEndpoint(ISyncEndpoint inner) : ISyncEndpoint
 
     public Task ResetIndexAsync(CancellationToken cancellationToken) => inner.ResetIndexAsync(cancellationToken);
 
-    public IAsyncEnumerable<IReadOnlyList<KeptVersion>> ListVersionsAsync(
-        VersionQuery query,
-        CancellationToken cancellationToken
-    ) => inner.ListVersionsAsync(query, cancellationToken);
+    public IAsyncEnumerable<VersionPage> ListVersionsAsync(VersionQuery query, CancellationToken cancellationToken) =>
+        inner.ListVersionsAsync(query, cancellationToken);
 
     public Task<IReadOnlyList<OperationResult>> RestoreVersionsAsync(
         IReadOnlyList<string> ids,

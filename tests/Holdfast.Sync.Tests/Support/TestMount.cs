@@ -8,10 +8,10 @@ internal sealed class TestMount : IDisposable
     private readonly string _directory;
     private bool _isMounted = true;
 
-    public TestMount(string directory, string size = "16m")
+    public TestMount(string directory, string size = "16m", string type = "tmpfs")
     {
         _directory = directory;
-        Run("mount", "-t", "tmpfs", "-o", $"size={size}", "holdfast-test", directory);
+        Run("mount", "-t", type, "-o", $"size={size}", "holdfast-test", directory);
     }
 
     public static void Run(string program, params string[] arguments)

@@ -29,7 +29,7 @@ internal sealed class ClusterUndo
         run.Agent.AnswerLimit = ClusterSyncCommands.ScanLimit;
     }
 
-    public Task ListAsync(CancellationToken cancellationToken)
+    public async Task ListAsync(CancellationToken cancellationToken)
     {
         var call = SyncApi
             .ListVersions.At(_sync)
@@ -37,7 +37,13 @@ internal sealed class ClusterUndo
             .With("path", _request.Path)
             .With("since", _request.Since?.ToString("O", CultureInfo.InvariantCulture))
             .With("limit", "1000");
-        return _run.ShowAsync(call, list => Write(list.Versions, list.Total), cancellationToken);
+        var list = await _run.Agent.CallAsync(call, cancellationToken);
+        _run.Report.Result(list, _ =>
+        {
+            Write(list.Versions, list.Total);
+            SyncTables.Warn(_run.Report, list.Failures);
+        });
+        SyncOutcomes.RequireRestored(failed: 0, hasHidden: list.Failures.Count > 0);
     }
 
     public async Task RestoreAsync(bool dryRun, CancellationToken cancellationToken)
@@ -49,10 +55,9 @@ internal sealed class ClusterUndo
         report.Result(result, _ =>
         {
             Write(result.Restored, result.Total);
-            var files = result.Total == 1 ? "1 file" : $"{result.Total} files";
+            var files = Phrases.Count((int)result.Total, "file", "files");
             report.Line(dryRun ? $"Dry run: {files} would be restored." : $"Restored {files} at {request.Endpoint}.");
-            foreach (var failure in result.Failures)
-                report.Warn(SyncTables.Describe(failure));
+            SyncTables.Warn(report, result.Failures, result.Failed);
             var source = sync.Endpoints.FirstOrDefault(endpoint => endpoint.IsSource)?.Name;
             if (result.Total > 0 && source is not null && source != request.Endpoint)
             {
@@ -62,15 +67,7 @@ internal sealed class ClusterUndo
                 );
             }
         });
-        if (result.Failures.Any(failure => !failure.IsWarning))
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "sync.undo-incomplete",
-                $"Some files could not be restored at {request.Endpoint}.",
-                "Fix the problems listed above, then restore those files by name."
-            );
-        }
+        SyncOutcomes.RequireRestored(result.Failed, hasHidden: result.Failures.Any(failure => !failure.IsWarning));
     }
 
     private void Write(IEnumerable<SyncVersionInfo> versions, long total)

@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Syncs;
@@ -13,6 +14,7 @@ internal static class SyncBrakeCommands
             "confirm",
             "Apply the mass deletion or overwrite that a cluster sync's brake holds.",
             "Apply these changes?",
+            _ => true,
             () => SyncApi.Confirm
         );
 
@@ -21,6 +23,7 @@ internal static class SyncBrakeCommands
             "reject",
             "Reject the held changes. A multi-way sync restores the files; a one-way sync keeps its copies.",
             "Reject these changes and keep the files?",
+            held => held.CanReject,
             () => SyncApi.Reject
         );
 
@@ -28,6 +31,7 @@ internal static class SyncBrakeCommands
         string word,
         string description,
         string question,
+        Func<HeldChange, bool> isPossible,
         Func<Contract<SyncDecisionRequest, Done>> operation
     )
     {
@@ -42,7 +46,7 @@ internal static class SyncBrakeCommands
                 // The request names the changes that were shown, so the agent refuses it if they have grown since.
                 // The agent also explains a sync that holds nothing, or something else.
                 var request = new SyncDecisionRequest(run.Get(id) ?? sync.Held?.Id ?? "");
-                if (sync.Held is { } held && held.Id == request.Id)
+                if (sync.Held is { } held && held.Id == request.Id && isPossible(held))
                 {
                     SyncTables.Write(run.Report, held);
                     Confirmation.Ask(run, yes, question);

@@ -80,13 +80,15 @@ internal static class SyncStatusCommands
         {
             Heading($"Held by the brake (ID {held.Id})");
             Write(report, held);
-            report.Line($"Run 'holdfast sync confirm {sync.Name}' or 'holdfast sync reject {sync.Name}'.");
+            report.Line($"{held.NextStep(sync.Name)}.");
         }
 
         if (sync.Failures.Count > 0)
             Heading(sync.FailedPaths > 0 ? $"Failures ({sync.FailedPaths})" : "Warnings");
         foreach (var failure in sync.Failures)
             report.Line($"  {(failure.IsWarning ? "warning: " : "")}{Describe(failure)}");
+        if (sync.FailedPaths - sync.Failures.Count(failure => !failure.IsWarning) is > 0 and var unlisted)
+            report.Line($"  and {unlisted} more, which the sync's log lists");
         if (sync.Schedule != "monitor")
         {
             report.Line();

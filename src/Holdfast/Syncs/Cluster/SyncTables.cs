@@ -42,4 +42,13 @@ internal static class SyncTables
         var subject = failure.Path == "." ? $"Endpoint {failure.Endpoint}" : $"{failure.Path} at {failure.Endpoint}";
         return NameText.ForPeople($"{subject}: {failure.Message} [{failure.Code}]");
     }
+
+    /// <summary>Warns of each problem in a list that may have been cut at a limit.</summary>
+    public static void Warn(Report report, IReadOnlyList<SyncFailureInfo> failures, long total = 0)
+    {
+        foreach (var failure in failures)
+            report.Warn(Describe(failure));
+        if (total > failures.Count)
+            report.Warn($"Showing {failures.Count} of {total} problems.");
+    }
 }

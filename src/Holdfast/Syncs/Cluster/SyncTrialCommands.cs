@@ -28,10 +28,16 @@ internal static class SyncTrialCommands
         var (verb, subject) = Create("preview", "List what a cluster sync would change, and change nothing.");
         return verb.Does(
             async (run, cancellationToken) =>
-                run.Report.Result(
-                    await subject.CallAsync(run, SyncApi.Preview, SyncApi.PreviewDeclaration, cancellationToken),
-                    preview => Write(run.Report, preview)
-                )
+            {
+                var preview = await subject.CallAsync(
+                    run,
+                    SyncApi.Preview,
+                    SyncApi.PreviewDeclaration,
+                    cancellationToken
+                );
+                run.Report.Result(preview, _ => Write(run.Report, preview));
+                SyncOutcomes.RequireSynced(preview.FailedPaths, dryRun: true);
+            }
         );
     }
 
@@ -80,8 +86,7 @@ internal static class SyncTrialCommands
         );
         if (counts.Length > 0)
             report.Line($"Total: {counts}; up to {SizeText.Format(preview.Bytes)} to transfer. Nothing was changed.");
-        foreach (var failure in preview.Failures)
-            report.Warn(SyncTables.Describe(failure));
+        SyncTables.Warn(report, preview.Failures, preview.FailedPaths + preview.Warnings);
         if (preview.Held is { } held)
             report.Warn($"The brake would hold this for confirmation. {held.Message}");
     }

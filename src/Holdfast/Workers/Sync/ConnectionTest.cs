@@ -1,12 +1,13 @@
 using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Syncs;
+using Holdfast.Sync.Locking;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Sessions;
 
 namespace Holdfast.Cli.Workers;
 
-/// <summary>Checks the reachability, identity and permissions of a sync's endpoints.</summary>
+/// <summary>Checks the reachability, identity, permissions and locking of a sync's endpoints.</summary>
 internal static class ConnectionTest
 {
     public static async Task<SyncTestResult> RunAsync(
@@ -30,6 +31,7 @@ internal static class ConnectionTest
                                 new("reachability", true, "Connected with mutual TLS 1.3."),
                                 CheckIdentity(probe, found, probes),
                                 CheckPermissions(found, isWritten: index > 0 || config.Spec.Mode == SyncMode.MultiWay),
+                                .. config.Spec.Locking ? [CheckLocking(found)] : Array.Empty<SyncCheck>(),
                             ]
                     )
             ),
@@ -87,6 +89,11 @@ internal static class ConnectionTest
         };
         return new("permissions", passed, message);
     }
+
+    private static SyncCheck CheckLocking(EndpointDescription found) =>
+        found.LockProblem is { } cause && LockErrors.Unavailable(found.Root, cause) is var error
+            ? new("locking", false, $"{error.Message} {error.Hint}")
+            : new("locking", true, "The account, the kernel and the file system support locking.");
 
     private sealed record Probe(SessionPeer Peer, EndpointDescription? Found, string? Error);
 }

@@ -209,6 +209,7 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
             Excludes = Config.Spec.Exclude,
             KeepVersionsDays = (int)Math.Ceiling(Config.Spec.KeepVersions.TotalDays),
             DryRunOnly = Config.IsTrial,
+            ChecksLocking = Config.IsTrial && Config.Spec.Locking,
             OnWarning = problem => Log($"warning: {problem.Message} [{problem.Code}]"),
             Time = time,
         };

@@ -62,14 +62,13 @@ internal static class SessionMapping
             ? null
             : new(
                 hold.Id,
-                hold.Reason == HoldReason.ReplacedRoot
-                    ? $"{hold.Message} Mount the right disk or confirm; this cannot be rejected."
-                    : hold.Message,
+                hold.Message,
                 hold.Source,
                 hold.Deletions,
                 hold.Overwrites,
                 [.. hold.Examples.Select(path => path.ToString())],
-                hold.Since
+                hold.Since,
+                CanReject: hold.Reason != HoldReason.ReplacedRoot
             );
 
     public static SyncConflictInfo InfoOf(SyncConflict conflict) =>

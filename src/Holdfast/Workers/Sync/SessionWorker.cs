@@ -14,7 +14,7 @@ internal sealed class SessionWorker(TimeProvider time) : Worker<SyncJob>(SyncJob
 {
     protected override bool ConflictsArePermanent => true;
 
-    /// <summary>A run succeeds only if it left nothing behind.</summary>
+    /// <summary>A run fails if it is held, or if any change that it found was not synced.</summary>
     internal static WorkerMessage.Result ResultOf(string sync, SessionReport report)
     {
         var counts = report.Counters;
@@ -25,10 +25,10 @@ internal sealed class SessionWorker(TimeProvider time) : Worker<SyncJob>(SyncJob
             .Add("bytesTransferred", counts.BytesTransferred)
             .Add("bytesSaved", counts.BytesSaved)
             .Add("failedPaths", report.FailedPaths);
-        var applied = $"{counts.Changes} {(counts.Changes == 1 ? "change" : "changes")} applied";
+        var applied = $"{Phrases.Count((int)counts.Changes, "change", "changes")} applied";
         if (report.Held is { } held)
         {
-            var next = $"Run 'holdfast sync confirm {sync}' or 'holdfast sync reject {sync}'";
+            var next = held.NextStep(sync);
             return new(false, $"{held.Message} {next} [sync.mass-change]", ErrorClass.Permanent, Figures: figures);
         }
 
@@ -36,7 +36,7 @@ internal sealed class SessionWorker(TimeProvider time) : Worker<SyncJob>(SyncJob
         {
             var first = report.Failures.FirstOrDefault(failure => !failure.IsWarning);
             var example = first is null ? "" : $". {first.Endpoint}: {first.Path}: {first.Message.TrimEnd('.')}";
-            var failed = $"{report.FailedPaths} {(report.FailedPaths == 1 ? "path" : "paths")} not synced";
+            var failed = $"{Phrases.Count((int)report.FailedPaths, "path", "paths")} not synced";
             return new(
                 false,
                 $"{applied}, {failed}{example} [sync.incomplete]",
@@ -46,7 +46,8 @@ internal sealed class SessionWorker(TimeProvider time) : Worker<SyncJob>(SyncJob
         }
 
         var conflicts = counts.Conflicts == 0 ? "" : $", {counts.Conflicts} with a conflict copy";
-        return new(true, applied + conflicts, Figures: figures);
+        var warnings = report.Failures.Count == 0 ? "" : $"; 'holdfast sync show {sync}' lists warnings";
+        return new(true, applied + conflicts + warnings, Figures: figures);
     }
 
     protected override void Validate(SyncJob job, JobOptionsReader reader) =>

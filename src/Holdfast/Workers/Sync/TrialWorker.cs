@@ -75,7 +75,9 @@ internal sealed class TrialWorker(AgentConnection agent, TimeProvider time)
                 )),
             ],
             [.. failures.Select(SessionMapping.InfoOf)],
-            SessionMapping.HeldOf(hold)
+            SessionMapping.HeldOf(hold),
+            session.Status.FailedPaths,
+            session.Status.Warnings
         );
     }
 

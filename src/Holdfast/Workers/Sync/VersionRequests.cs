@@ -13,14 +13,16 @@ internal sealed class VersionRequests(ISyncEndpoint tree, string endpoint, TimeP
     {
         long total = 0;
         List<SyncVersionInfo> listed = [];
+        List<SyncProblem> problems = [];
         var query = new VersionQuery(await ResolveAsync(request.Path, cancellationToken), request.Since);
-        await foreach (var batch in tree.ListVersionsAsync(query, cancellationToken))
+        await foreach (var page in tree.ListVersionsAsync(query, cancellationToken))
         {
-            total += batch.Count;
-            listed.AddRange(batch.Take(request.Limit - listed.Count).Select(InfoOf));
+            total += page.Versions.Count;
+            listed.AddRange(page.Versions.Take(request.Limit - listed.Count).Select(InfoOf));
+            problems.AddRange(page.Problems);
         }
 
-        return new(total, listed);
+        return new(total, listed, [.. FailuresOf(problems).Take(request.Limit)]);
     }
 
     /// <summary>Restores each path's first version since the given time, or without one its newest version.</summary>
@@ -33,25 +35,28 @@ internal sealed class VersionRequests(ISyncEndpoint tree, string endpoint, TimeP
             Ids = [],
             Since = request.Since,
         };
-        var chosen = selection.Choose(await selection.FindAsync(tree, cancellationToken), $"endpoint {endpoint}");
-        if (request.DryRun)
-            return new(chosen.Count, [.. chosen.Take(request.Limit).Select(InfoOf)], [], DryRun: true);
-
+        var matches = await selection.FindAsync(tree, cancellationToken);
+        var chosen = selection.Choose(matches, $"endpoint {endpoint}");
         List<KeptVersion> restored = [];
-        List<SyncFailureInfo> failures = [];
-        foreach (var batch in chosen.Chunk(ISyncEndpoint.MaxBatch))
+        List<SyncFailureInfo> failures = [.. FailuresOf(matches.Problems)];
+        await foreach (
+            var (version, result) in VersionSelection.RestoreAsync(tree, chosen, request.DryRun, cancellationToken)
+        )
         {
-            var results = await tree.RestoreVersionsAsync([.. batch.Select(version => version.Id)], cancellationToken);
-            foreach (var (version, result) in batch.Zip(results))
-            {
-                if (result.Outcome == OperationOutcome.Applied)
-                    restored.Add(version);
-                else if (failures.Count < request.Limit)
-                    failures.Add(FailureOf(version, result.Problem));
-            }
+            var isRestored = result.Outcome == OperationOutcome.Applied;
+            if (isRestored)
+                restored.Add(version);
+            if (result.Problem is { } problem)
+                failures.Add(FailureOf(version.Path, problem) with { IsWarning = isRestored });
         }
 
-        return new(restored.Count, [.. restored.Take(request.Limit).Select(InfoOf)], failures, DryRun: false);
+        return new(
+            restored.Count,
+            [.. restored.Take(request.Limit).Select(InfoOf)],
+            [.. failures.OrderBy(failure => failure.IsWarning).Take(request.Limit)],
+            request.DryRun,
+            Failed: chosen.Count - restored.Count
+        );
     }
 
     /// <summary>Also accepts a path as lists show it, with <c>\xNN</c> for bytes that are not printable.</summary>
@@ -62,9 +67,9 @@ internal sealed class VersionRequests(ISyncEndpoint tree, string endpoint, TimeP
             return SyncPath.Root;
         if (text.Contains(@"\x", StringComparison.Ordinal))
         {
-            await foreach (var batch in tree.ListVersionsAsync(new(), cancellationToken))
+            await foreach (var page in tree.ListVersionsAsync(new(), cancellationToken))
             {
-                var paths = batch.SelectMany(version => version.Path.Ancestors().Append(version.Path));
+                var paths = page.Versions.SelectMany(version => version.Path.Ancestors().Append(version.Path));
                 if (paths.FirstOrDefault(path => path.ToString() == text) is { IsRoot: false } shown)
                     return shown;
             }
@@ -76,12 +81,9 @@ internal sealed class VersionRequests(ISyncEndpoint tree, string endpoint, TimeP
     private static SyncVersionInfo InfoOf(KeptVersion version) =>
         new(version.Path.ToString(), version.KeptAt, version.Size, version.WasDeleted ? "deleted" : "overwritten");
 
-    private SyncFailureInfo FailureOf(KeptVersion version, SyncProblem? problem) =>
-        new(
-            version.Path.ToString(),
-            endpoint,
-            problem?.Code ?? "sync.undo-failed",
-            problem?.Message ?? "The path changed during the undo. Run it again.",
-            time.GetUtcNow()
-        );
+    private IEnumerable<SyncFailureInfo> FailuresOf(IEnumerable<SyncProblem> problems) =>
+        problems.Select(problem => FailureOf(SyncPath.Root, problem));
+
+    private SyncFailureInfo FailureOf(SyncPath path, SyncProblem problem) =>
+        new(path.ToString(), endpoint, problem.Code, problem.Message, time.GetUtcNow());
 }

@@ -1,0 +1,56 @@
+using System.Globalization;
+using System.Text;
+using Holdfast.Linux.Native;
+using Holdfast.Protection.Scanning;
+using Holdfast.Sync.Endpoints;
+using Holdfast.Sync.Scanning;
+
+namespace Holdfast.Sync.Versions;
+
+/// <summary>The small text files that tell an undo which run came last, and which versions it has restored.</summary>
+internal static class UndoMarks
+{
+    private const string LastRunName = "last-run";
+    private const string RestoredSuffix = ".restored";
+
+    public static string? ReadLastRun(TreeRoot root) => Read(root.Directory, $"{OwnDirectory.Top}/{LastRunName}");
+
+    /// <summary>If the write fails, no run is the last, so an undo never picks an earlier one.</summary>
+    public static void WriteLastRun(TreeRoot root, string run)
+    {
+        using var top = new Location(root.Directory, OwnDirectory.Top).OpenDirectory();
+        var mark = new Location(top, LastRunName);
+        mark.Unlink();
+        using var file = Create(mark);
+        file.Write(Encoding.ASCII.GetBytes(run), 0);
+        FileSync.Flush(file);
+        FileSync.Flush(top);
+    }
+
+    public static DateTimeOffset? ReadRestored(Descriptor bucket, VersionSlot slot) =>
+        DateTimeOffset.TryParseExact(
+            Read(bucket, slot.FileName + RestoredSuffix),
+            "O",
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.None,
+            out var time
+        )
+            ? time
+            : null;
+
+    public static void WriteRestored(Descriptor bucket, VersionSlot slot, DateTimeOffset time)
+    {
+        using var file = Create(new(bucket, slot.FileName + RestoredSuffix));
+        file.Write(Encoding.ASCII.GetBytes(time.ToString("O", CultureInfo.InvariantCulture)), 0);
+    }
+
+    private static string? Read(Descriptor directory, string path)
+    {
+        using var file = OwnDirectory.TryOpen(directory, path, LibC.NonBlocking);
+        Span<byte> buffer = stackalloc byte[64];
+        return file is null ? null : Encoding.ASCII.GetString(buffer[..file.Read(buffer, 0)]);
+    }
+
+    private static Descriptor Create(Location mark) =>
+        mark.Open(LibC.WriteOnly | LibC.Create | LibC.Exclusive, OwnDirectory.FileMode);
+}

@@ -1,0 +1,102 @@
+using System.Globalization;
+using Holdfast.Protection.Scanning;
+using Holdfast.Sync.Endpoints;
+using Holdfast.Sync.Model;
+using Holdfast.Sync.Scanning;
+
+namespace Holdfast.Sync.Versions;
+
+/// <summary>Lists the kept versions of a tree, and what hides others. It needs neither an index nor a lock.</summary>
+internal sealed class VersionListing(TreeRoot root, VersionQuery query)
+{
+    private readonly List<KeptVersion> _versions = [];
+    private readonly List<(SyncPath Path, DateTimeOffset KeptAt, DateTimeOffset RestoredAt)> _restored = [];
+    private readonly HashSet<SyncProblem> _problems = [];
+
+    /// <summary>Returns the newest first.</summary>
+    public static VersionPage Read(TreeRoot root, VersionQuery query, CancellationToken cancellationToken)
+    {
+        var listing = new VersionListing(root, query);
+        var lastRun = query.LastRun ? UndoMarks.ReadLastRun(root) : null;
+        using var store = OwnDirectory.TryOpen(root.Directory, VersionStore.PathOf(SyncPath.Root));
+        foreach (var bucket in store is null ? [] : DirectoryListing.Read(store))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (VersionStore.ParseBucket(bucket) is not { } parsed || parsed.End < query.Since)
+                continue;
+            if (query.LastRun && new VersionSlot(bucket, 0).Run != lastRun)
+                continue;
+            using var home = OwnDirectory.TryOpen(store!, bucket);
+            if (home is not null)
+                listing.AddBucket(home, bucket);
+        }
+
+        return listing.ToPage();
+    }
+
+    private static IEnumerable<int> NumbersIn(Descriptor bucket) =>
+        DirectoryListing
+            .Read(bucket)
+            .Select(name => int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? n : -1)
+            .Where(number => number >= 0);
+
+    private void AddBucket(Descriptor home, string bucket)
+    {
+        // A record is written before its file is moved, so the files are listed first.
+        var files = NumbersIn(home).ToList();
+        var records = VersionManifest.Read(home);
+        if (!files.TrueForAll(records.ContainsKey) || (records.Count > 0 && records.Keys.Max() >= records.Count))
+            _problems.Add(SyncProblems.ManifestDamaged(bucket));
+
+        foreach (var volume in records.Where(pair => IsSelected(pair.Value)).GroupBy(pair => pair.Value.Volume))
+        {
+            using var store = OwnDirectory.TryOpen(root.Directory, VersionStore.PathOf(volume.Key));
+            using var directory = store is null ? null : OwnDirectory.TryOpen(store, bucket);
+            if (store is null)
+                _problems.Add(SyncProblems.VersionsUnavailable(volume.Key));
+            foreach (var (number, record) in directory is null ? [] : volume.OrderBy(pair => pair.Key).ToList())
+                Add(directory!, new(bucket, number), record);
+        }
+    }
+
+    private bool IsSelected(VersionRecord record) =>
+        (record.Path == query.Path || record.Path.IsBeneath(query.Path)) && !(record.KeptAt < query.Since);
+
+    private void Add(Descriptor bucket, VersionSlot slot, VersionRecord record)
+    {
+        if (new Location(bucket, slot.FileName).TryStat() is { Kind: EntryKind.File or EntryKind.Symlink } stat)
+        {
+            _versions.Add(
+                new()
+                {
+                    Id = slot.Id,
+                    Run = slot.Run,
+                    Path = record.Path,
+                    Kind = stat.Kind,
+                    Size = stat.Kind == EntryKind.File ? stat.Identity.Size : 0,
+                    Modified = DateTimeOffset.UnixEpoch.AddTicks(stat.Identity.Modified / 100),
+                    KeptAt = record.KeptAt,
+                    WasDeleted = record.WasDeleted,
+                }
+            );
+        }
+        else if (UndoMarks.ReadRestored(bucket, slot) is { } restoredAt)
+        {
+            _restored.Add((record.Path, record.KeptAt, restoredAt));
+        }
+    }
+
+    private VersionPage ToPage()
+    {
+        var restored = _restored.ToLookup(one => one.Path);
+        var versions = _versions.Select(version =>
+            restored[version.Path].Any(one => one.KeptAt <= version.KeptAt && version.KeptAt <= one.RestoredAt)
+                ? version with
+                {
+                    IsUndone = true,
+                }
+                : version
+        );
+        return new([.. versions.Reverse().OrderByDescending(version => version.KeptAt)], [.. _problems]);
+    }
+}
