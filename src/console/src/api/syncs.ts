@@ -6,5 +6,6 @@ export type {
   SyncInfo,
   SyncPreview,
   SyncTestResult,
+  SyncUndoResult,
   SyncVersionInfo,
 } from '../../generated/api';

@@ -22,7 +22,10 @@ export function SyncBrake({ sync, held }: { sync: SyncInfo; held: HeldChange }) 
   return (
     <Stack component="section" aria-label="Held changes" className="note tone-bad" gap="xs">
       <Text fw={600}>{held.message}</Text>
-      <Text size="sm">The brake stopped these changes from {held.source}. Check that endpoint before you decide.</Text>
+      <Text size="sm">
+        The brake stopped these changes from {held.source}. Check that endpoint before you decide.
+        {!held.canReject && ' This hold cannot be rejected: mount the right disk, or confirm.'}
+      </Text>
       {held.paths.length > 0 && (
         <ul style={{ margin: 0, paddingLeft: 20, columnWidth: '18rem', columnGap: 32 }}>
           {held.paths.map((path, index) => (
@@ -35,9 +38,11 @@ export function SyncBrake({ sync, held }: { sync: SyncInfo; held: HeldChange }) 
       )}
       {can(confirms) && sync.state !== 'syncing' && (
         <Group gap="xs">
-          <Button variant="default" onClick={() => setOpen({ route: rejects, held })}>
-            Reject…
-          </Button>
+          {held.canReject && (
+            <Button variant="default" onClick={() => setOpen({ route: rejects, held })}>
+              Reject…
+            </Button>
+          )}
           <Button color="red.8" onClick={() => setOpen({ route: confirms, held })}>
             Confirm…
           </Button>

@@ -115,8 +115,8 @@ function Preview({ preview }: { preview: SyncPreview }) {
         />
       </Panel>
       {preview.failures.length > 0 && (
-        <Panel title="Files that would not be synced" flush>
-          <FailureList failures={preview.failures} />
+        <Panel title="Problems" flush>
+          <FailureList failures={preview.failures} total={preview.failedPaths + preview.warnings} />
         </Panel>
       )}
     </>

@@ -5,11 +5,12 @@ import { useState } from 'react';
 import { executed, useSecondPerson } from '../../api/acts';
 import { useCan } from '../../api/features';
 import { useChange, useGet } from '../../api/hooks';
-import type { SyncFailureInfo, SyncInfo } from '../../api/syncs';
+import type { SyncFailureInfo, SyncInfo, SyncUndoResult } from '../../api/syncs';
 import { call } from '../../api/world';
 import { ConfirmDialog } from '../ConfirmDialog';
 import { count, moment } from '../format';
 import { Panel } from '../Panel';
+import { tell } from '../toasts';
 import { told } from '../told';
 import { FailureList, FileList, FileName, versionColumns } from './FileList';
 import { touches } from './SyncActions';
@@ -30,7 +31,7 @@ export function SyncVersions({ sync }: { sync: SyncInfo }) {
   const [typed, setTyped] = useState('');
   const [path] = useDebouncedValue(typed, 400);
   const [undo, setUndo] = useState<Undo | null>(null);
-  const [failures, setFailures] = useState<SyncFailureInfo[]>([]);
+  const [result, setResult] = useState<SyncUndoResult | null>(null);
   const list = useGet('/syncs/{sync}/versions', { sync: sync.name, endpoint, path, limit: 1000 });
   // The previous endpoint's rows must not be restored at this one.
   const data = list.isPlaceholderData ? undefined : list.data;
@@ -55,13 +56,8 @@ export function SyncVersions({ sync }: { sync: SyncInfo }) {
           Refresh
         </Button>
       </Group>
-      {failures.length > 0 && (
-        <div className="inside" role="alert">
-          <Panel title="Not restored" flush>
-            <FailureList failures={failures} />
-          </Panel>
-        </div>
-      )}
+      <Problems title="Problems of the restore" failures={result?.failures} total={result?.failed} />
+      <Problems title="Some versions are not listed" failures={data?.failures} />
       <FileList
         label="Kept versions"
         rows={data?.versions}
@@ -96,19 +92,30 @@ export function SyncVersions({ sync }: { sync: SyncInfo }) {
           },
         ]}
       />
-      {undo && <UndoDialog sync={sync} undo={undo} onFailures={setFailures} onClose={() => setUndo(null)} />}
+      {undo && <UndoDialog sync={sync} undo={undo} onResult={setResult} onClose={() => setUndo(null)} />}
     </>
+  );
+}
+
+function Problems({ title, failures = [], total }: { title: string; failures?: SyncFailureInfo[]; total?: number }) {
+  if (failures.length === 0) return null;
+  return (
+    <div className="inside" role="alert">
+      <Panel title={title} flush>
+        <FailureList failures={failures} total={total} />
+      </Panel>
+    </div>
   );
 }
 
 interface DialogProps {
   sync: SyncInfo;
   undo: Undo;
-  onFailures: (failures: SyncFailureInfo[]) => void;
+  onResult: (result: SyncUndoResult | null) => void;
   onClose: () => void;
 }
 
-function UndoDialog({ sync, undo, onFailures, onClose }: DialogProps) {
+function UndoDialog({ sync, undo, onResult, onClose }: DialogProps) {
   const params = { sync: sync.name };
   const restore = useChange(undoes, touches);
   const secondPerson = useSecondPerson()(undoes);
@@ -121,8 +128,10 @@ function UndoDialog({ sync, undo, onFailures, onClose }: DialogProps) {
   const submit = async (reason: string) => {
     const answer = await restore.mutateAsync({ params, body: undo, reason });
     const result = executed(answer);
-    onFailures(result?.failures ?? []);
-    told(answer, `Restored ${count(result?.total ?? 0, 'file')} at ${undo.endpoint}.`);
+    onResult(result ?? null);
+    const restored = `Restored ${count(result?.total ?? 0, 'file')} at ${undo.endpoint}.`;
+    if (result?.failures.some((one) => !one.isWarning)) tell(`The restore is incomplete. ${restored}`, 'warn');
+    else told(answer, restored);
   };
   const travels = sync.rule === 'multi-way' || sync.endpoints.some((one) => one.isSource && one.name === undo.endpoint);
   return (
