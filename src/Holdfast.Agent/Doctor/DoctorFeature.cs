@@ -8,6 +8,7 @@ using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;
 using Holdfast.Agent.Status;
+using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Doctor;
@@ -36,7 +37,7 @@ internal sealed class DoctorFeature(
             membership.Certificates,
             Checks(),
             new RoleFindings(node.Local, operations.Cluster, status.Report),
-            new HistoryFindings(node.Name, management),
+            new HistoryFindings(node.Name, stop => management.AskAsync(HistoryApi.GetStatus, stop)),
             node.Options.StateDirectory,
             node.Time
         );

@@ -1,4 +1,3 @@
-using Holdfast.Agent.Doors;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
@@ -6,7 +5,7 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.Agent.Doctor;
 
 /// <summary>Reports whether the management history is redundant and complete, once for the cluster.</summary>
-internal sealed class HistoryFindings(NodeName self, ManagementFeature management)
+internal sealed class HistoryFindings(NodeName self, Func<CancellationToken, Task<HistoryStatus?>> getStatus)
 {
     private const string Check = "history";
 
@@ -14,7 +13,7 @@ internal sealed class HistoryFindings(NodeName self, ManagementFeature managemen
     {
         try
         {
-            if (await management.AskAsync(HistoryApi.GetStatus, cancellationToken) is not { } status)
+            if (await getStatus(cancellationToken) is not { } status)
                 return [];
             List<Finding> findings = [.. status.Warnings.Select(warning => Warn(warning.Sentence, warning.Hint))];
             var copying = status.Missing.Where(gap => gap is { Problem: null, Source: not "journal" }).ToList();
