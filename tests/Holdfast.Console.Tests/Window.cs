@@ -91,7 +91,7 @@ public sealed class Window : IAsyncDisposable
         {
             await ShowAsAsync(phone);
             await Page.WaitForFunctionAsync("() => document.documentElement.scrollWidth <= window.innerWidth");
-            Assert.Empty(await AxeFaultsAsync());
+            Xunit.Assert.Empty(await AxeFaultsAsync());
             await KeepAsync($"{name}-{(phone ? "phone" : "desktop")}", wholePage: true);
         }
     }

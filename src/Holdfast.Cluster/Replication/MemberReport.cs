@@ -65,6 +65,9 @@ public sealed record MemberReport
     /// <summary>Gets the running values of <c>max_connections</c> and the other limits that cannot be lowered.</summary>
     public IReadOnlyDictionary<string, int>? Limits { get; init; }
 
+    /// <summary>Gets the revision of the role's declaration that <see cref="PendingRestart"/> accounts for.</summary>
+    public long? SpecRevision { get; init; }
+
     /// <summary>Gets the server's version, such as <c>15.8</c>.</summary>
     public string? Version { get; init; }
 

@@ -61,7 +61,11 @@ public static class RestartRules
             return new(node, isReplaced ? RestartAction.AwaitReplacement : RestartAction.RestartStandby);
         }
 
-        if (primary.PendingRestart.IsEmpty)
+        // A standby that has not loaded the change yet cannot know that it must restart.
+        if (
+            primary.PendingRestart.IsEmpty
+            || standbys.Exists(one => one.Report!.SpecRevision < view.Roles[role].Revision)
+        )
             return null;
 
         return new(record.Primary.Node, fit.Count > 0 ? RestartAction.Switchover : RestartAction.RestartPrimary);

@@ -46,6 +46,15 @@ public sealed class RollingRestartTests
         scene.Record(record => record with { Epoch = scene.PlacementOf("db").Epoch }).StaysAsItIs("db");
     }
 
+    [Fact]
+    public void The_primary_waits_until_every_standby_has_loaded_the_change()
+    {
+        var scene = Pending(Running(), "a");
+        Assert.Equal(N("a"), Turn(scene)?.Node);
+
+        Assert.Null(Turn(scene.Report("c", report => report with { SpecRevision = -1 })));
+    }
+
     private static RestartTurn? Turn(Scene scene) => RestartRules.Turn(scene.View, Db);
 
     private static Scene Pending(Scene scene, string nodes) =>

@@ -204,5 +204,17 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
         await _primary.ShellAsync($"rm {Filler}");
     }
 
+    [DatabaseFact]
+    [Trait(Tier.Name, Tier.Long)]
+    public async Task A_hung_postmaster_is_noticed()
+    {
+        var postmaster = Assert.Single(_database.Postmaster(_primary));
+
+        _primary.Send(postmaster, Signal.Stop);
+
+        await _database.UntilAsync(status => status.Text("health") == "unavailable", "the hang is reported");
+        _primary.Send(postmaster, Signal.Continue);
+    }
+
     private LabHost Third(LabHost standby) => lab.Cluster.Hosts.Single(host => host != _primary && host != standby);
 }

@@ -21,6 +21,8 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
     private SpoolKeeper? _spool;
     private string? _restartTag = heldTag;
     private bool _hasReachedEndOfWal;
+    private long _configuredRevision;
+    private long _sampledRevision;
 
     public IPostgresServer Server => _server ?? throw new InvalidOperationException("The member is not open.");
 
@@ -83,6 +85,7 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
         var wasRunning = IsRunning;
         Sample = Directory?.State == DataDirectoryState.Ready ? await Server.SampleAsync(cancellationToken) : null;
         IsRunning = Sample is not null || await Server.IsRunningAsync(cancellationToken);
+        _sampledRevision = _configuredRevision;
         _hasReachedEndOfWal |= Sample is { IsReplaying: false };
         if (IsRunning)
             return true;
@@ -119,10 +122,10 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
     }
 
     public Task FollowAsync(MemberView view, Upstream? upstream, CancellationToken cancellationToken) =>
-        ConfigureAsync(ConfigurationOf(view, upstream, StandbyNames(view)), cancellationToken);
+        ConfigureAsync(view, ConfigurationOf(view, upstream, StandbyNames(view)), cancellationToken);
 
     public Task LeadAsync(MemberView view, ImmutableArray<NodeName> names, CancellationToken cancellationToken) =>
-        ConfigureAsync(ConfigurationOf(view, null, names), cancellationToken);
+        ConfigureAsync(view, ConfigurationOf(view, null, names), cancellationToken);
 
     public void AddEvent(string kind, string message) =>
         services.Journal.Add(kind, message, context.Role.Name.Role.Value, context.Resource.Name.Value);
@@ -143,6 +146,7 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
             Standbys = Sample is { IsPrimary: true } ? [.. Sample.Standbys.OrderBy(link => link.Node)] : [],
             AdmitsClients = AdmitsClients && Sample is not null,
             PendingRestart = PendingRestart(view),
+            SpecRevision = _sampledRevision,
             Version = Sample?.Version,
             Limits = Sample?.Limits,
             Problem =
@@ -170,12 +174,16 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
     private void ForgetServer() =>
         (Sample, IsRunning, IsOwnStart, AdmitsClients, _hasReachedEndOfWal) = (null, false, false, false, false);
 
-    private async Task ConfigureAsync(ServerConfiguration configuration, CancellationToken cancellationToken)
+    private async Task ConfigureAsync(
+        MemberView view,
+        ServerConfiguration configuration,
+        CancellationToken cancellationToken
+    )
     {
         var rejected = await Server.ConfigureAsync(configuration, cancellationToken);
         foreach (var problem in rejected.Except(_rejected))
             AddEvent("database.setting-rejected", problem);
-        _rejected = rejected;
+        (_rejected, _configuredRevision) = (rejected, view.SpecRevision);
     }
 
     private ServerConfiguration ConfigurationOf(MemberView view, Upstream? upstream, ImmutableArray<NodeName> names)

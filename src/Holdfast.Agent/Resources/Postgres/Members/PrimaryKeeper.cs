@@ -9,6 +9,8 @@ namespace Holdfast.Agent.Resources.Postgres.Members;
 /// <summary>Looks after the writable server of one term: its synchronous standbys and the admission of clients.</summary>
 internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, MemberServices services)
 {
+    private const int MostSwitches = 8;
+    private static readonly TimeSpan SwitchInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan BlockedAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CheckpointRetryDelay = TimeSpan.FromSeconds(5);
 
@@ -22,6 +24,7 @@ internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, Member
     private ClockReading _checkpointBegun;
     private bool _isCheckpointDue = true; // Replication rule 9.
     private bool _isSettingUnproven;
+    private (int Count, ClockReading Last) _switches;
 
     public bool WritesBlocked { get; private set; }
 
@@ -55,6 +58,7 @@ internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, Member
 
         NoteBlockedWrites(view, links);
         KeepCheckpoint();
+        await PassTornRecordAsync(view, cancellationToken);
 
         // The sample predates the configuration that was just applied.
         if (!sample.SynchronousStandbys.Order().SequenceEqual(_names))
@@ -124,6 +128,23 @@ internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, Member
 
     private Task SetNamesAsync(MemberView view, ImmutableArray<NodeName> names, CancellationToken cancellationToken) =>
         member.LeadAsync(view, _names = [.. names.Order()], cancellationToken);
+
+    /// <summary>
+    /// A member whose WAL ends inside a record asks for the rest of it, which lies beyond the end of an idle primary's WAL.
+    /// It finds the new timeline only once the primary has written past that position.
+    /// </summary>
+    private async Task PassTornRecordAsync(MemberView view, CancellationToken cancellationToken)
+    {
+        var isStuck = view.Others.Any(node =>
+            view.Cluster.CurrentReportOf(view.Role, node)
+                is { State: MemberState.Standby, Upstream: null, Problem: not null, Position: { } position }
+            && position.Timeline < view.Record!.Timeline
+        );
+        if (!isStuck || _switches.Count == MostSwitches || _sampled.ObservedSince(_switches.Last) < SwitchInterval)
+            return;
+        _switches = (_switches.Count + 1, _sampled);
+        await member.Server.SwitchWalAsync(cancellationToken);
+    }
 
     private void KeepCheckpoint()
     {

@@ -76,6 +76,9 @@ public interface IPostgresServer : IAsyncDisposable
     /// <summary>Runs a checkpoint on a connection of its own.</summary>
     Task CheckpointAsync(CancellationToken cancellationToken);
 
+    /// <summary>Makes a primary continue in the next WAL segment.</summary>
+    Task SwitchWalAsync(CancellationToken cancellationToken);
+
     /// <summary>
     /// Keeps a replication slot for exactly these members (replication rule 12) and recreates invalidated ones. An
     /// unused slot is advanced to its LSN, if one is given. Slots that Holdfast did not create are left alone.

@@ -8,6 +8,7 @@ namespace Holdfast.Agent.Resources.Postgres.Server;
 internal sealed class LocalConnection(PostgresServerOptions options, string socketDirectory) : IAsyncDisposable
 {
     private const int TimeoutSeconds = 10;
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(5);
 
     private readonly string _connectionString = new NpgsqlConnectionStringBuilder
     {
@@ -27,6 +28,9 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
 
     private NpgsqlConnection? _session;
     private PhysicalReplicationConnection? _replication;
+    private Task _probe = Task.CompletedTask;
+    private long _probed = options.Time.GetTimestamp();
+    private volatile bool _isHung;
 
     private NpgsqlDataSource Source =>
         field ??= new NpgsqlSlimDataSourceBuilder(_connectionString)
@@ -76,6 +80,30 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
 
     public Task ExecuteAsync(string sql, object[] arguments, CancellationToken cancellationToken) =>
         QueryAsync(sql, arguments, _ => 0, cancellationToken);
+
+    /// <summary>
+    /// Whether the last attempt to open a new session got no answer. The open session cannot tell: it goes on working
+    /// under a hung postmaster. Starts the next attempt when that is due.
+    /// </summary>
+    public bool IsPostmasterHung()
+    {
+        if (_probe.IsCompleted && (_isHung || options.Time.GetElapsedTime(_probed) >= ProbeInterval))
+            (_probed, _probe) = (options.Time.GetTimestamp(), ProbeAsync());
+        return _isHung;
+
+        async Task ProbeAsync()
+        {
+            try
+            {
+                await using var session = await Source.OpenConnectionAsync();
+                _isHung = false;
+            }
+            catch (Exception failure) when (failure is NpgsqlException or TimeoutException)
+            {
+                _isHung = (failure.InnerException ?? failure) is TimeoutException; // A refusal is an answer.
+            }
+        }
+    }
 
     /// <summary>Runs a checkpoint in a session of its own, without a time limit.</summary>
     public async Task CheckpointAsync(CancellationToken cancellationToken)

@@ -110,6 +110,9 @@ public sealed partial class PostgresServer : IPostgresServer
 
     public async Task<ServerSample?> SampleAsync(CancellationToken cancellationToken)
     {
+        if (_connection.IsPostmasterHung())
+            return null;
+
         try
         {
             var sample = await ServerSampler.SampleAsync(
@@ -202,6 +205,14 @@ public sealed partial class PostgresServer : IPostgresServer
 
     public Task CheckpointAsync(CancellationToken cancellationToken) =>
         AskAsync("run a checkpoint", _connection.CheckpointAsync(cancellationToken));
+
+    public Task SwitchWalAsync(CancellationToken cancellationToken)
+    {
+        // Without a new record the switch does nothing. This one needs no transaction, so it waits for no standby.
+        const string Sql =
+            "SELECT pg_logical_emit_message(false, 'holdfast', ''::text) IS NULL, pg_switch_wal() IS NULL";
+        return AskAsync("switch to a new WAL segment", _connection.ExecuteAsync(Sql, [], cancellationToken));
+    }
 
     public Task KeepSlotsAsync(IReadOnlyDictionary<NodeName, long?> members, CancellationToken cancellationToken) =>
         AskAsync("update its replication slots", ReplicationSlots.KeepAsync(_connection, members, cancellationToken));

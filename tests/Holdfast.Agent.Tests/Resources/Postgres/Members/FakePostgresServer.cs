@@ -122,6 +122,12 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
         return Checkpoint;
     }
 
+    public Task SwitchWalAsync(CancellationToken cancellationToken)
+    {
+        Note("switch");
+        return Task.CompletedTask;
+    }
+
     public Task KeepSlotsAsync(IReadOnlyDictionary<NodeName, long?> members, CancellationToken cancellationToken) =>
         Task.CompletedTask;
 
