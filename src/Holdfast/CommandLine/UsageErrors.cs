@@ -59,10 +59,10 @@ internal static partial class UsageErrors
     {
         // restic has 'forget' and 'prune' at the top level; here they are in a group.
         var nested = command.Subcommands
-            .Where(group => !group.Hidden && group.Subcommands.Any(c => c.Name == word || c.Aliases.Contains(word)))
+            .Where(group => !group.Hidden && group.Subcommands.Any(c => !c.Hidden && (c.Name == word || c.Aliases.Contains(word))))
             .Select(group => $"'{path} {group.Name} {word}'")
             .ToList();
-        if (nested.Count is > 0 and <= 3)
+        if (nested.Count is > 0 and <= 4)
         {
             var hint = $"Did you mean {string.Join(" or ", nested)}?";
             return new UsageException("unknown-command", $"'{word}' is not a command of '{path}'.", hint);
