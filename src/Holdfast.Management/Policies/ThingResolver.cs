@@ -73,7 +73,7 @@ internal static class ThingResolver
         _ => from known in inventory.Things
              where known.Kind == thing.Kind && Pattern.Matches(thing.Name, known.Name) && (thing.Node is null || (known.Node is { } place && Pattern.Matches(thing.Node, place)))
                  && (thing.FileSystems.IsEmpty || (known.FileSystem is { } kind && thing.FileSystems.Contains(kind)))
-                 && (known.Kind == ThingKind.Database ? known.Server is not null || known.Role is not null : !known.Mounts.IsEmpty)
+                 && (known.Kind == ThingKind.Database ? known.Server is not null || (known.Role is not null && (thing.With ?? known.Role) == known.Role) : !known.Mounts.IsEmpty)
              // A volume that is mounted in several places has the same files in each.
              let paths = known.Kind == ThingKind.Database ? [] : known.Mounts[..1]
              select new ProtectedThing(known.Kind, known.Name, known.Node, thing.With ?? known.Role, paths, Excludes(thing, paths), known.Server),

@@ -18,6 +18,7 @@ public static class DatabaseForget
         var plan = ForgetPlanner.ByRules([.. snapshots.Where(snapshot => !logs.ContainsKey(snapshot.Id))], filter, grouping, rules, now, delay);
         if (logs.Count == 0) return plan;
 
+        plan = Postgres.Replicated.MemberRetention.KeepBases(plan, databases);
         var gone = plan.Forget.Select(snapshot => snapshot.Id).ToHashSet(StringComparer.Ordinal);
         var needed = databases.Where(entry => entry.IsBase && !gone.Contains(entry.Snapshot.Id)).GroupBy(ChainOf).ToDictionary(chain => chain.Key, OldestStart);
         List<ForgetGroup> groups = [.. grouping.Group(logs.Values.Select(entry => entry.Snapshot).Where(filter.Matches)).Select(group => new ForgetGroup(group.Key, [.. group.Snapshots.Select(Decide)]))];

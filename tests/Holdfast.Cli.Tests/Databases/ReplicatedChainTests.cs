@@ -1,5 +1,6 @@
 using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Cli.Tests.Workers;
+using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Protection.Databases.Postgres.Replicated;
@@ -54,6 +55,11 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
             StringComparison.Ordinal
         );
 
+        // Retention keeps the older base backup, because the newer one is on the abandoned timeline.
+        var newest = PropertyValue.Of([KeyValuePair.Create("last", "1")]);
+        var (_, prune) = new JobOfTest("tidy", vault.Properties(("keep", newest))).Begin("c", 1);
+        Assert.True((await new WorkerInProcess("prune", prune).ResultAsync()).Completed);
+
         // The last primary was cloned from the vault.
         var position = c.Sql("select pg_current_wal_lsn()");
         Write(c, 13);
@@ -94,6 +100,8 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
 
     private async Task CheckLostCommitAsync()
     {
+        var unclear = await _site.TryAsync("restore", $"--target={_site.Root}/unclear", TargetAfter(LostRow));
+        Assert.Contains("[database.timelines-diverged]", unclear.Error, StringComparison.Ordinal);
         var copy = await _site.RestoreAsync("--timeline=3");
 
         Assert.Equal([.. Enumerable.Range(1, 10), LostRow], copy.Rows());

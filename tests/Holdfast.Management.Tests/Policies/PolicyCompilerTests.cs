@@ -208,17 +208,18 @@ public sealed class PolicyCompilerTests
     [Theory]
     [InlineData("db", null)]
     [InlineData("orders", "db")]
+    [InlineData("*", "db")]
     public void A_replicated_role_needs_no_server_and_every_vault_gets_its_WAL(string name, string? with)
     {
         var policy = PolicySamples.Gold with { Things = [new() { Kind = ThingKind.Database, Name = name, With = with }], Vaults = ["office", "far"] };
-        var inventory = PolicySamples.Inventory with { Things = [new(ThingKind.Database, "db", null, "db", [])] };
+        var inventory = PolicySamples.Inventory with { Things = [new(ThingKind.Database, "db", null, "db", []), new(ThingKind.Database, "files", null, "files", [])] };
 
         var compiled = Compile(policy with { Retention = new() });
 
         Assert.Empty(compiled.Problems);
         var jobs = compiled.Jobs.Where(job => job.Purpose is "backup" or "log").Select(job => JobReading.Find(job.Role)!.Value.Resource).ToList();
         Assert.Equal((4, 2), (jobs.Count, jobs.Count(job => job.Text("type") == "log")));
-        Assert.All(jobs, job => Assert.Equal(("database", "db", name, null), (job.Text("run"), job.Text("role"), job.Text("database"), job.Text("data"))));
+        Assert.All(jobs, job => Assert.Equal(("database", "db", name == "*" ? "db" : name, null), (job.Text("run"), job.Text("role"), job.Text("database"), job.Text("data"))));
         Assert.Contains(Compile(policy).Problems, problem => problem.Message.Contains("would leave gaps", StringComparison.Ordinal));
 
         CompiledPolicy Compile(Policy each) =>

@@ -74,7 +74,7 @@ internal sealed class TimelineSelector
         if (other.LastSegment is not { } last)
             return false;
         var end = new Lsn((last + 1) * (ulong)_segmentBytes);
-        if (path.Covers(other.Number, end) || IsSupersededByFailover(other, path))
+        if (path.Covers(other.Number, end) || (IsSupersededByFailover(other, path) && IsTargetAfter(other, end)))
             return false;
         if (other.History is { } history && IsTargetBefore(ForkOf(path, history), path))
             return false;
@@ -92,8 +92,8 @@ internal sealed class TimelineSelector
     }
 
     /// <summary>
-    /// A replicated role claims its timelines in order, so the WAL that a former primary wrote past a promotion was
-    /// never production. A restore between the two was somebody's choice, and its reservation decides.
+    /// A replicated role claims its timelines in order, so production continued on the higher one. A restore between
+    /// the two was somebody's choice, and its reservation decides.
     /// </summary>
     private bool IsSupersededByFailover(Branch other, TimelineHistory path) =>
         _chain.MemberTimelines.Any(first => first <= other.Number)
@@ -102,6 +102,16 @@ internal sealed class TimelineSelector
             && path.Covers(later, default)
             && !_chain.Reservations.Any(each => each.Timeline > other.Number && each.Timeline <= later)
         );
+
+    // A target inside abandoned WAL may mean the commits that the failover lost.
+    private bool IsTargetAfter(Branch other, Lsn end) =>
+        _target switch
+        {
+            RecoveryTarget.Moment moment => moment.Time > other.WrittenAt,
+            RecoveryTarget.Place place => Lsn.TryParse(place.Position) >= end,
+            RecoveryTarget.Transaction => false,
+            _ => true,
+        };
 
     private bool IsTargetBefore(Lsn fork, TimelineHistory path) =>
         _target switch

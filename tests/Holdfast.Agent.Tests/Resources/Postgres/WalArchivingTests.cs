@@ -54,7 +54,7 @@ public sealed class WalArchivingTests
 
         Assert.Equal((":", WalArchiving.SpoolCommand), (before["archive_command"], after["archive_command"]));
         Assert.Equal(before["archive_mode"], after["archive_mode"]);
-        Assert.Equal(SpoolLimit.Everything, WalArchiving.StoredByAll(without, Orders.Name));
+        Assert.Equal(new(0, 0), WalArchiving.StoredByAll(without, Orders.Name));
     }
 
     [Fact]
@@ -64,7 +64,8 @@ public sealed class WalArchivingTests
 
         Assert.Equal(new(0, 0), WalArchiving.StoredByAll(view, Orders.Name));
         Assert.Equal(new(0, 0), WalArchiving.StoredByAll(WithRun(view, "far", System + 1, 3, 9), Orders.Name));
-        Assert.Equal(new(2, 9), WalArchiving.StoredByAll(WithRun(view, "far", System, 2, 12), Orders.Name));
+        Assert.Equal(new(3, 9), WalArchiving.StoredByAll(WithRun(view, "far", System, 3, 12), Orders.Name));
+        Assert.Equal(new(0, 0), WalArchiving.StoredByAll(WithRun(view, "far", System, 2, 12), Orders.Name));
     }
 
     [Fact]

@@ -18,7 +18,6 @@ internal sealed class SpoolKeeper(
 
     private Task _running = Task.CompletedTask;
     private long? _began;
-    private SpoolLimit? _trimmed;
 
     /// <summary>Gets what is wrong with the spool, with the next step.</summary>
     public string? Problem { get; private set; }
@@ -31,13 +30,11 @@ internal sealed class SpoolKeeper(
     /// </summary>
     public void Tend(ClusterView view)
     {
-        var limit = WalArchiving.StoredByAll(view, context.Role.Name);
-        var isIdle = limit == SpoolLimit.Everything && _trimmed == limit;
-        var interval = isIdle ? Interval * 60 : Interval;
+        var interval = DatabaseJobs.WalJobsOf(view, context.Role.Name).Any() ? Interval : Interval * 60;
         if (!_running.IsCompleted || (_began is { } began && context.Time.GetElapsedTime(began) < interval))
             return;
         _began = context.Time.GetTimestamp();
-        _running = RunAsync(limit);
+        _running = RunAsync(WalArchiving.StoredByAll(view, context.Role.Name));
     }
 
     /// <summary>Ends a running pass. Call it before the data directory is replaced or the member goes offline.</summary>
@@ -55,7 +52,6 @@ internal sealed class SpoolKeeper(
         try
         {
             var usage = await TrimAsync(limit);
-            _trimmed = limit;
             var size = $"{usage.Bytes >> 20} MiB";
             if (usage.MustBeDiscarded)
             {

@@ -36,17 +36,22 @@ internal static class WalArchiving
     /// <summary>The last segment that every WAL job of the role has stored, together with all before it.</summary>
     public static SpoolLimit StoredByAll(ClusterView view, RoleName role)
     {
-        var system = ulong.TryParse(view.ReplicationOf(role)?.SystemId, CultureInfo.InvariantCulture, out var id)
-            ? (long?)id
-            : null;
+        // Without a job nothing is known to be stored, and a job that is created again can still use the spool.
+        if (view.ReplicationOf(role) is not { } record || !DatabaseJobs.WalJobsOf(view, role).Any())
+            return default;
+
+        var system = (long)ulong.Parse(record.SystemId, CultureInfo.InvariantCulture);
         var limit = SpoolLimit.Everything;
         foreach (var (name, _, _) in DatabaseJobs.WalJobsOf(view, role))
         {
-            // A job can outlive a role, so its figures may be about an earlier database of that name.
+            // Older figures may be about an abandoned history, or about an earlier database of that name.
             var figures = view
                 .Ledgers.GetValueOrDefault(name)
                 .Value?.Runs.Select(run => run.Figures)
-                .FirstOrDefault(run => run.TryGetValue(DatabaseJob.SystemFigure, out var of) && of == system);
+                .FirstOrDefault(run =>
+                    run.GetValueOrDefault(DatabaseJob.SystemFigure) == system
+                    && run.GetValueOrDefault(DatabaseJob.TimelineFigure) == record.Timeline
+                );
             limit = new(
                 Math.Min(limit.Timeline, figures?.GetValueOrDefault(DatabaseJob.TimelineFigure) ?? 0),
                 Math.Min(limit.Segment, figures?.GetValueOrDefault(DatabaseJob.SegmentFigure) ?? 0)

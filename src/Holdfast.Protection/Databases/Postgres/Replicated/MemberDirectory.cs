@@ -26,7 +26,9 @@ public sealed class MemberDirectory(string path)
 
     /// <summary>The member whose spool this is; null for the spool of any other server.</summary>
     public static MemberDirectory? OfSpool(WalSpool spool) =>
-        new DirectoryInfo(spool.Folder) is { Name: SpoolName, Parent: { } data } ? new(data.FullName) : null;
+        new DirectoryInfo(spool.Folder) is { Name: SpoolName, Parent: { } data } && IsMember(data.FullName)
+            ? new(data.FullName)
+            : null;
 
     internal static bool IsMember(string dataFolder) => File.Exists(System.IO.Path.Combine(dataFolder, MarkerName));
 

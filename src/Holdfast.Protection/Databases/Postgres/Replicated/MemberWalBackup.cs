@@ -75,7 +75,11 @@ public sealed class MemberWalBackup(VaultRepository vault, TimeProvider time, Sn
         var batch = new WalBatch(member.Spool, paths)
         {
             WrittenAt = WriteTimes(paths, wal),
-            Details = [new(MemberDirectory.TimelineFact, timeline.ToString(CultureInfo.InvariantCulture))],
+            Details =
+            [
+                new(MemberDirectory.TimelineFact, timeline.ToString(CultureInfo.InvariantCulture)),
+                new(MemberRetention.BaseFact, plan.Base?.Facts.Detail("start") ?? ""),
+            ],
         };
         var stored = await log.StoreAsync(name, batch, earlier, held, cancellationToken);
         return new(stored with { Gap = plan.Gap }, control.SystemId, last);

@@ -19,6 +19,9 @@ internal sealed record MemberWal(
 /// <param name="Gap">Why recovery cannot reach it, or null.</param>
 internal sealed record MemberWalPlan(IReadOnlyList<WalSegment> Segments, WalSegment? Last, string? Gap)
 {
+    /// <summary>Gets the newest base backup on the member's history.</summary>
+    public DatabaseSnapshot? Base { get; private init; }
+
     /// <param name="member">What the member has.</param>
     /// <param name="chain">The snapshots of its database, oldest first.</param>
     public static MemberWalPlan Of(MemberWal member, IReadOnlyList<DatabaseSnapshot> chain)
@@ -42,7 +45,10 @@ internal sealed record MemberWalPlan(IReadOnlyList<WalSegment> Segments, WalSegm
         );
         var segments = spooled.Union(unspooled).Except(stored).OrderBy(segment => segment.Number).ToList();
         stored.UnionWith(segments);
-        return new(segments, stored.Count == 0 ? null : stored.MaxBy(segment => segment.Number), FindGap());
+        return new(segments, stored.Count == 0 ? null : stored.MaxBy(segment => segment.Number), FindGap())
+        {
+            Base = bases.LastOrDefault().Entry,
+        };
 
         // The segment in which a timeline was left differs from member to member. The next timeline has its valid part.
         bool IsOnPath(WalSegment segment) => segment.Timeline == TimelineOf(segment.Number);
