@@ -1,3 +1,5 @@
+using System.Net;
+using Holdfast.Agent.Resources.Addresses;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Cluster.Naming;
@@ -14,6 +16,8 @@ internal static class DatabaseRelations
     {
         if (role.StandbyOf is { } name && WhyNoStandby(role, name, all, isComplete) is { } reason)
             yield return new($"roles.{role.Name}.standby-of", reason);
+        foreach (var problem in SharedAddresses(role, all))
+            yield return problem;
         if (!PortsOf(role).Any() && role.Resources.All(resource => RoleDisks.FolderOf(resource) is null))
             yield break;
 
@@ -56,6 +60,20 @@ internal static class DatabaseRelations
             : SharedNodes(database, role).Count == 0 ? $"names {name}, but no possible owner is one of its members."
             : null;
     }
+
+    private static IEnumerable<SpecProblem> SharedAddresses(RoleSpec role, IReadOnlyCollection<RoleSpec> all) =>
+        from own in AddressesOf(role)
+        from other in all
+        where other.Name != role.Name && !other.Deleting && (ServesDatabase(role) || ServesDatabase(other))
+        where AddressesOf(other).Any(used => used.Address.Equals(own.Address))
+        select new SpecProblem(own.Path, $"{own.Address} is the address of role {other.Name}; choose another.");
+
+    private static bool ServesDatabase(RoleSpec role) => role.Replication is not null || role.StandbyOf is not null;
+
+    private static IEnumerable<(string Path, IPAddress Address)> AddressesOf(RoleSpec role) =>
+        from resource in role.Resources
+        where resource.Type == AddressResourceType.TypeName
+        select (ResourceProperties.PathOf(role, resource, "address"), AddressResourceType.PrefixOf(resource).Address);
 
     private static List<NodeName> SharedNodes(RoleSpec database, RoleSpec other) =>
         [.. database.PossibleOwners.Where(node => other.PossibleOwners.IsEmpty || other.PossibleOwners.Contains(node))];

@@ -60,6 +60,7 @@ public sealed class DatabaseDeclarationTests
     [InlineData("data: /", "data")]
     [InlineData("data: /srv/../etc", "data")]
     [InlineData("bin: bin", "bin")]
+    [InlineData("port: 80", "port")]
     [InlineData("user: root", "user")]
     [InlineData("health-port: 5432", "health-port")]
     [InlineData("health-port: 70000", "health-port")]
@@ -262,6 +263,15 @@ public sealed class DatabaseDeclarationTests
         Assert.Throws<HoldfastException>(() => DatabaseReuse.Check(deleted, Role(members: "b, c, d")));
         Assert.Throws<HoldfastException>(() => DatabaseReuse.Check(deleted, Role()));
         Assert.Null(DatabaseReuse.Check(deleted, Role("data: /srv/new", "b, c, d")));
+    }
+
+    [Fact]
+    public void The_address_of_a_database_is_refused_for_another_role()
+    {
+        const string Address = "ip: { type: ip-address, address: 10.0.0.9/24";
+        var web = Read($"name: web\nresources: {{ {Address} }} }}")[0];
+
+        Assert.Equal("address", KeyOf(SpecRelations.Validate([web], [Role($"}}, {Address}"), web])));
     }
 
     private static RoleSpec[] Read(string yaml)

@@ -86,7 +86,7 @@ public sealed class PostgresNodeCheckTests : IDisposable
     private async Task<string[]> RefusedKeysAsync(string properties = "", bool exists = false)
     {
         var role = DatabaseDeclarationTests.Role(
-            $"port: 1, user: {RunAs.DefaultUser}, bin: {_root}, data: {_root}/data, {properties}"
+            $"port: 1024, user: {RunAs.DefaultUser}, bin: {_root}, data: {_root}/data, {properties}"
         );
         var check = new PostgresNodeCheck(
             role,

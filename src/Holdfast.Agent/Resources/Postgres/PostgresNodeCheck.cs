@@ -44,7 +44,7 @@ internal sealed class PostgresNodeCheck(RoleSpec role, ResourceSpec resource, No
         if (WhyUnusable(installation, dataMajor) is { } reason)
             problems.Add(At(Bin, reason));
         else if (await installation!.WhyRejectsAsync(_settings.Parameters, cancellationToken) is { } complaint)
-            problems.Add(At(Parameters, $"PostgreSQL {installation.Major} rejects them: {complaint}"));
+            problems.Add(At(Parameters, $"PostgreSQL {installation.Major} reports: {complaint}"));
         return problems;
     }
 

@@ -13,6 +13,7 @@ namespace Holdfast.Agent.Resources.Postgres;
 internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
 {
     private const long MinSlotWalBytes = 64 << 20;
+    private const int FirstUnprivilegedPort = 1024;
 
     private readonly PostgresSettings _settings = PostgresSettings.Of(role, resource);
 
@@ -50,6 +51,8 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
     {
         foreach (var problem in ResourceProperties.CheckPort(role, resource))
             yield return problem;
+        if (_settings.Port < FirstUnprivilegedPort)
+            yield return At(Port, $"is {_settings.Port}; only root can listen below {FirstUnprivilegedPort}.");
         if (resource.Text(HealthPort) is { } port && _settings.HealthPort is not (> 0 and <= ushort.MaxValue))
             yield return At(HealthPort, $"'{port}' is not a port from 1 to 65535.");
         else if (_settings.HealthPort == _settings.Port)
@@ -106,7 +109,10 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
             resource.Text(SynchronousStandbys) is { } count
             && !(PostgresSettings.NumberOf(resource, SynchronousStandbys) is > 0 and var number && number <= standbys)
         )
-            yield return At(SynchronousStandbys, $"is '{count}'; it must be from 1 to the {standbys} standbys.");
+            yield return At(
+                SynchronousStandbys,
+                $"is '{count}'; it must be from 1 to {standbys}, the number of standbys."
+            );
         if (resource.Text(MaxLag) is { } lag && PostgresSettings.SizeOf(resource, MaxLag) is not > 0)
             yield return At(MaxLag, $"'{lag}' is not a size above 0, such as 16MiB.");
         if (

@@ -81,7 +81,7 @@ internal static class MemberCommands
                 if (!run.Get(force))
                 {
                     run.Report.Result(preview, _ => Explain(preview, run.Report));
-                    return;
+                    return (int)(preview.CanForce ? ExitCode.Ok : ExitCode.Conflict);
                 }
 
                 // Also after a refusal, because the state can change before the request arrives.
@@ -89,6 +89,7 @@ internal static class MemberCommands
                 run.Report.Done(
                     await run.Agent.CallAsync(ReplicatedDatabaseApi.Promote.At(database, member), cancellationToken)
                 );
+                return (int)ExitCode.Ok;
             }
         );
     }
