@@ -77,6 +77,24 @@ public sealed class PostgresNodeCheckTests : IDisposable
         Assert.Equal(["bin"], await RefusedKeysAsync());
     }
 
+    [Theory]
+    [InlineData("shared_preload_libraries: 'present, $libdir/present.so'", false)]
+    [InlineData("shared_preload_libraries: 'present, absent'", true)]
+    [InlineData("session_preload_libraries: absent", true)]
+    [InlineData("local_preload_libraries: present", true)]
+    [InlineData("session_preload_libraries: absent, dynamic_library_path: /opt", false)]
+    public async Task A_missing_preload_library_is_refused_unless_it_is_already_declared(
+        string parameters,
+        bool isRefused
+    )
+    {
+        Write("pg_config", $"#!/bin/sh\necho {_root}");
+        Write("present.so");
+
+        Assert.Equal(isRefused ? 1 : 0, (await RefusedKeysAsync($"parameters: {{ {parameters} }}")).Length);
+        Assert.Empty(await RefusedKeysAsync($"parameters: {{ {parameters} }}", exists: true));
+    }
+
     private void Write(string path, string text = "")
     {
         File.WriteAllText($"{_root}/{path}", text);

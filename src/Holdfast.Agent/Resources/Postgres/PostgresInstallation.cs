@@ -53,6 +53,34 @@ internal sealed partial record PostgresInstallation(string Bin, int Major, Accou
             : null;
     }
 
+    /// <summary>The files that a preload parameter names but that do not exist. Only a start or a login would show that.</summary>
+    /// <returns>None for any other parameter, and none if <c>pg_config</c> is not installed.</returns>
+    public async Task<IReadOnlyList<string>> MissingLibrariesAsync(
+        string name,
+        string value,
+        CancellationToken cancellationToken
+    )
+    {
+        if (name is not ("shared_preload_libraries" or "session_preload_libraries" or "local_preload_libraries"))
+            return [];
+        if (
+            await RunAsync($"{Bin}/pg_config", ["--pkglibdir"], Account, cancellationToken)
+            is not { ExitCode: 0 } config
+        )
+            return [];
+
+        var searched = name == "local_preload_libraries" ? "$libdir/plugins" : "$libdir";
+        return
+        [
+            .. value
+                .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                .Select(library => library.Trim('"'))
+                .Select(library => library.Contains('/') ? library : $"{searched}/{library}")
+                .Select(path => path.Replace("$libdir", config.Output.Trim()))
+                .Where(path => Path.IsPathRooted(path) && !File.Exists(path) && !File.Exists($"{path}.so")),
+        ];
+    }
+
     private static int? MajorIn(ProcessResult? result) =>
         result is { ExitCode: 0 } && Number().Match(result.Output) is { Success: true } number
             ? int.Parse(number.Value, CultureInfo.InvariantCulture)

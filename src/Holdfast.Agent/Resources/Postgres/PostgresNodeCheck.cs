@@ -45,6 +45,28 @@ internal sealed class PostgresNodeCheck(RoleSpec role, ResourceSpec resource, No
             problems.Add(At(Bin, reason));
         else if (await installation!.WhyRejectsAsync(_settings.Parameters, cancellationToken) is { } complaint)
             problems.Add(At(Parameters, $"PostgreSQL {installation.Major} reports: {complaint}"));
+        else
+            problems.AddRange(await CheckLibrariesAsync(installation, cancellationToken));
+        return problems;
+    }
+
+    // Unchanged values are skipped, so that a removed package does not block an urgent change of another key.
+    private async Task<List<SpecProblem>> CheckLibrariesAsync(
+        PostgresInstallation installation,
+        CancellationToken cancellationToken
+    )
+    {
+        List<SpecProblem> problems = [];
+        if (_settings.Parameters.ContainsKey("dynamic_library_path"))
+            return problems;
+        foreach (var (name, value) in _settings.Parameters.Except(_present?.Parameters.ToArray() ?? []))
+        {
+            foreach (var path in await installation.MissingLibrariesAsync(name, value, cancellationToken))
+                problems.Add(
+                    At(Parameters, $"{name} names {path}, which {Here} lacks; install it or correct the name.")
+                );
+        }
+
         return problems;
     }
 
