@@ -91,8 +91,9 @@ public sealed class Window : IAsyncDisposable
         {
             await ShowAsAsync(phone);
             await Page.WaitForFunctionAsync("() => document.documentElement.scrollWidth <= window.innerWidth");
-            Xunit.Assert.Empty(await AxeFaultsAsync());
             await KeepAsync($"{name}-{(phone ? "phone" : "desktop")}", wholePage: true);
+            var faults = await AxeFaultsAsync();
+            Xunit.Assert.True(faults.Count == 0, string.Join('\n', faults));
         }
     }
 
