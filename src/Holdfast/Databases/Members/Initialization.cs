@@ -90,7 +90,8 @@ internal sealed class Initialization(MemberRequest request, MemberStorage direct
 
     private static string[] Account(string name, string attributes, string password) =>
         [
-            $"DO {Literal($"BEGIN CREATE ROLE {Identifier(name)}; EXCEPTION WHEN duplicate_object THEN NULL; END")}",
+            // A restored database may have the account, and exit_on_error also ends the server on a caught error.
+            $"DO {Literal($"BEGIN IF NOT EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = {Literal(name)}) THEN CREATE ROLE {Identifier(name)}; END IF; END")}",
             $"ALTER ROLE {Identifier(name)} LOGIN {attributes} VALID UNTIL 'infinity' PASSWORD {Literal(password)}",
         ];
 

@@ -69,7 +69,10 @@ internal sealed class MemberPrograms(string bin)
         var result = await TryAsync(program, arguments, options ?? new(), directory, cancellationToken);
         if (result.ExitCode == 0)
             return result.Output;
-        var cause = string.Join(" / ", result.Errors.Split('\n', StringSplitOptions.RemoveEmptyEntries).TakeLast(4));
+        // The server logs its shutdown after the error.
+        var lines = result.Errors.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var cause = Array.Find(lines, line => line.Contains("FATAL:", StringComparison.Ordinal))
+            ?? string.Join(" / ", lines.TakeLast(4));
         throw new HoldfastException(
             ErrorKind.Unavailable,
             "database.program-failed",

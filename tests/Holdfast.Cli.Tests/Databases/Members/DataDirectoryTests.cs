@@ -207,7 +207,11 @@ public sealed class DataDirectoryTests
         await using var lab = await MemberLab.StartAsync();
         var (a, b) = (lab.Add("a"), lab.Add("b"));
         var restored = await a.Server.RestoreAsync(
-            (path, _) => MemberLab.ShellAsync($"initdb -N -A trust -D {path}"),
+            // The backup of a replicated role has its accounts.
+            (path, _) =>
+                MemberLab.ShellAsync(
+                    $"initdb -N -A trust -D {path}; echo 'CREATE ROLE holdfast_admin' | postgres --single -D {path} postgres"
+                ),
             default
         );
         Assert.True(restored.IsOriginal);
