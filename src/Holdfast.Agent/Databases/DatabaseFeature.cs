@@ -21,7 +21,14 @@ internal sealed class DatabaseFeature(
     public void AddLoops(NodeLoops loops) =>
         loops.Add(
             "database health endpoints",
-            new HealthPorts(node.Name, node.Feed, roles.Databases.StateOf, node.Journal, node.Time).RunAsync
+            new HealthPorts(
+                node.Name,
+                node.Feed,
+                roles.Databases.StateOf,
+                roles.Databases.SetHealthPortProblem,
+                node.Journal,
+                node.Time
+            ).RunAsync
         );
 
     public void MapEndpoints(NodeRoutes routes)

@@ -10,10 +10,12 @@ namespace Holdfast.Agent.Databases;
 
 /// <summary>Keeps a <see cref="HealthServer"/> on the <c>health-port</c> of every database that this node is a member of.</summary>
 /// <param name="liveState">Returns a local member's live state.</param>
+/// <param name="setProblem">Is told why a port is not open, and null when that has ended.</param>
 internal sealed class HealthPorts(
     NodeName self,
     ClusterFeed feed,
     Func<RoleName, MemberReport?> liveState,
+    Action<RoleName, string?> setProblem,
     EventJournal journal,
     TimeProvider time
 )
@@ -31,6 +33,8 @@ internal sealed class HealthPorts(
             {
                 var wanted = Wanted();
                 await CloseAsync([.. _servers.Keys.Except(wanted)]);
+                foreach (var key in _failing.Except(wanted).ToList())
+                    ClearFailure(key);
                 foreach (var (role, port) in wanted.Except(_servers.Keys).ToList())
                     await OpenAsync(role, port, cancellationToken);
                 await Task.Delay(Interval, time, cancellationToken);
@@ -56,7 +60,7 @@ internal sealed class HealthPorts(
         try
         {
             _servers[(role, port)] = await HealthServer.StartAsync(null, port, () => Observe(role), cancellationToken);
-            _failing.Remove((role, port));
+            ClearFailure((role, port));
         }
         catch (Exception exception) when (exception is IOException or SocketException)
         {
@@ -64,8 +68,15 @@ internal sealed class HealthPorts(
             {
                 var message = $"Node {self} cannot open health-port {port} of database {role}, and will retry";
                 journal.Add("database.health-port-failed", $"{message}: {exception.Message}", role.Value);
+                setProblem(role, $"health-port {port} cannot be opened ({exception.Message}). Free or change the port");
             }
         }
+    }
+
+    private void ClearFailure((RoleName Role, int Port) key)
+    {
+        if (_failing.Remove(key))
+            setProblem(key.Role, null);
     }
 
     private async Task CloseAsync(List<(RoleName, int)> keys)

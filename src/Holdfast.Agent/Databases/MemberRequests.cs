@@ -58,11 +58,9 @@ internal static class MemberRequests
         var blocks =
             role.Replication is { Mode: ReplicationMode.Synchronous, OnStandbyLoss: StandbyLossPolicy.Block }
             && role.PossibleOwners.All(other => other == node || view.StreamingLag(name, other) is null);
+        var timeline = view.ReportOf(name, node)!.Position?.Timeline;
         return (
-            record with
-            {
-                Discarded = [.. record.Discarded.Where(copy => copy.Node != node), new(node, id)],
-            },
+            record.Discard(new(node, id), timeline > record.Timeline ? timeline : null),
             $"Member {node} of database {name} will discard its data and clone it again."
                 + (blocks ? " No other standby is streaming, so writes block until it has caught up." : "")
         );

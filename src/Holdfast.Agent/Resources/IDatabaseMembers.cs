@@ -14,4 +14,7 @@ public interface IDatabaseMembers
     /// runs here or the lease is suspended.
     /// </summary>
     MemberReport? StateOf(RoleName role);
+
+    /// <summary>Sets or clears the member's problem that its health port cannot be opened.</summary>
+    void SetHealthPortProblem(RoleName role, string? problem);
 }

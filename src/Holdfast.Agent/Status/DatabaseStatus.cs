@@ -117,12 +117,18 @@ internal sealed class DatabaseStatus(
             IsSynchronous = last?.CopyId is { } id && _record?.Synchronous.Contains(new(node, id)) == true,
             CanTakeOver = current is { State: MemberState.Standby } && CanTakeOver(node),
             PendingRestart = current?.PendingRestart ?? [],
-            Problem = current?.Problem ?? (current is null ? InstanceFailure(node) : null),
+            Problem = current is null ? InstanceFailure(node) : UnknownTimeline(node, current) ?? current.Problem,
             DivergedWal = last?.Diverged is { } wal
                 ? new(wal.Path, wal.Bytes, wal.Fork.Timeline, WalPosition.Format(wal.Fork.Lsn), wal.At)
                 : null,
         };
     }
+
+    private string? UnknownTimeline(NodeName node, MemberReport report) =>
+        _primary is not null && PromotionRules.IsAhead(_record!, node, report)
+            ? "It is on a later timeline than the primary. If the cluster store went back in time, it may hold the "
+                + $"newest commits. If it was promoted by hand, run: holdfast database reinit {role.Name} --node {node}"
+            : null;
 
     private string InstanceState(NodeName node) =>
         view.Placements.GetValueOrDefault(role.Name.On(node)).Value switch
@@ -140,11 +146,13 @@ internal sealed class DatabaseStatus(
 
     private bool CanTakeOver(NodeName node) =>
         Planner.WhyUnavailable(view, seen, node) is null
+        && (_primary is null || !PromotionRules.IsStale(view, role.Name, _record!))
         && view.CopyOn(role.Name, node) is { } copy
         && PromotionRules.Judge(view, role.Name, copy, ChangeKind.NodeLost).Kind is not (null or PromotionKind.Forced);
 
     private string? WhyNoFailover(List<DatabaseMember> members) =>
         _primary is null ? null
+        : PromotionRules.WhyStale(view, role.Name, _record!) is { } stale ? $"{role.Name} {stale}"
         : !members.Exists(member => member.CanTakeOver) ? "no standby can take over"
         : MaintenanceMode.Of(view, role, seen.Wall) is not null ? "the role is in maintenance"
         : !StoreQuorum.Of(view, _record!.Primary.Node).Holds ? "the cluster would lose quorum with the primary"

@@ -28,6 +28,9 @@ internal static class MemberSurvey
     public static PromotionVerdict Judge(ClusterView view, RoleName role, CopyState copy)
     {
         var record = view.ReplicationOf(role);
+        if (record?.WasPromotedByHand(copy.Copy) == true)
+            return Refuse("was promoted by hand");
+
         List<CopyState> copies = [];
         foreach (var other in Others(view, role, copy.Copy.Node))
         {

@@ -19,7 +19,7 @@ public static class PromotionRules
     public static PromotionVerdict Judge(ClusterView view, RoleName role, CopyState copy, ChangeKind cause)
     {
         var record = view.ReplicationOf(role);
-        if (record is null || IsStale(view, role, record) || IsAhead(record, copy.SystemId, copy.Position))
+        if (record is null || IsStale(view, role, record) || IsAhead(record, copy.Copy, copy.SystemId, copy.Position))
         {
             return record?.Forced == copy.Copy && record.ForcedInGeneration == view.Settings?.Generation
                 ? Allow(PromotionKind.Forced)
@@ -41,8 +41,23 @@ public static class PromotionRules
 
     /// <summary>Whether the store went back in time since the record was written, so that it proves nothing.</summary>
     public static bool IsStale(ClusterView view, RoleName role, ReplicationRecord record) =>
+        WhyStale(view, role, record) is not null;
+
+    /// <summary>Why a record is stale, as the end of a sentence that starts with the role; null if it is not.</summary>
+    public static string? WhyStale(ClusterView view, RoleName role, ReplicationRecord record) =>
         record.Epoch.Generation < view.Settings?.Generation
-        || view.ReportsOf(role).Any(member => IsAhead(record, member.Report.SystemId, member.Report.Position));
+            ? "has a replication record from before the cluster store was restored"
+            : view.ReportsOf(role)
+                .Where(member => IsAhead(record, member.Node, member.Report))
+                .Select(member =>
+                    $"has recorded timeline {record.Timeline}, but {member.Node} is on timeline "
+                    + $"{member.Report.Position!.Value.Timeline}"
+                )
+                .FirstOrDefault();
+
+    /// <summary>Whether a member reports a timeline that the record does not account for.</summary>
+    public static bool IsAhead(ReplicationRecord record, NodeName node, MemberReport report) =>
+        IsAhead(record, report.CopyId is { } id ? new(node, id) : null, report.SystemId, report.Position);
 
     /// <summary>
     /// The record that the owner must commit before each attempt to promote, on condition that the record and its
@@ -58,7 +73,8 @@ public static class PromotionRules
     )
     {
         var record = view.ReplicationOf(role);
-        var timeline = Math.Max(LastTimeline(view, role, copy), record?.Timeline ?? 0) + 1;
+        var recorded = record?.Unclaimed.Select(one => one.Timeline).Append(record.Timeline).Max() ?? 0;
+        var timeline = Math.Max(LastTimeline(view, role, copy), recorded) + 1;
         if (kind == PromotionKind.Forced && record is not null && IsStale(view, role, record))
             timeline += ForgottenTimelines;
 
@@ -84,6 +100,7 @@ public static class PromotionRules
             Synchronous = [.. (kept?.Synchronous ?? []).Where(standby => standby.Node != copy.Copy.Node)],
             FloorLsn = kept?.FloorLsn ?? copy.Position.Lsn,
             Discarded = record?.Discarded.Remove(copy.Copy) ?? [],
+            Unclaimed = record?.Unclaimed.RemoveAll(one => one.Copy == copy.Copy) ?? [],
             Promotions = [promotion, .. (record?.Promotions ?? []).Take(ReplicationRecord.PromotionsKept - 1)],
         };
     }
@@ -95,6 +112,8 @@ public static class PromotionRules
             return new(null, $"any commits that other members have after {copy.Position}");
         if (copy.SystemId != record.SystemId)
             return new(null, "the whole database, because this copy belongs to another one");
+        if (record.WasPromotedByHand(copy.Copy))
+            return new(null, $"everything that {record.Primary.Node} committed after this copy was promoted by hand");
         if (WalHistory.Lag(view, role, record, copy.Position) is not { } lag)
             return new(null, $"an unknown amount of WAL, because it ends at {copy.Position}");
 
@@ -155,6 +174,8 @@ public static class PromotionRules
         if (copy.SystemId != record.SystemId)
             return Refuse($"has another database (system identifier {copy.SystemId}, expected {record.SystemId})");
 
+        if (record.WasPromotedByHand(copy.Copy))
+            return Refuse("was promoted by hand");
         if (record.Discarded.Contains(copy.Copy))
             return Refuse("is about to be cloned again");
 
@@ -196,8 +217,10 @@ public static class PromotionRules
             .Append(record.FloorLsn)
             .Max();
 
-    private static bool IsAhead(ReplicationRecord record, string? systemId, WalPosition? position) =>
-        systemId == record.SystemId && position?.Timeline > record.Timeline;
+    private static bool IsAhead(ReplicationRecord record, DataCopy? copy, string? systemId, WalPosition? position) =>
+        systemId == record.SystemId
+        && position?.Timeline > record.Timeline
+        && !record.Unclaimed.Any(one => one.Copy == copy && one.Timeline == position?.Timeline);
 
     private static int LastTimeline(ClusterView view, RoleName role, CopyState copy) =>
         view.ReportsOf(role)

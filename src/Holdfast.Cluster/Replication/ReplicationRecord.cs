@@ -39,14 +39,33 @@ public sealed record ReplicationRecord
     /// <summary>Gets the store generation in which <see cref="Forced"/> was chosen.</summary>
     public int ForcedInGeneration { get; init; }
 
-    /// <summary>Gets the copies that an administrator asked to clone again. Only force promotes them.</summary>
+    /// <summary>Gets the copies that are to be cloned again. Only force promotes them.</summary>
     public ImmutableArray<DataCopy> Discarded { get; init; } = [];
+
+    /// <summary>Gets the timelines that discarded copies began without a claim. Claims skip their numbers.</summary>
+    public ImmutableArray<UnclaimedTimeline> Unclaimed { get; init; } = [];
 
     /// <summary>Gets the last changes of primary, newest first.</summary>
     public ImmutableArray<Promotion> Promotions { get; init; } = [];
 
     internal IEnumerable<DataCopy> LosslessCopies => Synchronous.Prepend(Primary).Union(CleanStop?.Holders ?? []);
+
+    /// <summary>Returns the record in which a copy is to be cloned again.</summary>
+    /// <param name="unclaimedTimeline">The timeline that it began without a claim, if it did.</param>
+    public ReplicationRecord Discard(DataCopy copy, int? unclaimedTimeline) =>
+        this with
+        {
+            Discarded = [.. Discarded.Where(other => other.Node != copy.Node), copy],
+            Unclaimed = unclaimedTimeline is { } timeline
+                ? [.. Unclaimed.Where(other => other.Copy.Node != copy.Node), new(copy, timeline)]
+                : Unclaimed,
+        };
+
+    public bool WasPromotedByHand(DataCopy copy) => Unclaimed.Any(one => one.Copy == copy);
 }
+
+/// <summary>A timeline that a standby began because someone promoted it by hand.</summary>
+public sealed record UnclaimedTimeline(DataCopy Copy, int Timeline);
 
 /// <summary>A primary's clean shutdown.</summary>
 /// <param name="Position">The position of its shutdown checkpoint.</param>

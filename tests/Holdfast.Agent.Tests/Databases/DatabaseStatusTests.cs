@@ -39,6 +39,18 @@ public sealed class DatabaseStatusTests
     }
 
     [Fact]
+    public void A_member_on_an_unknown_timeline_prevents_failover_until_it_is_reinitialized()
+    {
+        var scene = Serving.Standby("c", timeline: 3);
+        var status = StatusOf(scene);
+
+        Assert.False(status.CanFailOver);
+        Assert.DoesNotContain(status.Members, member => member.CanTakeOver);
+        Assert.Contains("database reinit db --node c", status.Members[2].Problem, StringComparison.Ordinal);
+        Assert.True(StatusOf(scene.Record(_ => Reinit(scene, "c").Record)).CanFailOver);
+    }
+
+    [Fact]
     public void It_is_not_healthy_while_writes_are_blocked()
     {
         var status = StatusOf(Serving.Report("a", report => report with { WritesBlocked = true }));

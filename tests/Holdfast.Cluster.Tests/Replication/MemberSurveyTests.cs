@@ -89,6 +89,34 @@ public sealed class MemberSurveyTests
         Assert.Empty(claim.Synchronous);
     }
 
+    [Fact]
+    public void A_standby_that_was_promoted_by_hand_is_never_chosen_and_its_timeline_is_skipped()
+    {
+        var unexplained = Running().Standby("c", timeline: 3);
+        var scene = unexplained.Record(record => record.Discard(Copy("c"), 3));
+
+        Assert.Contains("but c is on timeline 3", unexplained.Down("a").Released("db").WaitingOf("db").Sentence);
+        Assert.Equal(PromotionKind.Failover, scene.Judge("b").Kind);
+        Assert.Equal("b", scene.Down("a").Released("db").NextOwner());
+        Assert.Equal("was promoted by hand", scene.Judge("c").Refusal);
+        Assert.Equal("was promoted by hand", Recovered(scene).Judge("c").Refusal);
+
+        var cloned = scene.Empty("c").View;
+        var claim = PromotionRules.Claim(
+            cloned,
+            Db,
+            cloned.CopyOn(Db, N("b"))!,
+            PromotionKind.Failover,
+            new(1, 2),
+            Noon
+        );
+        Assert.Equal(4, claim.Timeline);
+
+        // The store has forgotten that the copy was forced afterwards.
+        var rolledBack = scene.Standby("c", timeline: 4).View;
+        Assert.True(PromotionRules.IsStale(rolledBack, Db, rolledBack.ReplicationOf(Db)!));
+    }
+
     private static Scene Recovered(Scene scene) =>
         (scene with { View = scene.View with { Settings = scene.View.Settings! with { Generation = 2 } } }).Released(
             "db"

@@ -143,6 +143,18 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
 
         await _database.UntilEventAsync(standby, "an administrator requested it");
         Assert.DoesNotContain(standby.Name, (await _database.StatusAsync()).Synchronous());
+
+        // A changed password is restored, which the next clone needs.
+        await _database.HealthyAsync();
+        await _database.SqlAsync("ALTER ROLE holdfast_replication PASSWORD 'rotated'");
+        await _database.UntilEventAsync(_primary, "The password of holdfast_replication was changed");
+
+        // A standby that is promoted by hand is cloned again, and its diverged WAL is kept.
+        await _database.TrySqlAsync("SELECT pg_promote()", standby);
+        await _database.UntilEventAsync(standby, "because it was promoted by hand");
+        await _database.HealthyAsync(status => status.Member(standby).Flag("isStreaming"));
+        var kept = (await _database.StatusAsync()).Member(standby).GetProperty("divergedWal").Text("path");
+        Assert.NotEmpty(await standby.ShellAsync($"ls {kept}"));
     }
 
     [DatabaseFact]

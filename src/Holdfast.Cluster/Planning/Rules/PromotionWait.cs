@@ -40,31 +40,27 @@ internal static class PromotionWait
             from node in role.Spec.PossibleOwners
             let copy = view.CopyOn(name, node)
             where copy is not null
+            orderby view.IsDiscarded(name, node)
             select $" Promoting {node} would lose {PromotionRules.Loss(view, name, copy).Description}: "
                 + $"holdfast database promote {name} --node {node} --force"
         ).ToList();
         draft.Wait(
             role,
-            Because.Of("no-safe-copy", Cause(role, record, needsAll, candidates) + string.Join(";", options), evidence)
+            Because.Of("no-safe-copy", Cause(view, role, record, candidates) + string.Join(";", options), evidence)
         );
         return true;
     }
 
     private static string Cause(
+        ClusterView view,
         RoleState role,
         ReplicationRecord? record,
-        bool needsAll,
         ImmutableArray<Contender> candidates
     )
     {
         var members = candidates.Where(one => role.Spec.PossibleOwners.Contains(one.Node));
-        if (needsAll)
-        {
-            var why = record is null
-                ? "has no primary yet"
-                : "has a replication record from before the cluster store was restored";
+        if ((record is null ? "has no primary yet" : PromotionRules.WhyStale(view, role.Name, record)) is { } why)
             return $"{role.Name} {why}, and all members must be compared: {string.Join("; ", members)}.";
-        }
 
         var safe = record!.LosslessCopies.Select(copy => copy.Node).ToList();
         return $"{role.Name} has no primary, because no copy that is known to hold every commit is available: "

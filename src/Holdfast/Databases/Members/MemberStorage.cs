@@ -291,6 +291,7 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
                 { } other when Marker is null =>
                     $"belongs to the role {other.Role} on {other.Node} in the cluster {other.Cluster}. {Next}",
                 { CopyId: null } own => $"is incomplete: the step '{own.Step}' was interrupted and must be repeated.",
+                null when State is DataDirectoryState.Empty => "is missing or empty.",
                 null when Entries(Data) is [var only] && only == PathOf("lost+found") =>
                     "is a mount point with lost+found, which PostgreSQL cannot copy. Set 'data' to a directory below it.",
                 null => $"holds files that Holdfast did not create. {Next}",

@@ -31,7 +31,7 @@ internal sealed partial class Rejoin(MemberRequest request, MemberStorage direct
     /// <summary>Rewinds the copy if that helps. Unless it can follow the primary afterwards, it must be cloned.</summary>
     public async Task<Lineage> RewindAsync(CancellationToken cancellationToken)
     {
-        if (directory.State is not DataDirectoryState.Ready)
+        if (directory.State is not DataDirectoryState.Ready || IsDiscarded)
             return Lineage.Diverged;
         var primary = await SourcePrimary.ConnectAsync(request, cancellationToken);
         if (await ReadAsync(cancellationToken) is not { } wal)
@@ -117,7 +117,7 @@ internal sealed partial class Rejoin(MemberRequest request, MemberStorage direct
     private async Task<LocalWal?> ReadAsync(CancellationToken cancellationToken)
     {
         var wal = await LocalWal.ReadAsync(directory, Programs, cancellationToken);
-        if (wal.Control.SystemId == Source.SystemId && wal.History.Timeline <= Source.Timeline)
+        if (wal.Control.SystemId == Source.SystemId && (wal.History.Timeline <= Source.Timeline || IsDiscarded))
             return wal;
         if (wal.Control.SystemId == Source.SystemId)
         {

@@ -20,6 +20,8 @@ internal sealed class DatabaseMembers(MemberServices services) : IDatabaseMember
     public MemberReport? StateOf(RoleName role) =>
         services.IsSuspended ? null : _slots.GetValueOrDefault(role.Role)?.Keeper?.Report;
 
+    public void SetHealthPortProblem(RoleName role, string? problem) => services.HealthPortProblems[role] = problem;
+
     /// <summary>A unit's main process has exited; it may be a postmaster.</summary>
     public void OnExit(string unit)
     {

@@ -152,7 +152,7 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
             Problem =
                 Sample is { IsReplayPaused: true } ? "WAL replay is paused. Run: SELECT pg_wal_replay_resume()"
                 : _rejected.Count > 0 ? string.Join(" ", _rejected)
-                : _spool?.Problem,
+                : _spool?.Problem ?? services.HealthPortProblems.GetValueOrDefault(view.Role),
             Diverged = Directory?.Diverged,
         };
 

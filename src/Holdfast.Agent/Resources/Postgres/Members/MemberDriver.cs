@@ -16,10 +16,11 @@ internal sealed class MemberDriver(
     private static readonly TimeSpan UnresponsiveLimit = TimeSpan.FromSeconds(30);
 
     private readonly CopyMaker _copies = new(context, member, reporter);
+    private readonly ManualPromotionGuard _manualPromotions = new(member, services);
     private readonly SlotKeeper _slots = new();
     private readonly RetrySchedule _retry = new(context.Time, TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(10));
     private readonly RetrySchedule _comparison = new(context.Time, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(15));
-    private (PrimaryTerm Term, Promoter Promoter, PrimaryKeeper Keeper)? _primary;
+    private (PrimaryTerm Term, Promoter Promoter, PrimaryKeeper Keeper, PasswordKeeper Passwords)? _primary;
     private SourceServer? _source;
     private Lineage? _lineage;
     private long _restartedFor;
@@ -32,7 +33,7 @@ internal sealed class MemberDriver(
     {
         if (term is not null && _primary?.Term != term)
         {
-            _primary = (term, new(member, term, services), new(member, term, services));
+            _primary = (term, new(member, term, services), new(member, term, services), new(member, context.Time));
             _retry.Reset();
         }
 
@@ -41,6 +42,10 @@ internal sealed class MemberDriver(
 
         await member.OpenAsync(view, cancellationToken);
         await ObserveAsync(view, term, cancellationToken);
+        _manualPromotions.Observe(view, isOwner: term is not null);
+        if (await _manualPromotions.RecordAsync(view, cancellationToken))
+            return false;
+
         var facts = new MemberFacts(member.Directory!)
         {
             IsRunning = member.IsRunning,
@@ -157,6 +162,8 @@ internal sealed class MemberDriver(
                 return await _primary!.Value.Promoter.AdvanceAsync(view, cancellationToken);
             case MemberAction.Serve:
                 var isBusy = await _primary!.Value.Keeper.AdvanceAsync(view, member.Sample!, cancellationToken);
+                if (term!.IsActive)
+                    await _primary.Value.Passwords.KeepAsync(cancellationToken);
                 await _slots.KeepAsync(view, member, services.Clock.Now, cancellationToken);
                 member.Spool.Tend(view.Cluster);
                 ClearProblem();
@@ -168,9 +175,34 @@ internal sealed class MemberDriver(
             case not MemberAction.Compare when !_retry.IsDue:
                 return false;
             default:
-                await RepairAsync(view, step, term, cancellationToken);
+                try
+                {
+                    await RepairAsync(view, step, term, cancellationToken);
+                }
+                catch (HoldfastException) when (step.Action is MemberAction.Start or MemberAction.Compare)
+                {
+                    if (!await HasLostCopyAsync(view, cancellationToken))
+                        throw;
+                }
+
                 return true;
         }
+    }
+
+    /// <summary>Inspects the directory again, which may have been deleted or replaced since the last time.</summary>
+    private async Task<bool> HasLostCopyAsync(MemberView view, CancellationToken cancellationToken)
+    {
+        member.SetDirectory(await member.Server.InspectAsync(cancellationToken));
+        if (member.Directory!.State == DataDirectoryState.Empty)
+        {
+            member.AddEvent(
+                "database.data-missing",
+                $"The data directory '{view.Settings.DataOn(view.Node)}' on {view.Node} is missing or empty. "
+                    + "The member is cloned again as soon as another one is the primary."
+            );
+        }
+
+        return member.Directory.State != DataDirectoryState.Ready;
     }
 
     private async Task RepairAsync(

@@ -212,8 +212,10 @@ internal sealed class MemberKeeper : IAsyncDisposable
         }
         catch (Exception exception)
         {
-            var hint = exception is HoldfastException { Hint: { } text } ? $" {text}" : "";
-            _driver.OnFailure(view, term, exception.Message + hint);
+            var problem = exception is HoldfastException { Hint: { } hint }
+                ? $"{exception.Message.TrimEnd('.')}. {hint}"
+                : exception.Message;
+            _driver.OnFailure(view, term, problem);
         }
 
         _driver.Report(view);

@@ -110,7 +110,11 @@ internal static class MemberRules
     {
         var record = view.Record!;
         if (record.Discarded.Contains(copy) && !AwaitsReplacement(view, copy))
-            return new(MemberAction.Clone, "an administrator requested it");
+        {
+            var reason = record.WasPromotedByHand(copy) ? "it was promoted by hand" : "an administrator requested it";
+            return new(MemberAction.Clone, reason);
+        }
+
         if (facts.Directory.SystemId != record.SystemId)
         {
             return new(

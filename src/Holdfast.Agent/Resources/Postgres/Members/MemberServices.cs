@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Leases;
@@ -27,6 +28,9 @@ internal sealed record MemberServices
     public required Func<RoleName, CancellationToken, Task<DatabaseSecrets>> OpenSecrets { get; init; }
 
     public required Func<PostgresServerOptions, IPostgresServer> CreateServer { get; init; }
+
+    /// <summary>Gets why a database's health port is not open on this node.</summary>
+    public ConcurrentDictionary<RoleName, string?> HealthPortProblems { get; } = [];
 
     public bool IsSuspended => WasSuspendedSince(Clock.Now);
 }

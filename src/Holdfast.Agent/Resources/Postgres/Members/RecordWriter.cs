@@ -19,11 +19,16 @@ internal static class RecordWriter
         Epoch epoch,
         ReplicationRecord next,
         CancellationToken cancellationToken
+    ) => view.Owns(epoch) && await services.TryWriteAsync(view, next, cancellationToken);
+
+    /// <summary>Like the owner's write, for a change that any member may make.</summary>
+    public static async Task<bool> TryWriteAsync(
+        this MemberServices services,
+        MemberView view,
+        ReplicationRecord next,
+        CancellationToken cancellationToken
     )
     {
-        if (!view.Owns(epoch))
-            return false;
-
         var key = RegistryKeys.Replication(view.Role);
         var outcome = await services.Registry.Store.CommitAsync(
             new(

@@ -56,6 +56,10 @@ public interface IPostgresServer : IAsyncDisposable
     /// <returns>The user's parameters and <c>pg_hba</c> lines that were not applied, each with its cause.</returns>
     Task<IReadOnlyList<string>> ConfigureAsync(ServerConfiguration configuration, CancellationToken cancellationToken);
 
+    /// <summary>On a primary, undoes changes to the passwords of Holdfast's accounts. It waits for no standby.</summary>
+    /// <param name="restored">Is told each account whose password was set.</param>
+    Task RestorePasswordsAsync(Action<string> restored, CancellationToken cancellationToken);
+
     /// <summary>Queries the server; null while it accepts no connections.</summary>
     Task<ServerSample?> SampleAsync(CancellationToken cancellationToken);
 

@@ -23,7 +23,9 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
         Timeout = TimeoutSeconds,
         CommandTimeout = TimeoutSeconds,
         CancellationTimeout = -1,
-        Options = "-c search_path=pg_catalog -c statement_timeout=0 -c log_statement=none -c jit=off",
+        Options =
+            "-c search_path=pg_catalog -c statement_timeout=0 -c log_statement=none -c jit=off"
+            + " -c default_transaction_read_only=off",
     }.ConnectionString;
 
     private NpgsqlConnection? _session;

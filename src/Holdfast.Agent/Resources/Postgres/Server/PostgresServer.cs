@@ -26,6 +26,7 @@ public sealed partial class PostgresServer : IPostgresServer
     private readonly LocalConnection _connection;
     private readonly ServerConfigurator _configurator;
     private readonly ParameterCheck _parameters;
+    private readonly AccountPasswords _passwords;
     private readonly CloneLoopGuard _clones = new();
 
     private ControlData? _control; // As the last stop left it.
@@ -42,6 +43,7 @@ public sealed partial class PostgresServer : IPostgresServer
         _connection = new(options, _files.SocketDirectory);
         _configurator = new(options, _files, _saved, _settings, _connection);
         _parameters = new(options, _files, _saved, _unit);
+        _passwords = new(options.Credentials, _connection);
     }
 
     public async Task StartAsync(ServerConfiguration configuration, CancellationToken cancellationToken)
@@ -87,6 +89,9 @@ public sealed partial class PostgresServer : IPostgresServer
 
     public async Task<bool> IsRunningAsync(CancellationToken cancellationToken) =>
         (await _unit.FindAsync(cancellationToken))?.ProcessId > 0;
+
+    public Task RestorePasswordsAsync(Action<string> restored, CancellationToken cancellationToken) =>
+        AskAsync("check or restore Holdfast's passwords", _passwords.RestoreAsync(restored, cancellationToken));
 
     public string LastError() => ServerLog.LastError(_options.LogFile, _logOffset);
 

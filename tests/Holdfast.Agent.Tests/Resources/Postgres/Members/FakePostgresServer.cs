@@ -43,6 +43,18 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
 
     public int Samples => Volatile.Read(ref _samples);
 
+    /// <summary>Gets the accounts whose password someone has changed.</summary>
+    public ConcurrentQueue<string> ChangedPasswords { get; } = [];
+
+    public void DeleteDirectory() => (directory, IsRunning) = (new() { State = DataDirectoryState.Empty }, false);
+
+    public Task RestorePasswordsAsync(Action<string> restored, CancellationToken cancellationToken)
+    {
+        while (ChangedPasswords.TryDequeue(out var account))
+            restored(account);
+        return Task.CompletedTask;
+    }
+
     public Task<DataDirectory> InspectAsync(CancellationToken cancellationToken) => Task.FromResult(directory);
 
     public Task<DataDirectory> InitializeAsync(CancellationToken cancellationToken) => ReplaceAsync("initialize");
@@ -66,6 +78,8 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
 
     public Task StartAsync(ServerConfiguration configuration, CancellationToken cancellationToken)
     {
+        if (directory.State != DataDirectoryState.Ready)
+            throw new HoldfastException(ErrorKind.Conflict, "database.control-unreadable", "no control file");
         Note("start");
         (IsRunning, IsPrimary, Configuration) = (true, false, configuration);
         return Task.CompletedTask;
@@ -145,7 +159,7 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
     {
         Note(step);
         (IsRunning, Lineage) = (false, Lineage.Follows);
-        return Task.FromResult(directory = directory with { State = DataDirectoryState.Ready, CopyId = "new" });
+        return Task.FromResult(directory = MemberCluster.Ready with { CopyId = "new" });
     }
 
     private void Note(string call)

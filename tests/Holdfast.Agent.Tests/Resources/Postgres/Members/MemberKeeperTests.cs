@@ -220,7 +220,7 @@ public sealed class MemberKeeperTests
     }
 
     [Fact]
-    public async Task A_standby_that_was_promoted_by_hand_is_stopped()
+    public async Task A_primary_that_the_store_has_forgotten_is_stopped_but_not_discarded()
     {
         await using var cluster = new MemberCluster();
         cluster.Server.IsPrimary = true;
@@ -229,6 +229,48 @@ public sealed class MemberKeeperTests
 
         await UntilAsync(() => cluster.Server.Calls.Contains("start"));
         Assert.Equal(["stop", "start"], cluster.Server.Calls);
+        Assert.Empty(cluster.Record.Discarded);
+    }
+
+    [Fact]
+    public async Task A_standby_that_was_promoted_by_hand_is_stopped_discarded_and_cloned()
+    {
+        await using var cluster = new MemberCluster();
+        cluster.Record = cluster.Record with { Synchronous = [CopyOf(C)] };
+        await cluster.StartMemberAsync();
+        await cluster.IdleAsync();
+
+        cluster.Server.IsPrimary = true;
+
+        await UntilAsync(() => cluster.Server.Calls.Contains("start"));
+        Assert.Equal(["stop", "clone", "start"], cluster.Server.Calls);
+        Assert.True(cluster.Record.WasPromotedByHand(CopyOf(B)));
+    }
+
+    [Fact]
+    public async Task A_member_whose_directory_vanished_is_cloned_again()
+    {
+        await using var cluster = new MemberCluster();
+        await cluster.StartMemberAsync();
+        await cluster.IdleAsync();
+
+        cluster.Server.DeleteDirectory();
+
+        await UntilAsync(() => cluster.View.Cluster.ReportOf(Role, B) is { CopyId: "new", State: MemberState.Standby });
+        Assert.Equal(["clone", "start"], cluster.Server.Calls);
+    }
+
+    [Fact]
+    public async Task A_new_primary_restores_passwords_before_its_standby_has_connected()
+    {
+        await using var cluster = new MemberCluster();
+        cluster.Record = cluster.Record with { Synchronous = [CopyOf(B), CopyOf(C)] };
+        cluster.Server.ChangedPasswords.Enqueue("holdfast_replication");
+
+        await cluster.FailOverAsync();
+
+        await UntilAsync(() => cluster.Server.ChangedPasswords.IsEmpty);
+        Assert.False(cluster.Server.Configuration.AdmitsClients);
     }
 
     [Fact]
