@@ -133,7 +133,9 @@ internal sealed class MemberDriver(
         else if (_silentSince is not { } since || services.WasSuspendedSince(since))
             _silentSince = now;
         else if (now.ObservedSince(since) >= UnresponsiveLimit)
-            term.Fail($"PostgreSQL has not answered for {Durations.Format(UnresponsiveLimit)}");
+            term.Fail(
+                $"PostgreSQL has not answered for {Durations.Format(UnresponsiveLimit)}: {member.Server.LastError()}"
+            );
     }
 
     private async Task<bool> CarryOutAsync(

@@ -40,6 +40,10 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
             .ConfigureTypeLoading(types => types.EnableTypeLoading(false))
             .Build();
 
+    /// <summary>Whether the server cannot use its own files: an I/O error (class 58) or corruption (class XX).</summary>
+    public static bool IsServerFault(Exception failure) =>
+        failure is PostgresException { SqlState: ['5', '8', ..] or ['X', 'X', ..] };
+
     /// <summary>Runs a statement that may be repeated, with the arguments <c>$1</c>, <c>$2</c> and so on.</summary>
     /// <exception cref="NpgsqlException">The server refused it or cannot be reached.</exception>
     public async Task<List<T>> QueryAsync<T>(
@@ -84,7 +88,7 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
         QueryAsync(sql, arguments, _ => 0, cancellationToken);
 
     /// <summary>
-    /// Whether the last attempt to open a new session got no answer. The open session cannot tell: it goes on working
+    /// Whether the last attempt to open a new session got no answer or a server fault. The open session goes on working
     /// under a hung postmaster. Starts the next attempt when that is due.
     /// </summary>
     public bool IsPostmasterHung()
@@ -102,7 +106,8 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
             }
             catch (Exception failure) when (failure is NpgsqlException or TimeoutException)
             {
-                _isHung = (failure.InnerException ?? failure) is TimeoutException; // A refusal is an answer.
+                // Any other refusal, such as "too many clients", comes from a working server.
+                _isHung = (failure.InnerException ?? failure) is TimeoutException || IsServerFault(failure);
             }
         }
     }

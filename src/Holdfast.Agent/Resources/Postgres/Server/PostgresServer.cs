@@ -144,6 +144,10 @@ public sealed partial class PostgresServer : IPostgresServer
         {
             return null; // Not listening, starting or stopping.
         }
+        catch (PostgresException failure) when (LocalConnection.IsServerFault(failure))
+        {
+            return null; // It cannot serve clients either.
+        }
         catch (PostgresException failure)
         {
             throw QueryFailed("be queried", failure);
