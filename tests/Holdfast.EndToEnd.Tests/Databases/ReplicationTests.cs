@@ -228,5 +228,16 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
         _primary.Send(postmaster, Signal.Continue);
     }
 
+    [DatabaseFact]
+    [Trait(Tier.Name, Tier.Long)]
+    public async Task A_primary_whose_data_directory_is_deleted_fails_over_and_is_cloned_again()
+    {
+        await _primary.ShellAsync($"rm -rf {_database.DataDirectory} || rm -rf {_database.DataDirectory}");
+
+        await _database.UntilAsync(status => status.Text("health") == "unavailable", "it is unavailable");
+        await _database.UntilEventAsync(_primary, "is missing or empty");
+        Assert.NotEqual(_primary, await _database.HealthyAsync());
+    }
+
     private LabHost Third(LabHost standby) => lab.Cluster.Hosts.Single(host => host != _primary && host != standby);
 }
