@@ -296,7 +296,9 @@ public sealed class MemberKeeperTests
     {
         await using var cluster = new MemberCluster();
         await cluster.StartMemberAsync();
-        await UntilAsync(() => cluster.View.Cluster.ReportOf(Role, B) is { State: MemberState.Standby });
+        await UntilAsync(() =>
+            cluster.View.Cluster.ReportOf(Role, B) is { State: MemberState.Standby, SpecRevision: > 0 }
+        );
         var revision = cluster.View.Cluster.Revision;
 
         await cluster.IdleAsync();
