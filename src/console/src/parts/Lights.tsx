@@ -11,7 +11,7 @@ export function Lights({ overview, connected }: { overview: Overview | undefined
   return (
     <>
       <span title={overview ? `Service on ${overview.service.node}, epoch ${overview.service.epoch}` : undefined}><State of={service} text="Service" /><span className="unseen">{connected ? 'connected' : 'disconnected'}</span></span>
-      <span title={warning ?? overview?.database.reason ?? `Database: ${database}`}><State of={database} tone={toneOf(database)} text="Database" /><span className="unseen">{database}</span></span>
+      <span title={warning ?? overview?.database.reason ?? `History: ${database}`}><State of={database} tone={toneOf(database)} text="History" /><span className="unseen">{database}</span></span>
     </>
   );
 }
