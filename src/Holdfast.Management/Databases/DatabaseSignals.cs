@@ -150,7 +150,7 @@ internal sealed class DatabaseSignals(IEnumerable<Alert> alerts, DateTimeOffset 
         };
 
     private static AlertSignal? DivergedWal(ReplicatedDatabase database, DatabaseMember member) =>
-        member.DivergedWal is not { } wal
+        member.DivergedWal is not { } wal || IsUnacknowledged(wal, database)
             ? null
             : Signal(
                 database,
@@ -160,6 +160,18 @@ internal sealed class DatabaseSignals(IEnumerable<Alert> alerts, DateTimeOffset 
                 $"It had WAL after {wal.Lsn} on timeline {wal.Timeline} that the new primary lacks.",
                 $"Inspect {wal.Path} on {member.Node} with pg_waldump, then delete it."
             );
+
+    /// <summary>
+    /// Whether the recorded promotions show that only lossless ones left the WAL behind. WAL that no promotion
+    /// explains, such as that of a standby promoted by hand, may contain acknowledged commits.
+    /// </summary>
+    private static bool IsUnacknowledged(DivergedWalInfo wal, ReplicatedDatabase database)
+    {
+        var since = database.Promotions.Where(one => one.Timeline > wal.Timeline && one.At <= wal.At).ToList();
+        return since.Count > 0
+            && !since.Exists(one => one.MayHaveLostCommits)
+            && database.Promotions.Any(one => one.Timeline <= wal.Timeline);
+    }
 
     private AlertSignal? FindOpen(AlertTrigger trigger, string subject) =>
         _open.Find(signal => signal.Trigger == trigger && signal.Subject == subject);

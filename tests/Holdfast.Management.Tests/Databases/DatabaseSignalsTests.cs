@@ -151,6 +151,32 @@ public sealed class DatabaseSignalsTests
         Assert.Empty(Open);
     }
 
+    [Theory]
+    [InlineData(PromotionKind.Failover, 2, 1, false)]
+    [InlineData(PromotionKind.AsynchronousFailover, 2, 1, true)]
+    [InlineData(PromotionKind.Forced, 2, 1, true)]
+    [InlineData(PromotionKind.Failover, 3, 1, true)] // It forked from the current timeline.
+    [InlineData(PromotionKind.Failover, 2, -1, true)] // It was set aside before the failover.
+    [InlineData(PromotionKind.Failover, 1, 1, true)] // It is older than the recorded promotions.
+    public void Diverged_WAL_is_reported_unless_a_lossless_promotion_explains_it(
+        PromotionKind kind,
+        int timeline,
+        int minutesAfterPromotion,
+        bool isReported
+    )
+    {
+        var at = _world.Now.AddMinutes(minutesAfterPromotion);
+        var member = Standby("c") with { DivergedWal = new("/srv/diverged", 4096, timeline, "0/3000148", at) };
+        var database = Degraded(member) with
+        {
+            Promotions = [Promotion(kind, 3, lost: 0), Promotion(PromotionKind.Failover, 2, lost: 0)],
+        };
+
+        Observe(database, minutes: 0);
+
+        Assert.Equal(isReported, Open.Any(alert => alert.Rule == "database-diverged-wal"));
+    }
+
     [Fact]
     public void Metrics_omit_unknown_values()
     {
