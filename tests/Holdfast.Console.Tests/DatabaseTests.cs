@@ -23,7 +23,7 @@ public sealed class DatabaseTests(Browser browser)
         }
     ) with
     {
-        Promotions = [new(DateTimeOffset.UtcNow, PromotionKind.Forced, "b", "a", 2, "0/3000000", 4096, true)],
+        Promotions = [new(DateTimeOffset.UnixEpoch, PromotionKind.Forced, "b", "a", 2, "0/3000000", 4096, true)],
     };
 
     [ConsoleFact]
