@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Agent.Resources.Postgres;
+using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -110,7 +111,8 @@ internal static class DatabaseChanges
             .Where(other => other.StandbyOf == role.Name && !other.Deleting);
         return $" Its data stays in {string.Join(" and in ", places)}. Any diverged WAL stays beside it, in a directory ending in .holdfast."
             + (view.ReplicationOf(role.Name) is { } record ? $" The last primary was {record.Primary.Node}." : "")
-            + string.Concat(readers.Select(reader => $" Role {reader.Name} depends on it; delete that too."));
+            + string.Concat(readers.Select(reader => $" Role {reader.Name} depends on it; delete that too."))
+            + string.Concat(DatabaseJobs.Of(view, role.Name).Select(job => $" Job {job} fails until you delete it."));
     }
 
     /// <summary>A higher value that has not reached the primary, such as one that does not start, can be taken back.</summary>

@@ -54,6 +54,15 @@ public sealed class DatabaseWorkerTests(WorkerFolder folder) : IClassFixture<Wor
     }
 
     [Fact]
+    public async Task A_job_whose_replicated_role_was_deleted_fails_and_says_so()
+    {
+        var result = await RunAsync("gone", "a", ("role", "gone"));
+
+        Assert.False(result.Completed);
+        Assert.Contains("There is no replicated database gone", result.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Log_that_may_not_be_recorded_stays_in_the_spool_and_log_that_was_recorded_late_stays_in_the_vault()
     {
         using var server = PostgresServer.Create();

@@ -29,6 +29,16 @@ internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(Da
         CancellationToken stop
     )
     {
+        if (job is { Role: { } role, Directory.Length: 0 })
+        {
+            throw new HoldfastException(
+                ErrorKind.NotFound,
+                "database.not-found",
+                $"There is no replicated database {role} for this job to back up.",
+                "Create the database again, or delete the job."
+            );
+        }
+
         await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Shared, talk, time, stop);
         return await opened.WhileLockedAsync(async () =>
         {

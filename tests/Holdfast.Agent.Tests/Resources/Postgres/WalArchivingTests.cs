@@ -36,6 +36,15 @@ public sealed class WalArchivingTests
         Assert.Equal(("orders", "/var/lib/postgresql/holdfast/orders"), (options.Name, options.Directory));
     }
 
+    [Fact]
+    public void Deleting_a_role_names_its_jobs()
+    {
+        var text = DatabaseChanges.DescribeKeptData(Orders, View(Job("base", ""), Job("bills", "", "other")));
+
+        Assert.Contains("Job base fails until you delete it.", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("bills", text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("data: /srv/pg", "orders", "cannot be combined with role")]
     [InlineData("placement: { with: other }", "orders", "remove its placement")]

@@ -13,6 +13,12 @@ internal static class DatabaseJobs
 {
     private static readonly string[] KeysOfRole = ["data", "spool", "engine", "socket", "superuser"];
 
+    /// <summary>The names of the jobs that back up a role.</summary>
+    public static IEnumerable<RoleName> Of(ClusterView view, RoleName role) =>
+        from job in view.Roles.Values.Select(versioned => versioned.Value)
+        where !job.Deleting && job.Resources.Any(resource => SourceOf(resource) == role)
+        select job.Name;
+
     /// <summary>The jobs that store a role's WAL, by name. A paused or stopped job counts: it needs the WAL later.</summary>
     public static IEnumerable<(RoleName Name, DatabaseJob Job, ResourceSpec Resource)> WalJobsOf(
         ClusterView view,
