@@ -1,4 +1,4 @@
-using Holdfast.Agent.History;
+using Holdfast.Agent.Resources.Postgres;
 
 namespace Holdfast.Agent.Tests.Resources.Postgres;
 

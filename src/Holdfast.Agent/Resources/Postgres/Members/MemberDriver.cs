@@ -114,6 +114,10 @@ internal sealed class MemberDriver(
             term?.Fail(problem);
         }
 
+        // Recovery is awaited without a limit, so a server that cannot open a session must not pass for recovering.
+        if (member is { IsRunning: true, Sample: null, Server.Fault: { } fault })
+            OnFailure(view, term, $"PostgreSQL accepts no sessions: {fault}");
+
         WatchResponsiveness(view, term);
         if (view.Source != _source || view.IsFollowedBy(member.Sample))
         {

@@ -1,5 +1,3 @@
-using Holdfast.Agent.History;
-
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>Compares the passwords of Holdfast's accounts with the sealed ones, and sets those that differ.</summary>

@@ -60,6 +60,9 @@ public interface IPostgresServer : IAsyncDisposable
     /// <param name="restored">Is told each account whose password was set.</param>
     Task RestorePasswordsAsync(Action<string> restored, CancellationToken cancellationToken);
 
+    /// <summary>Gets why the last sample failed, unless the server was only starting, stopping or not running.</summary>
+    string? Fault { get; }
+
     /// <summary>Queries the server; null while it accepts no connections.</summary>
     Task<ServerSample?> SampleAsync(CancellationToken cancellationToken);
 

@@ -32,7 +32,7 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
     private PhysicalReplicationConnection? _replication;
     private Task _probe = Task.CompletedTask;
     private long _probed = options.Time.GetTimestamp();
-    private volatile bool _isHung;
+    private volatile string? _fault;
 
     private NpgsqlDataSource Source =>
         field ??= new NpgsqlSlimDataSourceBuilder(_connectionString)
@@ -88,26 +88,29 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
         QueryAsync(sql, arguments, _ => 0, cancellationToken);
 
     /// <summary>
-    /// Whether the last attempt to open a new session got no answer or a server fault. The open session goes on working
-    /// under a hung postmaster. Starts the next attempt when that is due.
+    /// Why the last attempt to open a new session failed, if it got no answer or a server fault. The open session goes on
+    /// working under a hung postmaster. Starts the next attempt when that is due.
     /// </summary>
-    public bool IsPostmasterHung()
+    public string? Probe()
     {
-        if (_probe.IsCompleted && (_isHung || options.Time.GetElapsedTime(_probed) >= ProbeInterval))
+        if (_probe.IsCompleted && (_fault is not null || options.Time.GetElapsedTime(_probed) >= ProbeInterval))
             (_probed, _probe) = (options.Time.GetTimestamp(), ProbeAsync());
-        return _isHung;
+        return _fault;
 
         async Task ProbeAsync()
         {
             try
             {
                 await using var session = await Source.OpenConnectionAsync();
-                _isHung = false;
+                _fault = null;
             }
             catch (Exception failure) when (failure is NpgsqlException or TimeoutException)
             {
                 // Any other refusal, such as "too many clients", comes from a working server.
-                _isHung = (failure.InnerException ?? failure) is TimeoutException || IsServerFault(failure);
+                _fault =
+                    IsServerFault(failure) ? failure.Message
+                    : (failure.InnerException ?? failure) is TimeoutException ? "it does not answer"
+                    : null;
             }
         }
     }

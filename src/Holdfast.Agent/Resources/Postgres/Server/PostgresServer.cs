@@ -46,6 +46,8 @@ public sealed partial class PostgresServer : IPostgresServer
         _passwords = new(options.Credentials, _connection);
     }
 
+    public string? Fault { get; private set; }
+
     public async Task StartAsync(ServerConfiguration configuration, CancellationToken cancellationToken)
     {
         var (bin, copy) = await ReadyAsync(cancellationToken);
@@ -115,7 +117,8 @@ public sealed partial class PostgresServer : IPostgresServer
 
     public async Task<ServerSample?> SampleAsync(CancellationToken cancellationToken)
     {
-        if (_connection.IsPostmasterHung())
+        Fault = _connection.Probe();
+        if (Fault is not null)
             return null;
 
         try
@@ -146,7 +149,8 @@ public sealed partial class PostgresServer : IPostgresServer
         }
         catch (PostgresException failure) when (LocalConnection.IsServerFault(failure))
         {
-            return null; // It cannot serve clients either.
+            Fault = failure.Message;
+            return null;
         }
         catch (PostgresException failure)
         {

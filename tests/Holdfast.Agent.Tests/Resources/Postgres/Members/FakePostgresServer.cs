@@ -33,6 +33,8 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
     /// <summary>Gets or sets what every sample fails with.</summary>
     public HoldfastException? QueryFailure { get; set; }
 
+    public string? Fault { get; set; }
+
     public HoldfastException? SourceFailure { get; set; }
 
     public Lineage Lineage { get; set; }
@@ -113,7 +115,7 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
             SynchronousStandbys = names,
             Standbys = [.. Links.Select(link => link with { IsSynchronous = names.Contains(link.Node) })],
         };
-        return Task.FromResult(IsRunning ? sample : null);
+        return Task.FromResult(IsRunning && Fault is null ? sample : null);
     }
 
     public Task<WalPosition> PromoteAsync(

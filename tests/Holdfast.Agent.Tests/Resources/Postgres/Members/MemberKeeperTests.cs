@@ -177,6 +177,22 @@ public sealed class MemberKeeperTests
     }
 
     [Fact]
+    public async Task A_server_that_accepts_no_sessions_fails_its_role_instead_of_passing_for_recovering()
+    {
+        await using var cluster = new MemberCluster();
+        cluster.Place(Role, B, 1);
+        cluster.Server.Fault = "XX000: could not write init file";
+        await cluster.StartMemberAsync();
+        var primary = cluster.Resource(Role, 1);
+
+        await primary.OnlineAsync(default);
+
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1), TimeProvider.System);
+        var failure = await Assert.ThrowsAsync<HoldfastException>(() => primary.UntilReadyAsync(limit.Token));
+        Assert.Contains("could not write init file", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_adopted_primary_that_cannot_be_queried_does_not_fail_its_role()
     {
         await using var cluster = new MemberCluster();

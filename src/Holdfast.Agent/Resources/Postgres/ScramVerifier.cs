@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 
-namespace Holdfast.Agent.History;
+namespace Holdfast.Agent.Resources.Postgres;
 
 /// <summary>Hashes a password as PostgreSQL stores it (RFC 5802), so that no statement or server log contains it.</summary>
 internal static class ScramVerifier
