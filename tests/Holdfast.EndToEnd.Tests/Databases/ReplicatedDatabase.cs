@@ -97,7 +97,13 @@ public sealed class ReplicatedDatabase(ClusterFixture lab, string name, string a
     /// <summary>Runs SQL from the client machine, at the virtual address unless a host is given.</summary>
     public Task<CommandResult> TrySqlAsync(string sql, LabHost? host = null) =>
         lab.Lab.Client.RunAsync(
-            ["psql", "-XAtqw", $"host={host?.Address ?? address} user=postgres connect_timeout=5 keepalives_idle=2 keepalives_interval=1", "-c", sql],
+            [
+                "psql",
+                "-XAtqw",
+                $"host={host?.Address ?? address} user=postgres connect_timeout=5 keepalives_idle=2 keepalives_interval=1",
+                "-c",
+                sql,
+            ],
             ClusterFixture.Limit
         );
 
