@@ -25,7 +25,7 @@ internal sealed class PostgresResourceType : IResourceType
             Bin,
             "The directory of PostgreSQL's programs. The default is the data's version, or else the newest installed."
         ),
-        Rule(PostgresKeys.Replication, "synchronous (the default) or asynchronous."),
+        Rule(PostgresKeys.Replication, "Either synchronous (the default) or asynchronous."),
         Rule(
             OnStandbyLoss,
             "What synchronous commits do when no standby is left: block (the default) or continue. Required with two members."
