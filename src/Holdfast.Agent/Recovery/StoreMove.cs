@@ -42,6 +42,9 @@ internal sealed class StoreMove(LocalNode local, NodeCondition condition, LeaseK
         var shutSince = clock.Now;
         await tell("stopped all roles on this node");
 
+        // The records are read after the wait, so that a write that was under way when the lease ended is moved too.
+        var shutFor = StoreRebirth.ShutFor(await local.Registry.Store.ReadAsync("", cancellationToken), keeper.Profile);
+        while (clock.Now.ObservedSince(shutSince) < shutFor) await Task.Delay(Poll, time, cancellationToken);
         var before = await local.Registry.Store.ReadAsync("", cancellationToken);
         var view = ViewBuilder.From(before);
         var settings = view.Settings ?? throw new StoreUnavailableException("The cluster store is not initialized yet.");
@@ -61,9 +64,6 @@ internal sealed class StoreMove(LocalNode local, NodeCondition condition, LeaseK
                         .ToImmutableDictionary(write => write.Key, write => write.Value!.Value),
                 };
                 await tell("created the cluster's certificate authority");
-                var shutFor = StoreRebirth.ShutFor(before, keeper.Profile);
-                while (clock.Now.ObservedSince(shutSince) < shutFor) await Task.Delay(Poll, time, cancellationToken);
-
                 if (request.Store is null) await new FreshEtcd(options, leash, journal, time).FillAsync(identity, keys, keeper.Profile, rebirth, before, cancellationToken);
                 else await FillDatabaseAsync(PostgresAddress.Parse(request.Store), rebirth, before, cancellationToken);
                 if (request.Store is { } database) keys.InstallStoreAddress(database);
