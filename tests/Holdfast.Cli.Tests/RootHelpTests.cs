@@ -30,10 +30,9 @@ public sealed class RootHelpTests
     }
 
     [Theory]
-    [InlineData("forget --keep-last 1", "Did you mean 'holdfast vault forget'?")]
+    [InlineData("unpin", "Did you mean 'holdfast vault unpin'?")]
     [InlineData("status", "'holdfast cluster status'")]
-    [InlineData("check", "Did you mean 'holdfast config check' or 'holdfast vault check'?")]
-    [InlineData("--vault /srv/vault snapshots", "Put '--vault' after 'holdfast snapshots'.")]
+    [InlineData("--tag snapshots latest", "Put '--tag' after 'holdfast snapshots'.")]
     public async Task A_misplaced_command_or_option_gets_a_hint(string line, string hint)
     {
         var ran = await CommandLineRun.OfAsync(line);

@@ -49,6 +49,9 @@ public sealed record BackupRequest
     /// <summary>Gets who is told of what went wrong with single files. Called by several threads.</summary>
     public Action<FileIssue>? OnIssue { get; init; }
 
+    /// <summary>Gets the callback for each entry, once its directory is finished. Called by several threads.</summary>
+    public Action<BackupItem>? OnItem { get; init; }
+
     /// <summary>Gets what was begun to be looked at before the backup; whoever began it ends it.</summary>
     /// <value>The default is null: the backup looks itself.</value>
     public EarlyScan? Scan { get; init; }

@@ -9,6 +9,9 @@ namespace Holdfast.Protection.Backups;
 /// <param name="IsComplete">Whether nothing that should be in it is missing.</param>
 public sealed record BackupResult(BlobId Tree, BackupCounts Counts, bool IsComplete)
 {
+    /// <summary>Gets whether no snapshot was saved, because nothing had changed.</summary>
+    public bool IsSkipped { get; init; }
+
     /// <summary>Gets what was saved and skipped of each source; null for a stream.</summary>
     internal CoverageRecorder? Coverage { get; init; }
 }

@@ -146,6 +146,11 @@ internal sealed class BackupRun
         {
             var entries = directory.Entries();
             if (directory.Parent is null && entries.Count == 0) return;
+            if (Request.OnItem is { } onItem)
+            {
+                foreach (var entry in entries) onItem(BackupItem.Of(directory, entry));
+            }
+
             var tree = SameTree(directory, entries) ?? await TrySaveTreeAsync(directory, entries, cancellationToken);
             if (directory.Parent is not { } parent)
             {

@@ -11,11 +11,15 @@ internal static class GuardedBackup
     /// <exception cref="HoldfastException"><c>hook.failed</c>, <c>lock.*</c>, or what the vault and the backup say.</exception>
     public static async Task<T> RunAsync<T>(VaultRepository vault, HookCommands hooks, TimeProvider time, Func<VaultLock, CancellationToken, Task<T>> backup, Func<T, bool> isSuccess, CancellationToken cancellationToken)
     {
+        // A pre-command may stop a service. It must not run before a wait for the lock, or before a certain refusal.
+        var locksFirst = hooks.Before is not null && (vault.Locking.RetryFor > TimeSpan.Zero || vault.Locking.IsDisabled);
+        await using var early = locksFirst ? await VaultLock.ShareAsync(vault, time, cancellationToken) : null;
         await hooks.BeforeAsync(cancellationToken);
         var succeeded = false;
         try
         {
-            await using var held = await VaultLock.ShareAsync(vault, time, cancellationToken);
+            await using var late = early is null ? await VaultLock.ShareAsync(vault, time, cancellationToken) : null;
+            var held = (early ?? late)!;
             var done = await held.WhileHeldAsync(async going =>
             {
                 // The index before the snapshots: what a snapshot of the list needs is then in the index.

@@ -19,7 +19,7 @@ public sealed class SnapshotBackup(VaultRepository vault, TimeProvider time)
     /// <summary>Gets how far it is.</summary>
     public BackupProgress Progress => _backup?.Meter.Read() ?? new();
 
-    /// <summary>Backs up, and returns the snapshot (not saved with a dry run) with what was counted.</summary>
+    /// <summary>Backs up, and returns the snapshot (not saved with a dry run; the parent if it was skipped) with what was counted.</summary>
     /// <exception cref="HoldfastException"><c>backup.*</c>, <c>lock.*</c>, <c>snapshot.*</c>, <c>hook.failed</c>, or what the vault says.</exception>
     public Task<(Snapshot Snapshot, BackupResult Result)> RunAsync(SnapshotRequest request, CancellationToken cancellationToken) =>
         GuardedBackup.RunAsync(vault, request.Hooks, time, (held, going) => RunLockedAsync(request, held, going), static done => !done.Snapshot.Facts.IsIncomplete, cancellationToken);
@@ -60,9 +60,10 @@ public sealed class SnapshotBackup(VaultRepository vault, TimeProvider time)
             : await SourceAudit.RunAsync(vault, result, earlier, request.AllowEmpty, cancellationToken);
         foreach (var finding in findings) request.OnFinding?.Invoke(finding);
         snapshot = SourceAudit.Mark(snapshot, result, findings);
+        if (request.SkipIfUnchanged && parent is not null && UnchangedSnapshot.CanBeOmitted(snapshot, parent)) result = result with { IsSkipped = true };
         if (request.DryRun) return (snapshot, result);
         await held.EnsureHeldAsync(cancellationToken);
-        return (await SnapshotFiles.SaveAsync(vault, snapshot, cancellationToken), result);
+        return result.IsSkipped ? (parent!, result) : (await SnapshotFiles.SaveAsync(vault, snapshot, cancellationToken), result);
     }
 
     // A snapshot that missed everything would make the next backup read every file again.

@@ -30,6 +30,9 @@ public sealed record SnapshotRequest
     /// <summary>Gets whether everything is read, whatever was saved before.</summary>
     public bool Force { get; init; }
 
+    /// <summary>Gets whether no snapshot is saved if the parent has the same data.</summary>
+    public bool SkipIfUnchanged { get; init; }
+
     /// <summary>Gets whether a source without data is intended.</summary>
     public bool AllowEmpty { get; init; }
 

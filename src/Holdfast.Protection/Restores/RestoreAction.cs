@@ -14,6 +14,9 @@ public enum RestoreActionKind
 
     /// <summary>It was there and is not in the snapshot.</summary>
     Delete,
+
+    /// <summary>It was there and the <see cref="OverwriteMode"/> protects it.</summary>
+    Skip,
 }
 
 /// <summary>What a restore does, or with a dry run would do, with one thing.</summary>

@@ -136,6 +136,12 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
     {
         if (All(file) is not { } places) return null;
         using var open = target.Open(file.Path, LibC.ReadOnly | LibC.NonBlocking);
+        if (request.Overwrite.Trusts(file.Node, open))
+        {
+            log.AddTrusted();
+            return [];
+        }
+
         var buffer = BlobMemory.Rent(places.Count == 0 ? 1 : places.Max(place => place.Blob.ContentLength));
         try
         {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Holdfast.Protection.Backups;
 
 namespace Holdfast.Protection.Restores;
@@ -5,7 +6,8 @@ namespace Holdfast.Protection.Restores;
 /// <summary>Counts what a restore does, and tells of it.</summary>
 internal sealed class RestoreLog(RestoreRequest request, BackupMeter meter)
 {
-    private long _files, _bytes, _written, _deleted, _verified, _failures, _overwritten, _preserved;
+    private readonly ConcurrentDictionary<string, bool> _unverifiable = new(StringComparer.Ordinal);
+    private long _skipped, _files, _bytes, _written, _deleted, _verified, _failures, _overwritten, _preserved;
 
     public IncludeMatches Matches { get; } = new(request.Selection);
 
@@ -13,7 +15,7 @@ internal sealed class RestoreLog(RestoreRequest request, BackupMeter meter)
         Interlocked.Read(ref _files), Interlocked.Read(ref _bytes), Interlocked.Read(ref _written), Interlocked.Read(ref _deleted), Interlocked.Read(ref _verified), Interlocked.Read(ref _failures))
     {
         Overwritten = Interlocked.Read(ref _overwritten), Preserved = Interlocked.Read(ref _preserved),
-        MatchedAny = Matches.Any, Unmatched = Matches.Unmatched,
+        Skipped = Interlocked.Read(ref _skipped), MatchedAny = Matches.Any, Unmatched = Matches.Unmatched,
     };
 
     public void Tell(string path, RestoreActionKind kind, long bytes)
@@ -21,6 +23,19 @@ internal sealed class RestoreLog(RestoreRequest request, BackupMeter meter)
         if (kind == RestoreActionKind.Update) Interlocked.Increment(ref _overwritten);
         request.OnAction?.Invoke(new(path, kind, bytes));
     }
+
+    /// <summary>Counts a file whose content is assumed to be right.</summary>
+    public void AddTrusted() => Interlocked.Increment(ref _skipped);
+
+    /// <summary>Counts an entry that was left as it is.</summary>
+    public void AddSkipped(string path)
+    {
+        Interlocked.Increment(ref _skipped);
+        if (request.Verify) _unverifiable[path] = true;
+        Tell(path, RestoreActionKind.Skip, 0);
+    }
+
+    public bool IsVerifiable(string path) => !_unverifiable.ContainsKey(path);
 
     public void AddPreserved() => Interlocked.Increment(ref _preserved);
 

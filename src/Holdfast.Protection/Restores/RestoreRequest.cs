@@ -19,6 +19,9 @@ public sealed record RestoreRequest
     /// <summary>Gets whether nothing is written, only said.</summary>
     public bool DryRun { get; init; }
 
+    /// <summary>Gets what is done with files that exist.</summary>
+    public OverwriteMode Overwrite { get; init; }
+
     /// <summary>Gets where things are removed that are not in the snapshot.</summary>
     /// <value>The default is null: nowhere.</value>
     public DeleteScope? DeleteIn { get; init; }

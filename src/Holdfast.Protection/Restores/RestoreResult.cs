@@ -12,6 +12,9 @@ public sealed record RestoreResult(long Files, long Bytes, long WrittenBytes, lo
     /// <summary>Gets how many existing files were changed or replaced.</summary>
     public long Overwritten { get; init; }
 
+    /// <summary>Gets how many existing files were neither compared nor written, because of the <see cref="OverwriteMode"/>.</summary>
+    public long Skipped { get; init; }
+
     /// <summary>Gets how many entries were not deleted because the backup had skipped them.</summary>
     public long Preserved { get; init; }
 

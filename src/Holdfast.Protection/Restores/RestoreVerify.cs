@@ -26,7 +26,7 @@ internal sealed class RestoreVerify(IRestoreSource vault, TargetRoot target, Res
         {
             var (path, name) = (directory.Child(node.Name), SnapshotPaths.Join(snapshotPath, node.Name));
             var (isSelected, below) = request.Selection.Select(name);
-            if (node is { Type: NodeType.File, Content: not null } && isSelected) yield return (path, name, node);
+            if (node is { Type: NodeType.File, Content: not null } && isSelected && log.IsVerifiable(name)) yield return (path, name, node);
             if (node is not { Type: NodeType.Directory, Subtree: { } subtree } || !below) continue;
             await foreach (var file in FilesAsync(path, name, subtree, cancellationToken)) yield return file;
         }

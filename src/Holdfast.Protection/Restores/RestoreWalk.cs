@@ -79,6 +79,8 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
     {
         if (node.Type is NodeType.Socket or NodeType.Unknown) return;
         if (!Try(snapshotPath, () => Make(frame))) return;
+        // Before hard links are recorded: another name must not become a link to a file that was not restored.
+        if (IsProtected(frame, snapshotPath, node)) return;
         var name = new FirstName(frame.Path, node.Name);
         if (node.Links > 1 && !_hardLinks.TryAdd(IdentityOf(node), name))
         {
@@ -105,6 +107,17 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         _batch ??= new(vault, target!, request, log);
         _batch.Add(name.File = new(frame.Path, snapshotPath, node, found, getsAccessList));
         if (_batch.Pieces >= RestoreBatch.MaxPieces) await EndBatchAsync(isLast: false, cancellationToken);
+    }
+
+    /// <summary>Whether the overwrite mode forbids touching the entry, or it cannot be examined.</summary>
+    private bool IsProtected(Frame frame, string snapshotPath, Node node)
+    {
+        if (frame.IsNew || request.Overwrite is OverwriteMode.Always or OverwriteMode.IfChanged) return false;
+        FileStat? existing = null;
+        if (!Try(snapshotPath, () => existing = target?.TryStat(frame.Path.Child(node.Name)))) return true;
+        if (!request.Overwrite.Protects(node, existing)) return false;
+        log.AddSkipped(snapshotPath);
+        return true;
     }
 
     private async ValueTask EndBatchAsync(bool isLast, CancellationToken cancellationToken)
@@ -198,7 +211,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         if (found is { Type: not NodeType.Directory })
         {
             var isLinkedSource = found.Value.Type == NodeType.SymbolicLink && request.SourceDirectories.Contains(ByteText.ToRecorded(frame.SnapshotPath));
-            if (!frame.IsSelected || isLinkedSource)
+            if (!frame.IsSelected || isLinkedSource || request.Overwrite.Protects(frame.Node!, found))
             {
                 throw new LinuxError(LinuxError.NotDirectory, "mkdir",
                     $"'{ByteText.ToPrintable(frame.SnapshotPath)}' is a symlink or file in the target and was not replaced. "

@@ -15,12 +15,19 @@ internal static class PasswordFileDecoder
     /// <param name="scratch">Room for the result, twice as long as the content.</param>
     public static ReadOnlySpan<byte> Decode(ReadOnlySpan<byte> content, Span<byte> scratch)
     {
-        var text = content switch
-        {
-            [0xFF, 0xFE, .. var units] => FromUtf16(units, bigEndian: false, scratch),
-            [0xFE, 0xFF, .. var units] => FromUtf16(units, bigEndian: true, scratch),
-            _ => WithoutUtf8Mark(content),
-        };
+        return Trim(
+            content switch
+            {
+                [0xFF, 0xFE, .. var units] => FromUtf16(units, bigEndian: false, scratch),
+                [0xFE, 0xFF, .. var units] => FromUtf16(units, bigEndian: true, scratch),
+                _ => WithoutUtf8Mark(content),
+            }
+        );
+    }
+
+    /// <summary>Drops surrounding Unicode white space.</summary>
+    public static ReadOnlySpan<byte> Trim(ReadOnlySpan<byte> text)
+    {
         while (Rune.DecodeFromUtf8(text, out var rune, out var size) == OperationStatus.Done && Rune.IsWhiteSpace(rune))
             text = text[size..];
         while (

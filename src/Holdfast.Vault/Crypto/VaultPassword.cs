@@ -39,6 +39,12 @@ public sealed class VaultPassword : IDisposable
 
     internal ReadOnlySpan<byte> Bytes => _disposed ? throw new ObjectDisposedException(nameof(VaultPassword)) : _bytes;
 
+    /// <summary>Takes the bytes as they are.</summary>
+    public static VaultPassword FromBytes(ReadOnlySpan<byte> bytes) => new(bytes);
+
+    /// <summary>Takes a command's output as restic does: without surrounding white space, but with a byte order mark.</summary>
+    public static VaultPassword FromCommandOutput(ReadOnlySpan<byte> output) => new(PasswordFileDecoder.Trim(output));
+
     /// <summary>Reads it from a file as restic does: see <see cref="PasswordFileDecoder"/>.</summary>
     /// <exception cref="HoldfastException"><c>vault.password-file</c>: it cannot be read, is empty, or is longer than 64 KiB.</exception>
     public static VaultPassword FromFile(string path)

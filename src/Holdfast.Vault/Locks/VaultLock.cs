@@ -166,7 +166,10 @@ public sealed class VaultLock : IAsyncDisposable
     private HoldfastException LostError() => new(ErrorKind.Conflict, "lock.lost",
         $"The lock on the vault {_vault.Backend.Location} was lost: it was removed or damaged, or could not be refreshed for {LockRules.LostAfter.TotalMinutes:0} minutes.", "Run the command again. Data that is already in the vault is reused.");
 
-    private static async Task<VaultLock> TakeAsync(VaultRepository vault, bool exclusive, LockParty? party, TimeProvider time, CancellationToken cancellationToken)
+    private static Task<VaultLock> TakeAsync(VaultRepository vault, bool exclusive, LockParty? party, TimeProvider time, CancellationToken cancellationToken) =>
+        vault.Locking.TakeAsync(() => TakeOnceAsync(vault, exclusive, party, time, cancellationToken), time, cancellationToken);
+
+    private static async Task<VaultLock> TakeOnceAsync(VaultRepository vault, bool exclusive, LockParty? party, TimeProvider time, CancellationToken cancellationToken)
     {
         await RefuseConflictAsync(vault, exclusive, own: null, party, time, cancellationToken);
         // Before the lock is there: somebody may ask at once.

@@ -1,5 +1,6 @@
 using Holdfast.Vault.Compression;
 using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Locks;
 
 namespace Holdfast.Vault.Repository;
 
@@ -25,6 +26,9 @@ public sealed record VaultOptions
     /// <summary>Gets the directory for an unlinked file that holds the index beyond its first half million blobs. A lookup there costs a few reads.</summary>
     /// <value>The default is null: all of the index is in memory.</value>
     public string? IndexSpillDirectory { get; init; }
+
+    /// <summary>Gets how locks are taken.</summary>
+    public LockPolicy Locking { get; init; } = LockPolicy.Default;
 
     /// <summary>Gets the clock of <see cref="IndexInterval"/> and of the dates of keys.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;

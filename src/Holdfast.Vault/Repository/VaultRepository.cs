@@ -5,6 +5,7 @@ using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Compression;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Indexes;
+using Holdfast.Vault.Locks;
 using Holdfast.Vault.Packs;
 
 namespace Holdfast.Vault.Repository;
@@ -29,6 +30,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
     {
         Backend = backend;
         Config = config;
+        Locking = options.Locking;
         Index = new(options.IndexSpillDirectory);
         Keys = new(backend, key, keyName, options);
         _key = key;
@@ -45,6 +47,9 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
 
     /// <summary>Gets where its files are.</summary>
     public IVaultBackend Backend { get; }
+
+    /// <summary>Gets how its locks are taken.</summary>
+    public LockPolicy Locking { get; }
 
     /// <summary>Gets its keys.</summary>
     public VaultKeys Keys { get; }

@@ -15,6 +15,7 @@ internal sealed class DurationOption : Option<TimeSpan?>
         CustomParser = result =>
         {
             var text = result.Tokens[0].Value;
+            if (AcceptsBareZero && text == "0") return TimeSpan.Zero;
             if (Durations.TryParse(text, out var duration)) return duration;
             result.AddError($"{name}: {Durations.Complaint(text)}");
             return null;
@@ -22,4 +23,7 @@ internal sealed class DurationOption : Option<TimeSpan?>
     }
 
     public TimeSpan Otherwise { get; }
+
+    /// <summary>Gets whether <c>0</c> needs no unit, as in the options of restic.</summary>
+    public bool AcceptsBareZero { get; init; }
 }

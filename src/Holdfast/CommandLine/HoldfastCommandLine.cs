@@ -87,6 +87,7 @@ internal static class HoldfastCommandLine
             ClusterSyncCommands.AddTo(SyncCommands.Create()),
             HelpCommand.Create(),
         };
+        ResticCommands.AddTo(root);
         // The library's --version prints a number only; ours also says what this machine lacks.
         root.Options.Remove(root.Options.OfType<VersionOption>().Single());
         root.Add(VersionReport.Option);
@@ -106,6 +107,14 @@ internal static class HoldfastCommandLine
         return root;
     }
 
+    public static ParseResult Parse(RootCommand root, string[] arguments)
+    {
+        // @name is an ordinary value, such as the btrfs subvolume @home, unless it stands in place of the command.
+        var configuration = arguments is [['@', ..], ..] ? null : new ParserConfiguration { ResponseFileTokenReplacer = null };
+        var ordered = ArgumentOrder.CommandFirst(root, arguments);
+        return root.Parse(VerbosityOptions.ExpandLevels(ordered, words => root.Parse(words, configuration)), configuration);
+    }
+
     public static async Task<int> RunAsync(string[] arguments, Surroundings surroundings)
     {
         // Standard error is always escaped, because it is meant for people even when it is redirected.
@@ -114,11 +123,11 @@ internal static class HoldfastCommandLine
         using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var onTerminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
 
-        // @name is an ordinary value, such as the btrfs subvolume @home, unless it stands in place of the command.
-        var parsed = Build().Parse(arguments, arguments is [['@', ..], ..] ? null : new() { ResponseFileTokenReplacer = null });
-        using var run = Invocation.Begin(parsed, surroundings);
+        ParseResult? parsed = null;
         try
         {
+            parsed = Parse(Build(), arguments);
+            using var run = Invocation.Begin(parsed, surroundings);
             // Help asked for anywhere wins over whatever else is wrong with the line.
             if (parsed.Action is not HelpWithExamples && UsageErrors.Of(parsed) is { } usage) throw usage;
 
@@ -159,5 +168,5 @@ internal static class HoldfastCommandLine
     }
 
     // A line that does not parse may hide its --json from the parser; whoever wrote it still wants JSON.
-    private static bool WantsJson(ParseResult parsed, string[] arguments) => parsed.Errors.Count > 0 ? arguments.Contains("--json") : parsed.GetValue(GlobalOptions.Json);
+    private static bool WantsJson(ParseResult? parsed, string[] arguments) => parsed is not { Errors.Count: 0 } ? arguments.Contains("--json") : parsed.GetValue(GlobalOptions.Json);
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Runtime.CompilerServices;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.Output;
@@ -27,7 +28,7 @@ internal sealed class Invocation(ParseResult parsed, Surroundings surroundings) 
     public NodeApiClient Agent => _agent ??= AskAgent();
 
     /// <summary>Gets the writer of a command's result.</summary>
-    public Report Report => field ??= new Report(Surroundings, Json);
+    public Report Report => field ??= new Report(Surroundings, Json) { Quiet = VerbosityOptions.IsQuiet(this), Verbosity = VerbosityOptions.Level(this) };
 
     public static Invocation Begin(ParseResult parsed, Surroundings surroundings)
     {
@@ -45,6 +46,13 @@ internal sealed class Invocation(ParseResult parsed, Surroundings surroundings) 
     public T Get<T>(Argument<T> argument) => Parsed.GetValue(argument)!;
 
     public bool Has(Option option) => Parsed.GetResult(option) is { Implicit: false };
+
+    /// <summary>The option of that name, if the command has one and it was typed.</summary>
+    public OptionResult? Typed(string name) =>
+        ArgumentOrder.Find(Parsed.CommandResult.Command, name) is { } option && Has(option) ? Parsed.GetResult(option) : null;
+
+    /// <summary>The value of an environment variable; null if it is empty or not set.</summary>
+    public string? Variable(string? name) => name is not null && Surroundings.Environment(name) is { Length: > 0 } value ? value : null;
 
     /// <summary>
     /// Asks for a document and shows it. With <c>--json</c> it is printed as the agent wrote it: the node API's form is the stable one,

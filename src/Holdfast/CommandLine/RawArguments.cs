@@ -12,13 +12,27 @@ internal static class RawArguments
     {
         if (
             !Array.Exists(decoded, argument => argument.Contains('\uFFFD'))
-            || !FileCommands.Contains(Array.Find(decoded, argument => !argument.StartsWith('-')))
+            || !FileCommands.Contains(CommandOf(decoded))
         )
             return decoded;
 
         // Each argument ends in a zero byte. Those of the host, such as "dotnet holdfast.dll", come first.
         var all = ByteText.Decode(File.ReadAllBytes("/proc/self/cmdline")).Split('\0');
         return all[^(decoded.Length + 1)..^1];
+    }
+
+    private static string? CommandOf(string[] arguments) =>
+        Array.Find(ArgumentOrder.CommandFirst(HoldfastCommandLine.Build(), arguments), word => !word.StartsWith('-'));
+
+    /// <summary>Returns the bytes of an environment variable, given the value that the runtime decoded.</summary>
+    public static byte[] BytesOfVariable(string name, string decoded)
+    {
+        var entry = decoded.Contains('\uFFFD')
+            ? Array.Find(ByteText.Decode(File.ReadAllBytes("/proc/self/environ")).Split('\0'), one =>
+                one.StartsWith(name + "=", StringComparison.Ordinal)
+            )
+            : null;
+        return ByteText.Encode(entry is null ? decoded : entry.AsSpan(name.Length + 1));
     }
 
     /// <summary>Refuses a value that would reach another program with its bytes replaced.</summary>

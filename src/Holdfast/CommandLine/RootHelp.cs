@@ -16,6 +16,7 @@ internal static class RootHelp
         ("Manage configuration", ["apply", "diff", "config", "delete"]),
         ("Run highly available services", ["role", "resource"]),
         ("Back up and restore", ["backup", "restore", "database", "vault", "vault-server", "volumes"]),
+        ("Maintain a vault (also under 'holdfast vault')", ["init", "check", "forget", "prune", "unlock"]),
         ("Browse snapshots", ["snapshots", "ls", "find", "dump", "stats", "tag"]),
         ("Use a snapshot without restoring it", ["mount", "export", "iscsi", "vm", "recovery"]),
         ("Synchronize directories", ["sync"]),

@@ -57,7 +57,9 @@ internal static partial class UsageErrors
 
     private static UsageException UnknownCommand(string word, Command command, string path)
     {
-        // restic has 'forget' and 'prune' at the top level; here they are in a group.
+        if (command is RootCommand && ResticHints.ForCommand(word) is { } equivalent)
+            return new UsageException("unknown-command", $"'{word}' is not a command of '{path}'.", equivalent);
+
         var nested = command.Subcommands
             .Where(group => !group.Hidden && group.Subcommands.Any(c => !c.Hidden && (c.Name == word || c.Aliases.Contains(word))))
             .Select(group => $"'{path} {group.Name} {word}'")
@@ -79,7 +81,10 @@ internal static partial class UsageErrors
             .TakeWhile(token => token != parsed.CommandResult.IdentifierToken)
             .Any(token => token.Value == word);
         if (isBeforeCommand && command.Options.Any(o => o.Name == name || o.Aliases.Contains(name)))
-            return new UsageException("unknown-option", "Options must follow the command.", $"Put '{name}' after '{path}'.");
+            return new UsageException("unknown-option", $"The option '{name}' is ambiguous before the command.", $"Put '{name}' after '{path}'.");
+
+        if (ResticHints.ForOption(command, name) is { } equivalent)
+            return new UsageException("unknown-option", $"'{path}' has no option '{name}'.", equivalent);
 
         var known = command.Options.Concat(parsed.RootCommandResult.Command.Options.Where(o => o.Recursive)).Where(o => !o.Hidden);
         var near = NearestName.Of(name, known.SelectMany(o => o.Aliases.Prepend(o.Name)).Where(n => n.StartsWith("--", StringComparison.Ordinal)));

@@ -8,8 +8,8 @@ internal sealed class Verb : Command
     public Verb(string name, string description, params string[] examples)
         : base(name, description) => Examples = examples;
 
-    /// <summary>Gets complete command lines, the simplest first.</summary>
-    public IReadOnlyList<string> Examples { get; }
+    /// <summary>Gets or sets complete command lines, the simplest first.</summary>
+    public IReadOnlyList<string> Examples { get; set; }
 
     /// <summary>Sets what it does; when it returns, that is success.</summary>
     public Verb Does(Func<Invocation, CancellationToken, Task> action) => Does(async (run, cancellationToken) =>

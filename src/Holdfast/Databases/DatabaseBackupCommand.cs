@@ -11,7 +11,7 @@ internal static class DatabaseBackupCommand
 {
     public static Verb Create()
     {
-        var access = new VaultAccess();
+        var access = new VaultAccess { LogsToOutput = true };
         var engine = new EngineOptions();
         var name = new Argument<string>("NAME") { Description = "The database's name in the vault. Use the same name on every node." };
         var type = new Option<string>("--type") { Description = "full reads all files, differential those changed since the last full backup, incremental those changed since the last backup. The first backup after a server start is full. Each can be restored on its own.", HelpName = "TYPE", DefaultValueFactory = _ => "incremental" };
@@ -29,7 +29,7 @@ internal static class DatabaseBackupCommand
                 var result = await display.WhileAsync(
                     () => backup.RunAsync(server, wanted, issue => { if (issue.IsLoss) display.Line(() => run.Report.Warn($"{issue.Path}: {issue.Message}")); }, cancellationToken), () => backup.Progress);
                 DatabaseTexts.Warn(run.Report, DatabaseTexts.Warnings(result));
-                run.Report.Result(DatabaseTexts.Info(result), DatabasesJson.Default.DatabaseBackupInfo, saved => run.Report.Line(
+                run.Report.Result(DatabaseTexts.Info(result), DatabasesJson.Default.DatabaseBackupInfo, saved => run.Report.Info(
                     $"Saved '{saved.Database}' as snapshot {saved.Snapshot[..8]} ({saved.Type}): {SizeText.Format(saved.Bytes)}, {SizeText.Format(saved.ReadBytes)} read, {SizeText.Format(saved.AddedBytes)} added."));
             });
     }

@@ -12,20 +12,21 @@ internal static class DatabaseLogCommand
 {
     public static Verb Create()
     {
-        var access = new VaultAccess();
+        var access = new VaultAccess { LogsToOutput = true };
         var name = new Argument<string>("NAME") { Description = "The database's name in the vault." };
         var spool = new Option<string>("--spool") { Description = "The directory that 'holdfast database archive' writes to.", HelpName = "DIRECTORY", Required = true };
         return access.AddTo(new Verb("log", "Move archived WAL from the spool into the vault. The server does not need to be running.",
             "holdfast database log orders --spool /var/lib/postgresql/15/spool --vault /srv/vault --password-file /etc/vault.password") { name, spool })
             .Does(async (run, cancellationToken) =>
             {
+                access.Locking(run).RequireEnabled();
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 var source = new WalSpool(run.Get(spool));
                 source.RequireExists();
                 var result = await new PostgresLogBackup(vault.Repository, run.Surroundings.Time).RunAsync(run.Get(name), source, cancellationToken);
                 if (result is null && MemberDirectory.OfSpool(source) is null) ArchiveHealth.RequireWorking(run.Get(name), source, await DatabaseCatalog.ListAsync(vault.Repository, cancellationToken), run.Surroundings.Time.GetUtcNow());
-                if (result is null) run.Report.Line("The spool has no new WAL.");
-                else run.Report.Result(DatabaseTexts.Info(result), DatabasesJson.Default.DatabaseBackupInfo, saved => run.Report.Line($"Saved the WAL of '{saved.Database}' as snapshot {saved.Snapshot[..8]}: {saved.Position}."));
+                if (result is null) run.Report.Info("The spool has no new WAL.");
+                else run.Report.Result(DatabaseTexts.Info(result), DatabasesJson.Default.DatabaseBackupInfo, saved => run.Report.Info($"Saved the WAL of '{saved.Database}' as snapshot {saved.Snapshot[..8]}: {saved.Position}."));
                 if (result?.Gap is { } gap) throw WalGaps.Error(gap);
             });
     }

@@ -38,7 +38,8 @@ internal static class DatabaseRestoreCommand
             {
                 var wanted = point.Target(run);
                 if (run.Get(onDemand) && point.Until(run) is not null) throw new UsageException("on-demand", "--on-demand cannot be combined with --until-snapshot.", "Omit --on-demand.");
-                var fetching = run.Get(onDemand) ? FetchOptions(run, access) : null;
+                var fetching = run.Get(onDemand) ? FetchOptions(await access.SelectAsync(run, cancellationToken)) : null;
+                if (run.Get(replace) && !run.Get(dryRun)) access.Locking(run).RequireEnabled(); // It reserves a timeline in the vault.
                 var mapping = run.Get(tablespaces).Select(Pair).ToDictionary(pair => pair.From, pair => pair.To, StringComparer.Ordinal);
                 var inRole = role.IsSet(run);
                 if (instant.IsChosen(run) && !run.Get(dryRun))
@@ -103,15 +104,15 @@ internal static class DatabaseRestoreCommand
 
     /// <summary>What the server will run: this program, with what it needs to open the vault. The password's file is named, never the password.</summary>
     /// <summary>The options by which the server reaches the vault. They stand in its settings, and in the list of processes while it fetches: no password may be in them.</summary>
-    private static string FetchOptions(Invocation run, VaultAccess access)
+    private static string FetchOptions(SelectedVault vault)
     {
-        var url = access.Url(run);
+        var url = vault.Location;
         if (VaultUrl.Parse(url) is VaultUrl.Rest { Password: not null })
         {
             throw new UsageException("password-in-url", "--on-demand would write the vault server's password into the settings of the database.", "Remove it from --vault, and set RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD here and in the server's environment.");
         }
 
-        var file = run.Get(access.PasswordFile) ?? run.Surroundings.Environment("HOLDFAST_PASSWORD_FILE")
+        var file = vault.Password?.File
             ?? throw new UsageException("password-missing", "--on-demand needs the password in a file that the server can read.", "Set it with --password-file.");
         return $"--vault {Quote(url.Contains(':', StringComparison.Ordinal) ? url : Path.GetFullPath(url))} --password-file {Quote(Path.GetFullPath(file))}";
     }

@@ -37,7 +37,7 @@ internal sealed class FromBackupOptions
     {
         if (run.Get(_name) is not { } name)
         {
-            return _point.AsTyped(run).Any() || run.Get(_replace) || run.Has(_access.Vault)
+            return _point.AsTyped(run).Any() || run.Get(_replace) || _access.Selector.IsTyped(run)
                 ? throw new UsageException(
                     "option-missing",
                     "--vault, --replace-source and the recovery targets need --from-backup.",
@@ -46,14 +46,14 @@ internal sealed class FromBackupOptions
                 : null;
         }
 
-        var file = run.Get(_access.PasswordFile)
-            ?? run.Surroundings.Environment("HOLDFAST_PASSWORD_FILE")
+        var selected = await _access.SelectAsync(run, cancellationToken);
+        var file = selected.Password?.File
             ?? throw new UsageException(
                 "password-missing",
                 "--from-backup needs the vault's password in a file that exists on every member.",
                 "Set it with --password-file."
             );
-        var (target, url) = (_point.Target(run), _access.Url(run));
+        var (target, url) = (_point.Target(run), selected.Location);
         await using var vault = await _access.OpenAsync(run, cancellationToken);
         var repository = await vault.LockedAsync(run, cancellationToken);
         var (chain, _) = await _point.ChainAsync(run, repository, name, cancellationToken);

@@ -73,7 +73,7 @@ internal sealed class InstantDatabaseRestore(
     /// <summary>Validates the restore with a dry run, and resolves the newest backup and the time.</summary>
     public async Task<RoleRestore> PlanForRoleAsync(CancellationToken cancellationToken)
     {
-        var keys = new RestoreKeys(run, access, instant, Target);
+        var keys = await RestoreKeys.CreateAsync(run, access, instant, Target, cancellationToken);
         await using var vault = await access.OpenAsync(run, cancellationToken);
         var (request, _) = await ReadRequestAsync(await vault.LockedAsync(run, cancellationToken), cancellationToken);
         var restored = await new PostgresEngine(Options).RestoreAsync(

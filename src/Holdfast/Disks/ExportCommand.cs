@@ -10,7 +10,7 @@ internal static class ExportCommand
 {
     public static Verb Create()
     {
-        var (access, filter) = (new VaultAccess(), new SnapshotChoiceOptions());
+        var (access, filter) = (new VaultAccess { LogsToOutput = true }, new SnapshotChoiceOptions());
         var name = new Argument<string>("SNAPSHOT") { Description = "An image snapshot's ID or ID prefix, or latest." };
         var format = new Option<string>("--format")
         {
@@ -60,7 +60,7 @@ internal static class ExportCommand
                         cancellationToken
                     );
                     run.Report.Result(summary, ExportJson.Default.ExportSummary, _ =>
-                        run.Report.Line(summary.Describe())
+                        run.Report.Info(summary.Describe())
                     );
                 }
             );

@@ -142,7 +142,7 @@ internal sealed class FinishedRestore(Invocation run, InstantRestoreRequest requ
             run.Report.JsonLine(status);
         else
         {
-            run.Report.Line(
+            run.Report.Info(
                 $"{run.Report.Name(directory.Target)} is ready. Its restore of snapshot {status.Snapshots[0][..8]} "
                     + "is already complete, so nothing was restored or mounted."
             );

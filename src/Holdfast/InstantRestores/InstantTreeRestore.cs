@@ -15,7 +15,15 @@ namespace Holdfast.Cli.InstantRestores;
 /// <summary><c>holdfast restore SNAPSHOT[:DIR] --target DIR --instant</c></summary>
 internal sealed class InstantTreeRestore(Invocation run, string directory, RestoreSelection selection)
 {
-    private static readonly string[] Unsupported = ["--verify", "--delete", "--no-sparse", "--dry-run", "--inside"];
+    private static readonly string[] Unsupported =
+    [
+        "--verify",
+        "--delete",
+        "--no-sparse",
+        "--dry-run",
+        "--inside",
+        "--overwrite",
+    ];
 
     private static readonly string[] Choosing =
     [

@@ -79,7 +79,7 @@ internal sealed class MountedRestore(
         else
         {
             var left = SizeText.Format(server.TotalBytes - server.DoneBytes);
-            run.Report.Line(
+            run.Report.Info(
                 $"{run.Report.Name(status.Location!)} is ready. Hydrating {left} "
                     + $"of snapshot {status.Snapshots[0][..8]} as recovery {status.Name}.{log}"
             );
@@ -94,7 +94,7 @@ internal sealed class MountedRestore(
             await UnpinAsync();
             _isComplete = true;
             if (!run.Json)
-                run.Report.Line("Hydration is complete. The files move into place when this recovery stops.");
+                run.Report.Info("Hydration is complete. The files move into place when this recovery stops.");
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {

@@ -56,7 +56,7 @@ internal static class MountCommand
             var mount = new MountRun(run, access, filter) { AllowOther = run.Get(allowOther) };
             try
             {
-                var path = await mount.PrepareAsync(run.Get(directory), run.Get(state));
+                var path = await mount.PrepareAsync(run.Get(directory), run.Get(state), cancellationToken);
                 if (run.Get(snapshot) is { } chosen)
                     await mount.ServeSnapshotAsync(
                         path,

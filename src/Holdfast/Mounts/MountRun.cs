@@ -26,14 +26,14 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
 
     private TimeProvider Time => run.Surroundings.Time;
 
-    public Task<string> PrepareAsync(string directory, string? state)
+    public async Task<string> PrepareAsync(string directory, string? state, CancellationToken cancellationToken)
     {
         List<(string, string)> needed = [];
-        if (VaultUrl.Parse(access.Url(run)) is VaultUrl.Directory vault)
+        if (VaultUrl.Parse((await access.SelectAsync(run, cancellationToken)).Location) is VaultUrl.Directory vault)
             needed.Add((vault.Path, "the vault"));
         if (state is not null)
             needed.Add((state, "the state directory"));
-        return MountPoint.PrepareAsync(directory, needed, run.Report.Warn);
+        return await MountPoint.PrepareAsync(directory, needed, run.Report.Warn);
     }
 
     public async Task ServeVaultAsync(string path, CancellationToken cancellationToken)
@@ -101,7 +101,7 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
                 MountJson.Default.VaultMountLine
             );
         else
-            run.Report.Line($"Mounted the vault on {run.Report.Name(path)}. {HowToStop}");
+            run.Report.Info($"Mounted the vault on {run.Report.Name(path)}. {HowToStop}");
         await UnmountWhenStoppedAsync(mount, cancellationToken);
     }
 
@@ -171,7 +171,7 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
         if (run.Json)
             run.Report.JsonLine(status, RecoveryJson.Default.RecoveryStatus);
         else
-            run.Report.Line($"Mounted snapshot {session.Snapshots[0].ShortId} on {run.Report.Name(path)}. {HowToStop}");
+            run.Report.Info($"Mounted snapshot {session.Snapshots[0].ShortId} on {run.Report.Name(path)}. {HowToStop}");
     }
 
     private async Task UnmountWhenStoppedAsync(FuseMount mount, CancellationToken stop)

@@ -33,7 +33,7 @@ internal static class ProgressView
     {
         if (report.Live) return SpinAsync(report, title, work);
 
-        return work(step => report.Line("  " + step));
+        return work(step => report.Info("  " + step));
     }
 
     // Apart, so that the drawing library is loaded only where something is drawn.

@@ -12,12 +12,18 @@ internal sealed class Report(Surroundings surroundings, bool json)
 {
     public bool Json { get; } = json;
 
+    /// <summary>Gets whether progress and success messages are hidden.</summary>
+    public bool Quiet { get; init; }
+
+    /// <summary>Gets how often <c>--verbose</c> was given.</summary>
+    public int Verbosity { get; init; }
+
     public int Width => surroundings.Width;
 
     public Palette Palette { get; } = new(surroundings.Colour);
 
     /// <summary>Gets whether things may move on the screen.</summary>
-    public bool Live => surroundings.OutIsTerminal && !Json;
+    public bool Live => surroundings.OutIsTerminal && !Json && !Quiet;
 
     public TextWriter Out => surroundings.Out;
 
@@ -38,11 +44,23 @@ internal sealed class Report(Surroundings surroundings, bool json)
         else draw(result);
     }
 
-    public void Done(Done done) => Result(done, result => Line(result.Message));
+    public void Done(Done done) => Result(done, result => Info(result.Message));
 
     public void Line(string text = "")
     {
         if (!Json) Out.WriteLine(text);
+    }
+
+    /// <summary>Prints a progress or success message, which <c>--quiet</c> hides.</summary>
+    public void Info(string text = "")
+    {
+        if (!Quiet) Line(text);
+    }
+
+    /// <summary>Prints a line only with <c>--verbose</c>.</summary>
+    public void Detail(string text)
+    {
+        if (Verbosity > 0) Line(text);
     }
 
     /// <summary>Prints one line of JSON, at once: readers of a stream wait for it.</summary>

@@ -38,7 +38,8 @@ internal sealed class DiscardCommand
     {
         var command = new DiscardCommand();
         command._client.Name.Description = "The recovery's name, ID or role, or its state or target directory.";
-        command._access.Vault.Description = "The vault of a stopped recovery. Default: the one it was started with.";
+        command._access.Selector.Vault.Description =
+            "The vault of a stopped recovery. Default: the one it was started with.";
         var verb = new Verb(
             "discard",
             "Stop a recovery, delete its changes and remove its pin.",
@@ -133,15 +134,7 @@ internal sealed class DiscardCommand
         if (run.Get(_keepPin))
             return new(Delete() + pin.KeptMessage);
 
-        await using var vault = await pin.CheckAsync(() =>
-            _access.Connection.OpenAsync(
-                run,
-                VaultOf(run, location),
-                () => _access.PasswordAsync(run, cancellationToken),
-                new() { Time = run.Surroundings.Time },
-                cancellationToken
-            )
-        );
+        await using var vault = await pin.CheckAsync(() => _access.OpenRecordedAsync(run, location, cancellationToken));
         await pin.CheckAsync(() => SnapshotPins.ListAsync(vault.Repository, cancellationToken));
         return new(
             await pin.RemoveAsync(Delete(), token => SnapshotPins.RemoveAsync(vault.Repository, record.Id, token))
@@ -167,16 +160,6 @@ internal sealed class DiscardCommand
             $"To delete it anyway, run on that machine: holdfast recovery discard {directory}"
         );
     }
-
-    // The variable is used only for the same vault, because it may hold the credentials that the record lacks.
-    private string VaultOf(Invocation run, string recorded) =>
-        run.Get(_access.Vault)
-        ?? (
-            run.Surroundings.Environment("HOLDFAST_VAULT") is { } url
-            && VaultPlace.Split(url).Place.TrimEnd('/') == recorded.TrimEnd('/')
-                ? url
-                : recorded
-        );
 
     private static string KeptDisks(RecoveryInfo recovery) =>
         string.Concat(

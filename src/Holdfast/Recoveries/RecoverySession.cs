@@ -163,6 +163,7 @@ internal sealed partial class RecoverySession : IAsyncDisposable
             return;
         }
 
+        access.Locking(_run).RequireEnabled(); // A pin that is written beside a prune protects nothing.
         _vault = await access.OpenAsync(_run, cancellationToken);
         var vault = _vault.Repository;
         _source = new(vault, Problems);

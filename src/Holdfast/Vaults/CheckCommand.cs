@@ -10,16 +10,18 @@ internal static class CheckCommand
 {
     public static Verb Create()
     {
-        var access = new VaultAccess();
+        var access = new VaultAccess { LogsToOutput = true };
         var readData = new Option<bool>("--read-data") { Description = "Read and verify every pack." };
         var subset = Arguments.Text("--read-data-subset", "Read a subset of the packs: 1/7, 10% or 50G. With --history, the least recently read come first.", "PART");
         var history = Arguments.Text("--history", "Record in this file when each pack was verified, so that a check can resume.", "FILE");
         var trust = new DurationOption("--trust", "With --history: skip packs that were verified within this period.", TimeSpan.Zero);
+        var withCache = new Option<bool>("--with-cache") { Description = "Use cached metadata of a remote vault instead of reading it again. Damage to that metadata then goes unnoticed." };
         return access.AddTo(new Verb("check", "Check that all data needed by the snapshots is present and intact.",
-            "holdfast vault check --vault /srv/vault", "holdfast vault check --read-data --vault /srv/vault", "holdfast vault check --read-data-subset 10% --history /var/lib/vault.checked --vault /srv/vault") { readData, subset, history, trust })
+            "holdfast vault check --vault /srv/vault", "holdfast vault check --read-data --vault /srv/vault", "holdfast vault check --read-data-subset 10% --history /var/lib/vault.checked --vault /srv/vault") { readData, subset, history, trust, withCache })
             .Does(async (run, cancellationToken) =>
             {
-                await using var vault = await access.OpenAsync(run, cancellationToken, asItIs: true);
+                if (run.Get(withCache) && (run.Get(readData) || run.Has(subset))) run.Report.Warn("With --with-cache, cached metadata packs are not read from the vault. Omit it to verify them too.");
+                await using var vault = await access.OpenAsync(run, cancellationToken, asItIs: !run.Get(withCache));
                 await using var held = await ReadLock.TakeAsync(run, vault.Repository, cancellationToken);
                 var options = new CheckOptions
                 {
@@ -42,6 +44,7 @@ internal static class CheckCommand
             report.Line(problem.Kind == ProblemKind.Error ? report.Palette.Removed("error: ") + text : "hint: " + text);
         }
 
+        if (report.Quiet && found.IsSound) return;
         report.Line($"{Phrases.Count(found.Snapshots, "snapshot", "snapshots")}, {Phrases.Count(found.Packs, "pack", "packs")}; {found.PacksRead} read ({SizeText.Format(found.BytesRead)}){(found.PacksTrusted > 0 ? $", {found.PacksTrusted} skipped as recently verified" : "")}.");
         if (found.UnusedBytes > 0) report.Line($"{SizeText.Format(found.UnusedBytes.Value)} are not used by any snapshot; prune removes them.");
         report.Line(found.IsSound ? report.Palette.Added("No errors were found.") : report.Palette.Removed($"{Phrases.Count(found.Problems.Count(problem => problem.Kind == ProblemKind.Error), "error was", "errors were")} found."));

@@ -31,10 +31,12 @@ internal sealed class ConnectionOptions
 
     /// <summary>Where a vault is; nothing is read there.</summary>
     /// <param name="run">The command.</param>
-    /// <param name="url">Where it is.</param>
+    /// <param name="vault">Where it is.</param>
     /// <param name="asItIs">Whether everything is asked of the vault itself: who looks whether it is whole must not look at copies.</param>
-    public IVaultBackend Open(Invocation run, string url, bool asItIs = false)
+    public IVaultBackend Open(Invocation run, SelectedVault vault, bool asItIs = false)
     {
+        var url = vault.Location;
+        var logins = vault.Login is { } login ? new Dictionary<string, VaultLogin> { [url] = login } : run.Surroundings.Logins;
         var place = VaultUrl.Parse(url);
         var notice = new WaitNotice(run);
         var backend = VaultBackends.Open(place, new()
@@ -43,7 +45,7 @@ internal sealed class ConnectionOptions
             UploadBytesPerSecond = run.Get(_upload),
             DownloadBytesPerSecond = run.Get(_download),
             Time = run.Surroundings.Time,
-            Environment = VaultLogin.EnvironmentOf(run.Surroundings.Logins, url, run.Surroundings.Environment),
+            Environment = VaultLogin.EnvironmentOf(logins, url, run.Surroundings.Environment),
             Retry = new() { GiveUpAfter = run.Get(_giveUpAfter) },
             Waiting = (error, pause) =>
             {
@@ -55,9 +57,9 @@ internal sealed class ConnectionOptions
     }
 
     /// <summary>Opens a vault; its index is not read yet.</summary>
-    public async Task<OpenedVault> OpenAsync(Invocation run, string url, Func<Task<VaultPassword>> ask, VaultOptions options, CancellationToken cancellationToken, bool asItIs = false)
+    public async Task<OpenedVault> OpenAsync(Invocation run, SelectedVault selected, Func<Task<VaultPassword>> ask, VaultOptions options, CancellationToken cancellationToken, bool asItIs = false)
     {
-        var backend = Open(run, url, asItIs);
+        var backend = Open(run, selected, asItIs);
         try
         {
             using var password = await ask();
@@ -76,6 +78,7 @@ internal sealed class ConnectionOptions
     {
         if (run.Get(_noCache)) return null;
         if (run.Get(_cacheFolder) is { } named) return named;
+        if (ResticDefaults.CacheDirectory(run) is { } shared) return VaultCache.FolderIn(shared);
         if (run.Surroundings.Environment("XDG_CACHE_HOME") is { Length: > 0 } caches) return VaultCache.FolderIn(caches);
         return run.Surroundings.Environment("HOME") is { Length: > 0 } home ? VaultCache.FolderIn(Path.Join(home, ".cache")) : null;
     }

@@ -9,14 +9,14 @@ internal static class CopyCommand
 {
     public static Verb Create()
     {
-        var (access, other, choice, names) = (new VaultAccess(), new OtherVault(), new SnapshotChoiceOptions(), SnapshotChoiceOptions.Several());
+        var (access, other, choice, names) = (new VaultAccess { LogsToOutput = true }, new OtherVault(), new SnapshotChoiceOptions(), SnapshotChoiceOptions.Several());
         return choice.AddTo(other.AddTo(access.AddWritingTo(new Verb("copy", "Copy snapshots from another vault, skipping those already copied.",
             "holdfast vault copy --from-vault /srv/vault --vault /mnt/second") { names })))
             .Does(async (run, cancellationToken) =>
             {
-                await using var source = await other.OpenAsync(run, access.Connection, cancellationToken);
+                await using var source = await other.OpenAsync(run, access, cancellationToken);
                 await using var reading = await ReadLock.TakeAsync(run, source.Repository, cancellationToken);
-                await using var target = await LockedVault.OpenAsync(run, access, exclusive: false, cancellationToken);
+                await using var target = await LockedVault.OpenDestinationAsync(run, access, cancellationToken);
                 var (all, incomplete) = await SnapshotCopy.ListAsync(source.Repository, run.Report.Warn, cancellationToken);
                 await CopyAsync(run, source, target, choice.Choose(run, all, run.Get(names)), cancellationToken);
                 if (incomplete is not null && run.Get(names).Length == 0) throw incomplete;
@@ -27,12 +27,12 @@ internal static class CopyCommand
     {
         var display = new RunDisplay(run, "snapshots");
         var copy = new SnapshotCopy(source.Repository, target.Repository, target.Lock, display, run.Surroundings.Time);
-        run.Report.Line(SnapshotCopy.Summarize(await copy.RunAsync(snapshots, outcome => display.Line(() => Tell(run, outcome)), cancellationToken)));
+        run.Report.Info(SnapshotCopy.Summarize(await copy.RunAsync(snapshots, outcome => display.Line(() => Tell(run, outcome)), cancellationToken)));
     }
 
     private static void Tell(Invocation run, CopyOutcome outcome)
     {
         if (run.Json) run.Report.JsonLine(new CopyLine(outcome.Source.Id, outcome.Copy.Id, outcome.WasThere, outcome.Blobs, outcome.AddedBytes), KeepingJson.Default.CopyLine);
-        run.Report.Line(SnapshotCopy.Describe(outcome));
+        run.Report.Info(SnapshotCopy.Describe(outcome));
     }
 }

@@ -13,20 +13,20 @@ internal static class ForgetCommand
 {
     public static Verb Create()
     {
-        var (access, choice, names, keep, settings, dryRun) = (new VaultAccess(), new SnapshotChoiceOptions(), SnapshotChoiceOptions.Several(), new KeepOptions(), new PruneSettings(), PruneCommand.DryRun());
+        var (access, choice, names, keep, settings, dryRun) = (new VaultAccess { LogsToOutput = true }, new SnapshotChoiceOptions(), SnapshotChoiceOptions.Several(), new KeepOptions(), new PruneSettings(), PruneCommand.DryRun());
         var groupBy = new Option<string>("--group-by") { Description = "Apply the rules per group: host, paths, tags, volumes (comma-separated).", HelpName = "WHAT", DefaultValueFactory = _ => "host,paths" };
         groupBy.Aliases.Add("-g");
         var prune = new Option<bool>("--prune") { Description = "Prune unused data afterwards." };
         var delay = new DurationOption("--delay", "Keep forgotten snapshots in the trash for this long.", TimeSpan.Zero);
         var undo = new Option<bool>("--undo") { Description = "Recover snapshots from the trash (see --delay)." };
         return choice.AddTo(settings.AddTo(keep.AddTo(access.AddWritingTo(new Verb("forget", "Remove snapshots by retention rules or by ID. Snapshots under legal hold or in use by a recovery are kept.",
-            "holdfast vault forget --keep-daily 7 --keep-weekly 4 --dry-run --vault /srv/vault", "holdfast vault forget --keep-last 30 --delay 7d --prune --vault /srv/vault", "holdfast vault forget --undo 5c657874 --vault /srv/vault") { names, groupBy, prune, delay, undo, dryRun }))))
+            "holdfast vault forget --keep-daily 7 --keep-weekly 4 --dry-run --vault /srv/vault", "holdfast vault forget --keep-last 30 --delay 7d --prune --vault /srv/vault", "holdfast vault forget --undo 5c657874 --vault /srv/vault") { names, groupBy, prune, delay, undo, dryRun, SnapshotTable.CompactOption() }))))
             .Does(async (run, cancellationToken) =>
             {
                 var (rules, options, chosen) = (keep.Read(run), settings.Read(run), run.Get(names));
                 if (rules.IsEmpty && chosen.Length == 0 && !run.Get(undo)) throw new UsageException("forget-nothing", "No retention rule or snapshot was given.", "Give rules such as --keep-daily 7, or name snapshots.");
 
-                await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken);
+                await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken, dryRun: run.Get(dryRun));
                 if (run.Get(undo))
                 {
                     var readable = await LockedVault.SnapshotsAsync(run, vault.Repository, cancellationToken);
@@ -38,6 +38,7 @@ internal static class ForgetCommand
                 var inventory = chosen.Length == 0 || chosen.Any(name => SnapshotChoice.Parse(name).IsLatest) || run.Get(prune)
                     ? new(await SnapshotFiles.ListForRemovalAsync(vault.Repository, cancellationToken), [])
                     : await SnapshotInventory.ReadAsync(vault.Repository, cancellationToken);
+                if (chosen.Length == 0) ForgetHostGuards.Check(run, inventory.Readable);
                 var plan = chosen.Length > 0
                     ? PlanByName(run, inventory, choice, chosen, run.Get(delay))
                     : DatabaseForget.ByRules(inventory.Readable, choice.Read(run), SnapshotGrouping.Parse(run.Get(groupBy)), rules, run.Surroundings.Time.GetUtcNow(), run.Get(delay));
@@ -119,10 +120,11 @@ internal static class ForgetCommand
             [.. plan.Forget.Select(snapshot => snapshot.Id), .. plan.Damaged.Select(file => file.Name)], [.. plan.Purge.Select(snapshot => snapshot.Id)], plan.DeleteAfter, pruned, warnings);
         run.Report.Result(line, KeepingJson.Default.ForgetLine, _ =>
         {
+            if (run.Report.Quiet && !dryRun) return;
             foreach (var group in plan.Groups)
             {
                 run.Report.Line(run.Report.Palette.Bold(group.Key.ToString()));
-                var reasons = group.Decisions.ToDictionary(decision => decision.Snapshot.Id, decision => decision.Keep ? string.Join(", ", decision.Reasons) : "remove");
+                var reasons = group.Decisions.ToDictionary(decision => decision.Snapshot.Id, decision => !decision.Keep ? "remove" : SnapshotTable.IsCompact(run) ? "keep" : string.Join(", ", decision.Reasons));
                 SnapshotTable.Write(run.Report, group.Decisions.Select(decision => decision.Snapshot), snapshot => reasons[snapshot.Id], "REASON");
                 run.Report.Line();
             }

@@ -29,10 +29,10 @@ internal static class ImageBackupStep
             elapsed.TotalSeconds, snapshot.Id, snapshot.Parent?.ToString());
         run.Report.Result(line, RunLinesJson.Default.ImageBackupSummaryLine, _ =>
         {
-            run.Report.Line($"Image: {SizeText.Format(result.Info.Length)}, of which {SizeText.Format(snapshot.Facts.UsedBytes)} used; read: {SizeText.Format(read)}");
-            if (snapshot.Parent is not null && isFull) run.Report.Line($"Everything was read: {result.MapReason}.");
-            run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Added to the vault: {SizeText.Format(added)} ({SizeText.Format(packed)} stored) in {elapsed:h\\:mm\\:ss\\.f}"));
-            run.Report.Line($"The snapshot {snapshot.ShortId} is saved.");
+            run.Report.Info($"Image: {SizeText.Format(result.Info.Length)}, of which {SizeText.Format(snapshot.Facts.UsedBytes)} used; read: {SizeText.Format(read)}");
+            if (snapshot.Parent is not null && isFull) run.Report.Info($"Everything was read: {result.MapReason}.");
+            run.Report.Info(string.Create(CultureInfo.InvariantCulture, $"Added to the vault: {SizeText.Format(added)} ({SizeText.Format(packed)} stored) in {elapsed:h\\:mm\\:ss\\.f}"));
+            run.Report.Info($"The snapshot {snapshot.ShortId} is saved.");
         });
     }
 }

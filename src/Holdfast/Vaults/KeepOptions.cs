@@ -26,6 +26,8 @@ internal sealed class KeepOptions
 
     public Verb AddTo(Verb command)
     {
+        // restic's -H for --keep-hourly is --host here.
+        foreach (var (option, alias) in (ReadOnlySpan<(Option, string)>)[(_last, "-l"), (_daily, "-d"), (_weekly, "-w"), (_monthly, "-m"), (_yearly, "-y")]) option.Aliases.Add(alias);
         foreach (var option in (ReadOnlySpan<Option>)[_last, _hourly, _daily, _weekly, _monthly, _yearly, _within, _withinHourly, _withinDaily, _withinWeekly, _withinMonthly, _withinYearly, _tags]) command.Add(option);
         return command;
     }

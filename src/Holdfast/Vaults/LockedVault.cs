@@ -8,16 +8,26 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.Cli.Vaults;
 
 /// <summary>A vault that a command has opened and locked.</summary>
-internal sealed class LockedVault(OpenedVault opened, VaultLock held) : IAsyncDisposable
+internal sealed class LockedVault(OpenedVault opened, VaultLock? held) : IAsyncDisposable
 {
     public VaultRepository Repository => opened.Repository;
 
-    public VaultLock Lock => held;
+    public VaultLock Lock => held ?? throw new InvalidOperationException("The vault was opened for a dry run without a lock.");
 
     /// <summary>Opens and locks: exclusively to remove or rewrite, shared to read what must not be removed meanwhile, or to add.</summary>
-    public static async Task<LockedVault> OpenAsync(Invocation run, VaultAccess access, bool exclusive, CancellationToken cancellationToken, bool asItIs = false)
+    /// <remarks>Only a dry run accepts <c>--no-lock</c>.</remarks>
+    public static async Task<LockedVault> OpenAsync(Invocation run, VaultAccess access, bool exclusive, CancellationToken cancellationToken, bool asItIs = false, bool dryRun = false)
     {
         var opened = await access.OpenAsync(run, cancellationToken, asItIs);
+        return dryRun && opened.Repository.Locking.IsDisabled ? new(opened, null) : await LockAsync(run, opened, exclusive, cancellationToken);
+    }
+
+    /// <summary>Opens the destination of a copy, and takes a shared lock.</summary>
+    public static async Task<LockedVault> OpenDestinationAsync(Invocation run, VaultAccess access, CancellationToken cancellationToken) =>
+        await LockAsync(run, await access.OpenDestinationAsync(run, cancellationToken), exclusive: false, cancellationToken);
+
+    private static async Task<LockedVault> LockAsync(Invocation run, OpenedVault opened, bool exclusive, CancellationToken cancellationToken)
+    {
         try
         {
             var time = run.Surroundings.Time;
@@ -42,7 +52,7 @@ internal sealed class LockedVault(OpenedVault opened, VaultLock held) : IAsyncDi
 
     public async ValueTask DisposeAsync()
     {
-        await held.DisposeAsync();
+        if (held is not null) await held.DisposeAsync();
         await opened.DisposeAsync();
     }
 }

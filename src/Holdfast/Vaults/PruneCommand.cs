@@ -10,13 +10,13 @@ internal static class PruneCommand
 {
     public static Verb Create()
     {
-        var (access, settings, dryRun) = (new VaultAccess(), new PruneSettings(), DryRun());
+        var (access, settings, dryRun) = (new VaultAccess { LogsToOutput = true }, new PruneSettings(), DryRun());
         return settings.AddTo(access.AddWritingTo(new Verb("prune", "Remove data that no snapshot uses. Safe to interrupt.",
             "holdfast vault prune --vault /srv/vault", "holdfast vault prune --dry-run --max-unused 0 --vault /srv/vault") { dryRun }))
             .Does(async (run, cancellationToken) =>
             {
                 var options = settings.Read(run);
-                await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken);
+                await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken, dryRun: run.Get(dryRun));
                 var statistics = await RunAsync(run, vault, options, run.Get(dryRun), cancellationToken);
                 run.Report.Result(new PruneLine(run.Get(dryRun), statistics, statistics.Freed, statistics.UnusedAfter), KeepingJson.Default.PruneLine, _ => Write(run.Report, statistics, run.Get(dryRun)));
             });
@@ -43,6 +43,7 @@ internal static class PruneCommand
 
     public static void Write(Report report, PruneStatistics statistics, bool dryRun)
     {
+        if (report.Quiet && !dryRun) return;
         report.Line($"used:     {SizeText.Format(statistics.Used.Bytes)} in {Phrases.Count((int)statistics.Used.Blobs, "blob", "blobs")}");
         report.Line($"unused:   {SizeText.Format(statistics.Unused.Bytes + statistics.Duplicate.Bytes)}, of which {SizeText.Format(statistics.UnusedAfter)} {(dryRun ? "would stay" : "stay")} within the limit");
         report.Line($"{(dryRun ? "to repack:" : "repacked:")} {Phrases.Count(statistics.PacksRepacked, "pack", "packs")}, {SizeText.Format(statistics.Repack.Bytes)}");

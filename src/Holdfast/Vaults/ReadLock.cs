@@ -11,6 +11,7 @@ internal static class ReadLock
     /// <exception cref="HoldfastException"><c>lock.held</c>, or what the back end says.</exception>
     public static async Task<IAsyncDisposable?> TakeAsync(Invocation run, VaultRepository vault, CancellationToken cancellationToken)
     {
+        if (vault.Locking.IsDisabled) return null;
         try
         {
             return await VaultLock.ShareAsync(vault, run.Surroundings.Time, cancellationToken);

@@ -19,6 +19,8 @@ internal sealed class RestoreGuards
     public Option<bool> NoOverwrite { get; } =
         new("--no-overwrite") { Description = "Fail without changing anything if a file would be overwritten." };
 
+    public OverwriteOption Overwrite { get; } = new();
+
     /// <summary>Returns the sources and their parents that lie in the target, as paths below it.</summary>
     public static HashSet<string> SourceDirectoriesIn(string target, Snapshot snapshot)
     {
@@ -95,7 +97,7 @@ internal sealed class RestoreGuards
             return;
         }
 
-        var asks = !inPlace && run.Surroundings.CanAsk && !run.Json && !run.Get(Yes);
+        var asks = !inPlace && run.Surroundings.CanAsk && !run.Json && !run.Get(Yes) && !run.Has(Overwrite);
         if (asks && await findConflict() is { } path)
             Confirmation.Ask(run, Yes, $"{NameText.ForPeople(path)} already exists. Overwrite all files that differ?");
     }

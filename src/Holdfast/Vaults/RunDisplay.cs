@@ -33,6 +33,13 @@ internal sealed class RunDisplay(Invocation run, string things = "files") : IOpe
         });
     }
 
+    /// <summary>Lists what is done with one file.</summary>
+    public void Item(string action, string path, long bytes) => Line(() =>
+    {
+        if (run.Json) run.Report.JsonLine(new("action", action, ByteText.ToPrintable(path), bytes), RunLinesJson.Default.RestoreActionLine);
+        else run.Report.Line($"{action,-6} {SizeText.Format(bytes),11}  {run.Report.Name(path)}");
+    });
+
     /// <summary>Prints a line, above the one that moves.</summary>
     public void Line(Action print) => OnScreen(() =>
     {
@@ -44,7 +51,7 @@ internal sealed class RunDisplay(Invocation run, string things = "files") : IOpe
     public static string Bar(double share) => string.Create(CultureInfo.InvariantCulture, $"[{new string('#', (int)(share * BarCells)).PadRight(BarCells, '.')}] {(int)(share * 100),3}%  ");
 
     /// <summary>Shows the progress until the work ends.</summary>
-    public Task<T> WhileAsync<T>(Func<Task<T>> work, Func<BackupProgress> progress) => WhileAsync(work, run.Report.Live || run.Json || _isInJob, () => Show(progress()));
+    public Task<T> WhileAsync<T>(Func<Task<T>> work, Func<BackupProgress> progress) => WhileAsync(work, run.Report.Live || (run.Json && !run.Report.Quiet) || _isInJob, () => Show(progress()));
 
     /// <summary>Shows a line on a terminal until the work ends.</summary>
     public Task<T> WhileAsync<T>(Func<Task<T>> work, Func<string> line) => WhileAsync(work, run.Report.Live, () => Write(line()));

@@ -12,7 +12,7 @@ internal sealed record RunIssueLine(string MessageType, string Path, string Kind
 internal sealed record BackupSummaryLine(
     string MessageType, long FilesNew, long FilesChanged, long FilesUnmodified, long DirsNew, long DirsChanged, long DirsUnmodified, long DataBlobs, long TreeBlobs,
     long DataAdded, long DataAddedPacked, long BytesRead, long TotalFilesProcessed, long TotalBytesProcessed, double TotalDuration, string? SnapshotId, string? Parent, bool DryRun,
-    IReadOnlyList<string> MissedSources);
+    IReadOnlyList<string> MissedSources, bool? Skipped = null);
 
 /// <summary>What is done with one thing, as a line of JSON.</summary>
 internal sealed record RestoreActionLine(string MessageType, string Action, string Path, long Bytes);
@@ -20,7 +20,7 @@ internal sealed record RestoreActionLine(string MessageType, string Action, stri
 /// <summary>The end of a restore, as a line of JSON.</summary>
 internal sealed record RestoreSummaryLine(
     string MessageType, string Snapshot, long FilesRestored, long BytesRestored, long BytesWritten, long Deleted, long FilesVerified, long Failures, double SecondsElapsed, bool DryRun,
-    long Overwritten, long Preserved, IReadOnlyList<string> Unmatched, bool Incomplete, IReadOnlyDictionary<string, string>? RelativeSources);
+    long Overwritten, long Preserved, IReadOnlyList<string> Unmatched, bool Incomplete, IReadOnlyDictionary<string, string>? RelativeSources, long FilesSkipped = 0);
 
 /// <summary>The end of a backup of a volume, as a line of JSON.</summary>
 internal sealed record ImageBackupSummaryLine(

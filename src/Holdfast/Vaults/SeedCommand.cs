@@ -8,14 +8,14 @@ internal static class SeedCommand
 {
     public static Verb Create()
     {
-        var (access, other, dryRun) = (new VaultAccess(), new OtherVault(), PruneCommand.DryRun());
+        var (access, other, dryRun) = (new VaultAccess { LogsToOutput = true }, new OtherVault(), PruneCommand.DryRun());
         var nodes = Arguments.List("--node", "Nodes that must have a full backup. Default: every node with a backup.", "NODE");
         var volumes = Arguments.List("--shared-volume", "Shared volumes that must have a full backup. Default: all seen in any backup.", "ID");
         return other.AddTo(access.AddWritingTo(new Verb("seed", "Seed an off-site vault through a portable disk. Refuses an incomplete seed.",
             "holdfast vault seed --from-vault /srv/vault --vault /mnt/disk/vault", "holdfast vault seed --from-vault /mnt/disk/vault --vault rest:https://far.example:8000/office/") { nodes, volumes, dryRun }))
             .Does(async (run, cancellationToken) =>
             {
-                await using var source = await other.OpenAsync(run, access.Connection, cancellationToken);
+                await using var source = await other.OpenAsync(run, access, cancellationToken);
                 await using var reading = await ReadLock.TakeAsync(run, source.Repository, cancellationToken);
                 var plan = await SnapshotCopy.PlanSeedAsync(source.Repository, new(run.Get(nodes), run.Get(volumes)), cancellationToken);
                 if (run.Get(dryRun))
@@ -25,7 +25,7 @@ internal static class SeedCommand
                 }
 
                 plan.RefuseIncomplete();
-                await using var target = await LockedVault.OpenAsync(run, access, exclusive: false, cancellationToken);
+                await using var target = await LockedVault.OpenDestinationAsync(run, access, cancellationToken);
                 await CopyCommand.CopyAsync(run, source, target, plan.Snapshots, cancellationToken);
             });
     }

@@ -28,7 +28,7 @@ internal sealed class SnapshotChoiceOptions
     /// <summary>What was asked for.</summary>
     public SnapshotFilter Read(Invocation run, bool trash = false) => Any(run.Surroundings.Time) with
     {
-        Hosts = [.. run.Get(_hosts).Select(ByteText.ToRecorded)],
+        Hosts = [.. (!run.Has(_hosts) && ResticDefaults.Host(run) is { } host ? [host] : run.Get(_hosts)).Select(ByteText.ToRecorded)],
         Paths = [.. run.Get(_paths).Select(ByteText.ToRecorded)],
         TagLists = [.. run.Get(_tags).Select(ByteText.ToRecorded).Select(SnapshotFilter.TagList)],
         Volumes = run.Get(_volumes),

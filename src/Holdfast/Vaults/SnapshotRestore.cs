@@ -161,7 +161,8 @@ internal sealed class SnapshotRestore(
                 firstIssue ??= issue;
                 report.Issue(issue);
             },
-            OnAction = options.DryRun,
+            OnAction = options.DryRun ?? options.OnAction,
+            Overwrite = options.Overwrite,
         };
         options.ConfirmDelete?.Invoke();
         if (request.DeleteIn is { Paths.Count: 0 })
@@ -201,7 +202,8 @@ internal sealed class SnapshotRestore(
                 result.Preserved,
                 [.. result.Unmatched.Select(ByteText.ToPrintable)],
                 snapshot.Facts.IsIncomplete,
-                relative
+                relative,
+                result.Skipped
             ),
             Failure: result.Failures == 0
                 ? null
@@ -249,6 +251,7 @@ internal sealed class SnapshotRestore(
             (snapshot.Facts.IsIncomplete ? "; the snapshot is incomplete" : "")
             + RepairNote
             + (result.Overwritten > 0 ? $"; overwritten: {result.Overwritten}" : "")
+            + (result.Skipped > 0 ? $"; {OverwriteOption.DescribeSkipped(request.Overwrite)}: {result.Skipped}" : "")
             + (result.Deleted > 0 ? $"; deleted: {result.Deleted}" : "")
             + (result.Preserved > 0 ? $"; kept because the backup skipped them: {result.Preserved}" : "")
             + (

@@ -16,6 +16,7 @@ internal sealed record SnapshotRestoreOptions
     public IReadOnlyList<string> ExcludesIgnoringCase { get; init; } = [];
     public bool Verify { get; init; }
     public bool NoSparse { get; init; }
+    public OverwriteMode Overwrite { get; init; }
 
     /// <summary>Gets whether to restore the files inside an image, instead of the image.</summary>
     public bool Inside { get; init; }
@@ -35,6 +36,9 @@ internal sealed record SnapshotRestoreOptions
     /// <summary>Gets what receives the actions of a dry run. Null for a real restore.</summary>
     public Action<RestoreAction>? DryRun { get; init; }
 
+    /// <summary>Gets what receives the actions of a real restore.</summary>
+    public Action<RestoreAction>? OnAction { get; init; }
+
     /// <summary>The first option that is set and does not apply to an image, as the CLI names it.</summary>
     public string? FileOption() =>
         Excludes.Count > 0 ? "--exclude"
@@ -43,6 +47,7 @@ internal sealed record SnapshotRestoreOptions
         : IncludesIgnoringCase.Count > 0 ? "--iinclude"
         : ConfirmDelete is not null ? "--delete"
         : NoSparse ? "--no-sparse"
+        : Overwrite != OverwriteMode.Always ? "--overwrite"
         : DryRun is not null ? "--dry-run"
         : null;
 }

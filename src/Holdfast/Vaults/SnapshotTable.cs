@@ -1,3 +1,5 @@
+using System.CommandLine;
+using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Vault.Snapshots;
 
@@ -6,13 +8,21 @@ namespace Holdfast.Cli.Vaults;
 /// <summary>Snapshots as people read them.</summary>
 internal static class SnapshotTable
 {
-    public static void Write(Report report, IEnumerable<Snapshot> snapshots, Func<Snapshot, string>? last = null, string lastHeading = "")
+    private const string Compact = "--compact";
+
+    public static Option<bool> CompactOption() => new(Compact, "-c") { Description = "Print a narrower table, without paths or reasons." };
+
+    public static bool IsCompact(Invocation run) => run.Typed(Compact)?.GetValueOrDefault<bool>() ?? false;
+
+    public static void Write(Report report, IEnumerable<Snapshot> snapshots, Func<Snapshot, string>? last = null, string lastHeading = "", bool compact = false)
     {
-        var table = last is null ? new TextTable("ID", "TIME", "HOST", "TYPE", "SIZE", "TAGS", "PATHS") : new TextTable("ID", "TIME", "HOST", "TYPE", "SIZE", "TAGS", lastHeading);
+        string[] headings = ["ID", "TIME", "HOST", "TYPE", "SIZE", "TAGS", last is null ? "PATHS" : lastHeading];
+        var table = new TextTable(compact ? headings[..^1] : headings);
         foreach (var snapshot in snapshots)
         {
-            table.Row(snapshot.ShortId, Phrases.Instant(snapshot.Time), Phrases.OrNothing(snapshot.Hostname), TypeOf(snapshot),
-                SizeText.Format(snapshot.Summary?.TotalBytesProcessed ?? snapshot.Facts.UsedBytes), TagsOf(snapshot), last?.Invoke(snapshot) ?? report.Name(string.Join(' ', snapshot.Paths)));
+            string[] cells = [snapshot.ShortId, Phrases.Instant(snapshot.Time), Phrases.OrNothing(snapshot.Hostname), TypeOf(snapshot),
+                SizeText.Format(snapshot.Summary?.TotalBytesProcessed ?? snapshot.Facts.UsedBytes), TagsOf(snapshot), last?.Invoke(snapshot) ?? report.Name(string.Join(' ', snapshot.Paths))];
+            table.Row(compact ? cells[..^1] : cells);
         }
 
         table.Write(report.Out, report.Palette, report.Width);

@@ -15,7 +15,7 @@ internal static class SnapshotsCommand
         var groupBy = new Option<string?>("--group-by") { Description = "Group by host, paths, tags or volumes (comma-separated).", HelpName = "WHAT" };
         groupBy.Aliases.Add("-g");
         var trash = new Option<bool>("--trash") { Description = "Include snapshots in the trash." };
-        return choice.AddTo(access.AddTo(new Verb("snapshots", "List the snapshots in a vault.", "holdfast snapshots --vault /srv/vault", "holdfast snapshots --vault /srv/vault --host web1 --latest 3") { names, latest, groupBy, trash }))
+        return choice.AddTo(access.AddTo(new Verb("snapshots", "List the snapshots in a vault.", "holdfast snapshots --vault /srv/vault", "holdfast snapshots --vault /srv/vault --host web1 --latest 3") { names, latest, groupBy, trash, SnapshotTable.CompactOption() }))
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);
@@ -32,7 +32,7 @@ internal static class SnapshotsCommand
 
     private static void Show(Invocation run, Snapshot[] snapshots) => run.Report.Result([.. snapshots.Select(SnapshotLine.Of)], KeepingJson.Default.SnapshotLineArray, _ =>
     {
-        SnapshotTable.Write(run.Report, snapshots);
+        SnapshotTable.Write(run.Report, snapshots, compact: SnapshotTable.IsCompact(run));
         run.Report.Line(Phrases.Count(snapshots.Length, "snapshot", "snapshots"));
     });
 
@@ -42,7 +42,7 @@ internal static class SnapshotsCommand
             foreach (var group in groups)
             {
                 run.Report.Line(run.Report.Palette.Bold(group.Key.ToString()));
-                SnapshotTable.Write(run.Report, group.Snapshots);
+                SnapshotTable.Write(run.Report, group.Snapshots, compact: SnapshotTable.IsCompact(run));
                 run.Report.Line();
             }
         });

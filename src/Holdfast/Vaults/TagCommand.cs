@@ -10,7 +10,7 @@ internal static class TagCommand
 {
     public static Verb Create()
     {
-        var (access, choice, names) = (new VaultAccess(), new SnapshotChoiceOptions(), SnapshotChoiceOptions.Several());
+        var (access, choice, names) = (new VaultAccess { LogsToOutput = true }, new SnapshotChoiceOptions(), SnapshotChoiceOptions.Several());
         var set = Arguments.Repeated("--set", "Replace all tags; an empty value clears them. Legal holds are kept.", "TAG,TAG");
         var add = Arguments.Repeated("--add", $"Add these tags; {ReservedTags.Hold} sets a legal hold.", "TAG,TAG");
         var remove = Arguments.Repeated("--remove", "Remove these tags.", "TAG,TAG");
@@ -33,8 +33,8 @@ internal static class TagCommand
 
                 run.Report.Result([.. done], KeepingJson.Default.SnapshotChangeArray, changes =>
                 {
-                    foreach (var (_, before, after) in changes) run.Report.Line($"{before[..8]} is now {after![..8]}.");
-                    run.Report.Line($"{Phrases.Count(changes.Length, "snapshot was", "snapshots were")} changed.");
+                    foreach (var (_, before, after) in changes) run.Report.Info($"{before[..8]} is now {after![..8]}.");
+                    run.Report.Info($"{Phrases.Count(changes.Length, "snapshot was", "snapshots were")} changed.");
                 });
             });
     }

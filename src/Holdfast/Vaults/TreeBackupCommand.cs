@@ -12,7 +12,7 @@ internal static class TreeBackupCommand
 {
     public static Verb Create()
     {
-        var access = new VaultAccess();
+        var access = new VaultAccess { LogsToOutput = true };
         var options = new TreeBackupOptions();
         var verb = new Verb("backup", "Back up files, directories or a volume to a vault. Only new data is stored.",
             "holdfast backup --vault /srv/vault --password-file /etc/vault.password /home /etc",
@@ -23,6 +23,7 @@ internal static class TreeBackupCommand
         options.AddTo(verb);
         return access.AddWritingTo(verb).Does(async (run, cancellationToken) =>
         {
+            access.Locking(run).RequireEnabled();
             var display = new RunDisplay(run);
             if (options.IsImage(run))
             {
@@ -33,6 +34,7 @@ internal static class TreeBackupCommand
             }
 
             var request = options.Read(run, display.Issue, Warn, cancellationToken);
+            if (run.Report.Verbosity > 1) request = request with { Trees = request.Trees with { OnItem = item => display.Item(item.Status.ToString().ToLowerInvariant(), item.Path, item.Size) } };
             await using var input = request.Stream;
             using var scan = new EarlyScan(request.Trees, run.Surroundings.Time);
             // A command that is to run first may change what is there.
@@ -61,17 +63,23 @@ internal static class TreeBackupCommand
     private static void Summarise(Invocation run, Snapshot snapshot, BackupResult result, TimeSpan elapsed, bool dryRun)
     {
         var counts = result.Counts;
+        var parent = result.IsSkipped && !dryRun ? snapshot.Id : snapshot.Parent?.ToString();
         var line = new BackupSummaryLine(
             "summary", counts.FilesNew, counts.FilesChanged, counts.FilesUnmodified, counts.DirectoriesNew, counts.DirectoriesChanged, counts.DirectoriesUnmodified, counts.DataBlobs, counts.TreeBlobs,
-            counts.AddedBytes, counts.AddedPackedBytes, counts.ReadBytes, counts.Files, counts.ProcessedBytes, elapsed.TotalSeconds, dryRun ? null : snapshot.Id, snapshot.Parent?.ToString(), dryRun,
-            [.. snapshot.Facts.MissedSources.Select(ByteText.ToPrintable)]);
+            counts.AddedBytes, counts.AddedPackedBytes, counts.ReadBytes, counts.Files, counts.ProcessedBytes, elapsed.TotalSeconds, dryRun || result.IsSkipped ? null : snapshot.Id, parent, dryRun,
+            [.. snapshot.Facts.MissedSources.Select(ByteText.ToPrintable)], result.IsSkipped ? true : null);
         run.Report.Result(line, RunLinesJson.Default.BackupSummaryLine, _ =>
         {
+            if (run.Report.Quiet && !dryRun && !snapshot.Facts.IsIncomplete) return;
+            run.Report.Detail(parent is null ? "No parent snapshot was used." : $"Compared with parent snapshot {parent[..8]}.");
             run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Files:       {counts.FilesNew,9} new, {counts.FilesChanged,9} changed, {counts.FilesUnmodified,9} unmodified"));
             run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Directories: {counts.DirectoriesNew,9} new, {counts.DirectoriesChanged,9} changed, {counts.DirectoriesUnmodified,9} unmodified"));
+            run.Report.Detail($"Blobs:       {counts.DataBlobs,9} new data, {counts.TreeBlobs} new tree");
             run.Report.Line($"Added to the vault: {SizeText.Format(counts.AddedBytes)} ({SizeText.Format(counts.AddedPackedBytes)} stored); read: {SizeText.Format(counts.ReadBytes)}");
             run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Processed {counts.Files} files, {SizeText.Format(counts.ProcessedBytes)} in {elapsed:h\\:mm\\:ss\\.f}"));
-            run.Report.Line(dryRun ? "Dry run: nothing was written." : $"The snapshot {snapshot.ShortId} is saved{(snapshot.Facts.IsIncomplete ? " and marked incomplete" : "")}.");
+            if (result.IsSkipped) run.Report.Line($"Nothing changed since snapshot {parent![..8]}, so no snapshot {(dryRun ? "would be" : "was")} saved.");
+            if (dryRun) run.Report.Line("Dry run: nothing was written.");
+            else if (!result.IsSkipped) run.Report.Line($"The snapshot {snapshot.ShortId} is saved{(snapshot.Facts.IsIncomplete ? " and marked incomplete" : "")}.");
         });
     }
 }

@@ -45,6 +45,8 @@ internal sealed class TreeBackupOptions
     private readonly Option<bool> _ignoreInode = new("--ignore-inode") { Description = "Ignore the inode number and ctime when detecting changes." };
     private readonly Option<bool> _ignoreChangeTime = new("--ignore-ctime") { Description = "Ignore ctime when detecting changes." };
     private readonly Option<bool> _dryRun = new("--dry-run", "-n") { Description = "Show what would be done without writing anything." };
+    private readonly Option<bool> _skipIfUnchanged = new("--skip-if-unchanged") { Description = "Save no snapshot if nothing changed since the parent snapshot." };
+    private readonly Option<bool> _noScan = new("--no-scan") { Description = "Do not count the files first. The progress then has no total." };
     private readonly Option<int?> _readers = new("--read-concurrency") { Description = "The number of files to read in parallel.", HelpName = "N" };
     private readonly Option<string?> _before = Arguments.Text("--pre-command", "A shell command to run first. If it fails, nothing is backed up.", "COMMAND");
     private readonly Option<string?> _after = Arguments.Text("--post-command", "A shell command to run afterwards, with $HOLDFAST_RESULT set to ok or failed.", "COMMAND");
@@ -56,7 +58,7 @@ internal sealed class TreeBackupOptions
         command.Add(_paths);
         foreach (var option in _lists.All) command.Add(option);
         foreach (var option in (Option[])[_excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _image, _volume, _freeze, _standardInput,
-            _fromCommand, _standardInputName, _allowEmpty, _tags, _host, _time, _parent, _force, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _readers, _before, _after]) command.Add(option);
+            _fromCommand, _standardInputName, _allowEmpty, _tags, _host, _time, _parent, _force, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers, _before, _after]) command.Add(option);
     }
 
     /// <summary>Whether a volume is to be backed up, and not files.</summary>
@@ -68,7 +70,7 @@ internal sealed class TreeBackupOptions
     {
         if (run.Get(_paths).Length > 0) throw new UsageException("paths-and-image", "Paths and --image cannot be combined.", "Run two separate backups.");
         foreach (var option in (Option[])[.. _lists.All, _excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _standardInput,
-            _fromCommand, _standardInputName, _allowEmpty, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _readers])
+            _fromCommand, _standardInputName, _allowEmpty, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers])
         {
             if (run.Has(option)) throw new UsageException("image-option", $"{option.Name} cannot be used with --image.", $"Remove the option.");
         }
@@ -120,9 +122,10 @@ internal sealed class TreeBackupOptions
             IgnoreInode = run.Get(_ignoreInode),
             IgnoreChangeTime = run.Get(_ignoreChangeTime),
             OnIssue = onIssue,
-            CountTotals = run.Report.Live || run.Json,
+            CountTotals = !run.Get(_noScan) && !run.Report.Quiet && (run.Report.Live || run.Json),
         };
-        if (run.Get(_readers) is { } readers) trees = trees with { Readers = Math.Clamp(readers, 1, 64) };
+        if (run.Get(_skipIfUnchanged) && (isStream || run.Get(_force))) onWarning("--skip-if-unchanged has no effect with --force or standard input, because there is no parent snapshot.");
+        if ((run.Get(_readers) ?? ResticDefaults.ReadConcurrency(run)) is { } readers) trees = trees with { Readers = Math.Clamp(readers, 1, 64) };
         return new()
         {
             Trees = trees,
@@ -133,6 +136,7 @@ internal sealed class TreeBackupOptions
             Parent = run.Get(_parent),
             Force = run.Get(_force),
             DryRun = run.Get(_dryRun),
+            SkipIfUnchanged = run.Get(_skipIfUnchanged),
             AllowEmpty = run.Get(_allowEmpty),
             OnFinding = finding => onWarning($"{finding}."),
             Stream = command is not null ? new CommandOutputStream(command, cancellationToken) : isStream ? run.Surroundings.OpenInput() : null,
@@ -142,7 +146,7 @@ internal sealed class TreeBackupOptions
         };
     }
 
-    private string HostOf(Invocation run) => ByteText.ToRecorded(run.Get(_host) ?? HostName.Current);
+    private string HostOf(Invocation run) => ByteText.ToRecorded(run.Get(_host) ?? ResticDefaults.Host(run) ?? HostName.Current);
 
     private HookCommands HooksOf(Invocation run) => new() { Before = run.Get(_before), After = run.Get(_after) };
 

@@ -1,13 +1,10 @@
 using System.CommandLine;
-using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.InstantRestores;
 using Holdfast.Cli.Mounts;
-using Holdfast.Cli.Output;
 using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Protection.Restores;
 using Holdfast.Vault.Snapshots;
-using Holdfast.Vault.Trees;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -16,7 +13,7 @@ internal static class TreeRestoreCommand
 {
     public static Verb Create()
     {
-        var (access, filter, snapshot) = (new VaultAccess(), new SnapshotChoiceOptions(), SnapshotChoiceOptions.One());
+        var (access, filter, snapshot) = (new VaultAccess { LogsToOutput = true }, new SnapshotChoiceOptions(), SnapshotChoiceOptions.One());
         var target = new Option<string>("--target", "-t") { Description = "The directory to restore into. For a volume image, the file or device to overwrite.", HelpName = "DIR|FILE|DEVICE", Required = true };
         var excludes = Arguments.Repeated("--exclude", "Exclude paths that match a pattern, such as *.tmp or /srv/*/cache.", "PATTERN");
         var excludesIgnoringCase = Arguments.Repeated("--iexclude", "Like --exclude, but ignore case.", "PATTERN");
@@ -28,6 +25,7 @@ internal static class TreeRestoreCommand
         var verify = new Option<bool>("--verify") { Description = "Read the restored files back and compare them." };
         var delete = new Option<bool>("--delete") { Description = "Delete files that are not in the snapshot from the directories that were backed up. Files that the backup skipped and other mounts are kept." };
         var noSparse = new Option<bool>("--no-sparse") { Description = "Write zeros instead of creating sparse files." };
+        var sparse = new Option<bool>("--sparse") { Description = "Create sparse files. This is the default." };
         var dryRun = new Option<bool>("--dry-run", "-n") { Description = "Show what would be done without writing anything." };
         var guards = new RestoreGuards();
         var instant = new InstantRestoreOptions();
@@ -37,15 +35,20 @@ internal static class TreeRestoreCommand
             "holdfast restore --vault /srv/vault --target /srv/shop --include '*.sql' 1a2b3c4d:/srv/shop",
             "holdfast restore --vault /srv/vault --target /srv/shop --instant latest:/srv/shop",
             "holdfast restore --vault /srv/vault --target /dev/vg/shop --path /srv/machines/shop.img latest")
-            { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, inside, verify, delete, noSparse, dryRun, guards.NoOverwrite, guards.Yes }))))
+            { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, inside, verify, delete, sparse, noSparse, dryRun, guards.Overwrite, guards.NoOverwrite, guards.Yes }))))
             .Does(async (run, cancellationToken) =>
             {
                 // An unset shell variable must not turn the restore of one file into that of everything.
                 if (run.Get(includes).Concat(run.Get(includesIgnoringCase)).Append(run.Get(target)).Contains(""))
                     throw new UsageException("invalid", "--target, --include and --iinclude cannot be empty.", "Nothing was changed.");
+                foreach (var (one, opposite) in ((Option, Option)[])[(guards.Overwrite, guards.NoOverwrite), (sparse, noSparse)])
+                {
+                    if (run.Has(one) && run.Has(opposite)) throw new UsageException("option-conflict", $"{one.Name} cannot be combined with {opposite.Name}.", "Remove one of them.");
+                }
+
                 if (role.IsSet(run))
                 {
-                    var keys = new RestoreKeys(run, access, instant, run.Get(target));
+                    var keys = await RestoreKeys.CreateAsync(run, access, instant, run.Get(target), cancellationToken);
                     await role.DeclareAsync(run, await keys.ForSnapshotAsync(run.Get(snapshot), filter.Read(run), cancellationToken), cancellationToken);
                     return (int)ExitCode.Ok;
                 }
@@ -60,24 +63,20 @@ internal static class TreeRestoreCommand
                 var vault = await opened.LockedAsync(run, cancellationToken);
                 var display = new RunDisplay(run);
                 var restore = await SnapshotRestore.FindAsync(vault, SnapshotChoice.Parse(run.Get(snapshot)), filter.Read(run), display, run.Surroundings.Time, cancellationToken);
+                run.Report.Detail(run.Report.Name($"Restoring snapshot {restore.Snapshot.ShortId} of {string.Join(' ', restore.Snapshot.Paths)} to {run.Get(target)}."));
+                Action<RestoreAction> list = action => display.Item(action.Kind.ToString().ToLowerInvariant(), action.Path, action.Bytes);
                 var outcome = await restore.RunAsync(new()
                 {
                     Target = run.Get(target), Verify = run.Get(verify), NoSparse = run.Get(noSparse), Inside = run.Get(inside),
                     Excludes = run.Get(excludes), ExcludesIgnoringCase = run.Get(excludesIgnoringCase), Includes = run.Get(includes), IncludesIgnoringCase = run.Get(includesIgnoringCase),
                     ConfirmOverwrite = (inPlace, findConflict) => guards.ConfirmOverwriteAsync(run, inPlace, findConflict),
                     ConfirmDelete = run.Get(delete) ? () => guards.ConfirmDelete(run, restore.Snapshot, run.Get(dryRun)) : null,
-                    DryRun = run.Get(dryRun) ? action => display.Line(() => Tell(run, action)) : null,
+                    Overwrite = OverwriteOption.Parse(run.Get(guards.Overwrite)),
+                    DryRun = run.Get(dryRun) ? list : null, OnAction = run.Report.Verbosity > 1 ? list : null,
                 }, cancellationToken);
                 Summarise(run, outcome);
                 return outcome.Failure is { } failure ? throw failure : (int)ExitCode.Ok;
             });
-    }
-
-    private static void Tell(Invocation run, RestoreAction action)
-    {
-        var kind = action.Kind.ToString().ToLowerInvariant();
-        if (run.Json) run.Report.JsonLine(new("action", kind, ByteText.ToPrintable(action.Path), action.Bytes), RunLinesJson.Default.RestoreActionLine);
-        else run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"{kind,-6} {SizeText.Format(action.Bytes),11}  {run.Report.Name(action.Path)}"));
     }
 
     private static void Summarise(Invocation run, RestoreOutcome outcome)
@@ -87,6 +86,8 @@ internal static class TreeRestoreCommand
 
         void Print()
         {
+            // Even with --quiet, a restore that left something out says so.
+            if (run.Report.Quiet && outcome is { Failure: null, Files: null or { DryRun: false, FilesSkipped: 0 } }) return;
             foreach (var line in outcome.Summary) run.Report.Line(run.Report.Name(line));
         }
     }

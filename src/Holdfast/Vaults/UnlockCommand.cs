@@ -10,7 +10,7 @@ internal static class UnlockCommand
 {
     public static Verb Create()
     {
-        var access = new VaultAccess();
+        var access = new VaultAccess { LogsToOutput = true };
         var all = new Option<bool>("--remove-all") { Description = "Also remove active and unreadable locks. Operations that hold them will fail. Pins are kept." };
         return access.AddTo(new Verb("unlock", "Remove stale locks.", "holdfast vault unlock --vault /srv/vault") { all })
             .Does(async (run, cancellationToken) =>
@@ -19,7 +19,7 @@ internal static class UnlockCommand
                 var removed = await VaultLock.UnlockAsync(vault.Repository, run.Get(all), run.Surroundings.Time, cancellationToken);
                 foreach (var file in await VaultLock.FindUnreadableAsync(vault.Repository, cancellationToken))
                     run.Report.Warn($"{file} cannot be read and was kept. When nothing is using the vault, add --remove-all.");
-                run.Report.Result(new UnlockLine(removed), KeepingJson.Default.UnlockLine, _ => run.Report.Line($"{Phrases.Count(removed, "lock was", "locks were")} removed."));
+                run.Report.Result(new UnlockLine(removed), KeepingJson.Default.UnlockLine, _ => run.Report.Info($"{Phrases.Count(removed, "lock was", "locks were")} removed."));
             });
     }
 }

@@ -1,30 +1,35 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Compression;
 using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
 
 namespace Holdfast.Cli.Vaults;
 
-/// <summary>The options with which every command names a vault and its password, and what opens it. Each command makes its own: a symbol belongs to one command.</summary>
+/// <summary>The options of every command that opens a vault. Each command makes its own: a symbol belongs to one command.</summary>
 internal sealed class VaultAccess
 {
-    private const string VaultVariable = "HOLDFAST_VAULT";
-    private const string PasswordFileVariable = "HOLDFAST_PASSWORD_FILE";
-    private const string PasswordVariable = "HOLDFAST_PASSWORD";
+    private readonly LockOptions _locks = new();
+    private (Invocation Run, SelectedVault Vault)? _selected;
 
-    /// <summary>Gets <c>--vault</c>.</summary>
-    public Option<string?> Vault { get; } = new("--vault")
+    public VaultSelector Selector { get; } = new(VaultVariables.Main)
     {
-        Description = $"The vault: a directory, rest:https://host:8000/path/ or s3:https://host/bucket. Default: ${VaultVariable}.",
-        HelpName = "URL",
-    };
-
-    /// <summary>Gets <c>--password-file</c>.</summary>
-    public Option<string?> PasswordFile { get; } = new("--password-file")
-    {
-        Description = $"Vault password file. Default: ${PasswordFileVariable}, then ${PasswordVariable}, then a prompt.",
-        HelpName = "FILE",
+        Vault = new("--vault", "-r", "--repo")
+        {
+            Description = "The vault: a registered name, a directory, or a rest:, s3:, sftp: or rclone: URL. Default: $HOLDFAST_VAULT, then $RESTIC_REPOSITORY.",
+            HelpName = "URL",
+        },
+        RepositoryFile = Arguments.Text("--repository-file", "A file that contains the vault's location.", "FILE"),
+        PasswordFile = new("--password-file", "-p")
+        {
+            Description = "Vault password file. Default: $HOLDFAST_PASSWORD_FILE, $HOLDFAST_PASSWORD, restic's variables, then a prompt.",
+            HelpName = "FILE",
+        },
+        PasswordCommand = Arguments.Text("--password-command", "A command that prints the vault password.", "COMMAND"),
     };
 
     /// <summary>Gets <c>--compression</c>, for commands that write blobs; they add it themselves.</summary>
@@ -37,6 +42,9 @@ internal sealed class VaultAccess
     /// <summary>Gets whether a large index is kept in a temporary file, for a command that runs long and only reads.</summary>
     public bool SpillsIndex { get; init; }
 
+    /// <summary>Gets whether standard output is a log. Otherwise it is data, and notices go to standard error.</summary>
+    public bool LogsToOutput { get; init; }
+
     /// <summary>Gets how it is reached.</summary>
     public ConnectionOptions Connection { get; } = new();
 
@@ -44,9 +52,10 @@ internal sealed class VaultAccess
     public T AddTo<T>(T command)
         where T : Command
     {
-        command.Add(Vault);
-        command.Add(PasswordFile);
+        Selector.AddTo(command);
         Connection.AddTo(command);
+        _locks.AddTo(command);
+        VerbosityOptions.AddTo(command);
         return command;
     }
 
@@ -58,6 +67,23 @@ internal sealed class VaultAccess
         return command;
     }
 
+    /// <summary>Finds the vault's location and the source of its password; nothing is read there.</summary>
+    /// <exception cref="UsageException"><c>usage.vault-missing</c>.</exception>
+    public async Task<SelectedVault> SelectAsync(Invocation run, CancellationToken cancellationToken)
+    {
+        if (_selected is { } known && known.Run == run) return known.Vault;
+        var vault = await RegisteredVaults.ResolveAsync(run, Selector, Location(run), cancellationToken);
+        _selected = (run, vault);
+        return vault;
+    }
+
+    /// <summary>The vault as it is written, which may be a registered name.</summary>
+    /// <exception cref="UsageException"><c>usage.vault-missing</c>.</exception>
+    public SelectedVault Location(Invocation run) => Selector.FindLocation(run)
+        ?? throw new UsageException("vault-missing", "No vault was specified.", "Use --vault, or set HOLDFAST_VAULT or RESTIC_REPOSITORY.");
+
+    public LockPolicy Locking(Invocation run) => _locks.Read(run, notice => Log(run, notice));
+
     /// <summary>Opens the vault: its password is asked for if need be; its index is not read yet.</summary>
     /// <param name="run">The command.</param>
     /// <param name="cancellationToken">Ends it.</param>
@@ -66,39 +92,27 @@ internal sealed class VaultAccess
     public Task<OpenedVault> OpenAsync(Invocation run, CancellationToken cancellationToken, bool asItIs = false) => OpenAsync(run, static () => { }, cancellationToken, asItIs);
 
     /// <summary>As above; what needs no key is begun while it is made of the password.</summary>
-    public Task<OpenedVault> OpenAsync(Invocation run, Action begin, CancellationToken cancellationToken, bool asItIs = false)
+    public async Task<OpenedVault> OpenAsync(Invocation run, Action begin, CancellationToken cancellationToken, bool asItIs = false) =>
+        await OpenAsync(run, await SelectAsync(run, cancellationToken), Locking(run), begin, asItIs, cancellationToken);
+
+    /// <summary>Opens the destination of a copy. As in restic, <c>--no-lock</c> applies only to the source.</summary>
+    public async Task<OpenedVault> OpenDestinationAsync(Invocation run, CancellationToken cancellationToken) =>
+        await OpenAsync(run, await SelectAsync(run, cancellationToken), Locking(run) with { IsDisabled = false }, static () => { }, asItIs: false, cancellationToken);
+
+    /// <summary>Opens the vault that a recovery recorded, unless the command line names another.</summary>
+    public async Task<OpenedVault> OpenRecordedAsync(Invocation run, string recorded, CancellationToken cancellationToken)
     {
-        return Connection.OpenAsync(run, Url(run), AskAsync, new() { Compression = run.Get(Compression), Time = run.Surroundings.Time, IndexSpillDirectory = SpillsIndex ? Variable(run, "TMPDIR") ?? "/var/tmp" : null }, cancellationToken, asItIs);
-
-        async Task<VaultPassword> AskAsync()
-        {
-            var password = await PasswordAsync(run, cancellationToken);
-            begin();
-            return password;
-        }
-    }
-
-    /// <summary>Where the vault is, as the person wrote it: it may have a password in it.</summary>
-    /// <exception cref="UsageException"><c>usage.vault-missing</c>.</exception>
-    public string Url(Invocation run) => run.Get(Vault) ?? Variable(run, VaultVariable)
-        ?? throw new UsageException("vault-missing", "No vault was specified.", $"Use --vault or set {VaultVariable}.");
-
-    /// <summary>Where the vault is; nothing is read there.</summary>
-    public IVaultBackend OpenBackend(Invocation run) => Connection.Open(run, Url(run));
-
-    /// <summary>The password, from the first place that has one.</summary>
-    public async Task<VaultPassword> PasswordAsync(Invocation run, CancellationToken cancellationToken)
-    {
-        if ((run.Get(PasswordFile) ?? Variable(run, PasswordFileVariable)) is { } file) return VaultPassword.FromFile(file);
-        if (Variable(run, PasswordVariable) is { } text) return new VaultPassword(text);
-        return await SecretPrompt.AskAsync(run, "Vault password: ", cancellationToken)
-            ?? throw new UsageException("password-missing", "No password was given, and there is no terminal to prompt on.", $"Use --password-file, or set {PasswordFileVariable} or {PasswordVariable}.");
+        // The environment is used only for the same vault, because it may hold the credentials that the record lacks.
+        var selected = Selector.FindLocation(run) is null ? null : await SelectAsync(run, cancellationToken);
+        if (selected is null || !(Selector.IsTyped(run) || VaultPlace.Split(selected.Location).Place.TrimEnd('/') == recorded.TrimEnd('/')))
+            selected = new(recorded, "the recovery's state") { Password = Selector.FindPassword(run) };
+        return await OpenAsync(run, selected, Locking(run), static () => { }, asItIs: false, cancellationToken);
     }
 
     /// <summary>The password of something new: asked for twice, since nobody could ever find a typing error out.</summary>
     public async Task<VaultPassword> NewPasswordAsync(Invocation run, string? file, CancellationToken cancellationToken)
     {
-        if (file is not null) return VaultPassword.FromFile(file);
+        if (file is not null) return await PasswordSource.OfFile(run, "--new-password-file", file).ReadAsync(cancellationToken);
         var first = await SecretPrompt.AskAsync(run, "New password: ", cancellationToken)
             ?? throw new UsageException("password-missing", "No new password was given, and there is no terminal to prompt on.", "Use --new-password-file.");
         using var second = await SecretPrompt.AskAsync(run, "New password again: ", cancellationToken);
@@ -108,10 +122,44 @@ internal sealed class VaultAccess
     }
 
     /// <summary>The first password of a new vault.</summary>
-    public Task<VaultPassword> FirstPasswordAsync(Invocation run, CancellationToken cancellationToken) =>
-        run.Get(PasswordFile) is null && Variable(run, PasswordFileVariable) is null && Variable(run, PasswordVariable) is null && run.Surroundings.CanAskSecret
-            ? NewPasswordAsync(run, file: null, cancellationToken)
-            : PasswordAsync(run, cancellationToken);
+    public Task<VaultPassword> FirstPasswordAsync(Invocation run, SelectedVault vault, CancellationToken cancellationToken) =>
+        vault.Password is null && run.Surroundings.CanAskSecret ? NewPasswordAsync(run, file: null, cancellationToken) : PasswordAsync(run, vault, cancellationToken);
 
-    private static string? Variable(Invocation run, string name) => run.Surroundings.Environment(name) is { Length: > 0 } value ? value : null;
+    /// <summary>With <c>--verbose</c>, says which option or variable selected a vault and its password.</summary>
+    public void LogSelection(Invocation run, SelectedVault vault)
+    {
+        if (run.Report.Verbosity == 0) return;
+        Log(run, $"Using vault {VaultUrl.Parse(vault.Location)} from {vault.Origin}, with the password from {vault.Password?.Origin ?? "the prompt"}.");
+    }
+
+    private static async Task<VaultPassword> PasswordAsync(Invocation run, SelectedVault vault, CancellationToken cancellationToken) =>
+        vault.Password is { } source ? await source.ReadAsync(cancellationToken)
+            : await SecretPrompt.AskAsync(run, "Vault password: ", cancellationToken)
+                ?? throw new UsageException("password-missing", "No password was given, and there is no terminal to prompt on.", "Use --password-file, or set HOLDFAST_PASSWORD_FILE or HOLDFAST_PASSWORD.");
+
+    private Task<OpenedVault> OpenAsync(Invocation run, SelectedVault vault, LockPolicy locking, Action begin, bool asItIs, CancellationToken cancellationToken)
+    {
+        LogSelection(run, vault);
+        var options = new VaultOptions
+        {
+            Compression = run.Has(Compression) ? run.Get(Compression) : ResticDefaults.Compression(run) ?? CompressionMode.Auto,
+            Time = run.Surroundings.Time,
+            IndexSpillDirectory = SpillsIndex ? run.Variable("TMPDIR") ?? "/var/tmp" : null,
+            Locking = locking,
+        };
+        return Connection.OpenAsync(run, vault, AskAsync, options, cancellationToken, asItIs);
+
+        async Task<VaultPassword> AskAsync()
+        {
+            var password = await PasswordAsync(run, vault, cancellationToken);
+            begin();
+            return password;
+        }
+    }
+
+    private void Log(Invocation run, string notice)
+    {
+        if (run.Report.Quiet) return;
+        (LogsToOutput && !run.Json ? run.Surroundings.Out : run.Surroundings.Error).WriteLine(NameText.ForPeople(notice));
+    }
 }

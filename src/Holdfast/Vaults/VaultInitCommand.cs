@@ -9,34 +9,36 @@ internal static class VaultInitCommand
 {
     public static Verb Create()
     {
-        var access = new VaultAccess();
-        var other = new OtherVault("--copy-chunker-params-from", "Use this vault's chunker parameters, so that copies from it deduplicate.", required: false);
-        var version = new Option<int>("--repository-version")
+        var access = new VaultAccess { LogsToOutput = true };
+        var other = new OtherVault("--copy-chunker-params-from", "Use this vault's chunker parameters, so that copies from it deduplicate.");
+        var copyParameters = new Option<bool>("--copy-chunker-params") { Description = "Use the chunker parameters of the vault in --from-repo or $RESTIC_FROM_REPOSITORY." };
+        var version = new Option<string?>("--repository-version")
         {
-            Description = "Repository format version: 2, or 1 (no compression) for restic before 0.14.",
+            Description = "Repository format version: 2 (the default; also stable or latest), or 1 (no compression) for restic before 0.14.",
             HelpName = "1|2",
-            DefaultValueFactory = _ => VaultConfig.NewestVersion,
         };
         version.Validators.Add(result =>
         {
-            if (result.Tokens is [var token] && token.Value is not ("1" or "2")) result.AddError($"--repository-version '{token.Value}' must be 1 or 2");
+            if (result.Tokens is [var token] && token.Value is not ("1" or "2" or "stable" or "latest")) result.AddError($"--repository-version '{token.Value}' must be 1 or 2");
         });
         return other.AddTo(access.AddTo(new Verb("init", "Create a vault. Store the password safely: the data cannot be recovered without it.",
-            "holdfast vault init --vault /srv/vault --password-file /etc/vault.password", "holdfast vault init --vault rest:https://backup.example:8000/office/") { version }))
+            "holdfast vault init --vault /srv/vault --password-file /etc/vault.password", "holdfast vault init --vault rest:https://backup.example:8000/office/") { version, copyParameters }))
             .Does(async (run, cancellationToken) =>
             {
-                var polynomial = run.Has(other.Vault) ? await PolynomialOfAsync(run, other, access.Connection, cancellationToken) : (ulong?)null;
-                await using var backend = access.OpenBackend(run);
-                using var password = await access.FirstPasswordAsync(run, cancellationToken);
-                await using var vault = await VaultRepository.InitAsync(backend, password, new() { Version = run.Get(version), ChunkerPolynomial = polynomial }, cancellationToken);
+                var polynomial = run.Get(copyParameters) || other.Selector.IsTyped(run) ? await PolynomialOfAsync(run, other, access, cancellationToken) : (ulong?)null;
+                var selected = access.Location(run) with { Password = access.Selector.FindPassword(run) };
+                access.LogSelection(run, selected);
+                await using var backend = access.Connection.Open(run, selected);
+                using var password = await access.FirstPasswordAsync(run, selected, cancellationToken);
+                await using var vault = await VaultRepository.InitAsync(backend, password, new() { Version = run.Get(version) == "1" ? 1 : VaultConfig.NewestVersion, ChunkerPolynomial = polynomial }, cancellationToken);
                 run.Report.Result(new VaultInfo(vault.Config.Id, backend.Location, vault.Config.Version), VaultsJson.Default.VaultInfo, made =>
-                    run.Report.Line($"Created vault {made.Id[..10]} at {made.Location}. Store the password safely: the data cannot be recovered without it."));
+                    run.Report.Info($"Created vault {made.Id[..10]} at {made.Location}. Store the password safely: the data cannot be recovered without it."));
             });
     }
 
-    private static async Task<ulong> PolynomialOfAsync(Invocation run, OtherVault other, ConnectionOptions connection, CancellationToken cancellationToken)
+    private static async Task<ulong> PolynomialOfAsync(Invocation run, OtherVault other, VaultAccess access, CancellationToken cancellationToken)
     {
-        await using var vault = await other.OpenAsync(run, connection, cancellationToken);
+        await using var vault = await other.OpenAsync(run, access, cancellationToken);
         return vault.Repository.Config.ChunkerPolynomial;
     }
 }

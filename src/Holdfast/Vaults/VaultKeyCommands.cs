@@ -71,5 +71,5 @@ internal static class VaultKeyCommands
     private static Option<string?> NewPasswordFile() => new("--new-password-file") { Description = "File with the new password. Default: prompt.", HelpName = "FILE" };
 
     private static void Show(Invocation run, string change, string id, Func<string, string> sentence) =>
-        run.Report.Result(new VaultKeyChange(change, id), VaultsJson.Default.VaultKeyChange, done => run.Report.Line(sentence(done.Id[..10])));
+        run.Report.Result(new VaultKeyChange(change, id), VaultsJson.Default.VaultKeyChange, done => run.Report.Info(sentence(done.Id[..10])));
 }

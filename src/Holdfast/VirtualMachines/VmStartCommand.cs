@@ -125,9 +125,13 @@ internal sealed class VmStartCommand
             path,
             "--vault",
             session.Source.Vault.Backend.Location,
-            .. TypedOptions(run, name => name is not ("--state" or "--vault")),
+            .. TypedOptions(run, name => name is not ("--state" or "--vault" or "--repository-file")),
         ];
-        string[] discard = [path, .. TypedOptions(run, name => name is "--password-file" or "--cacert")];
+        string[] discard =
+        [
+            path,
+            .. TypedOptions(run, name => name is "--password-file" or "--password-command" or "--cacert"),
+        ];
         run.Report.Line($"The VM's disks are kept in {path}, and their snapshots stay pinned.");
         run.Report.Line($"  Resume:  holdfast vm start {ShellCommand.Format(resume)}");
         run.Report.Line($"  Discard: holdfast recovery discard {ShellCommand.Format(discard)}");

@@ -91,7 +91,7 @@ internal sealed class VmVerifyCommand
             vm =>
             {
                 VmOptions.WarnOfEmulation(vm, run.Report.Warn);
-                run.Report.Line($"Booting snapshot {snapshots[0].ShortId} ({VmOptions.Describe(vm)}).");
+                run.Report.Info($"Booting snapshot {snapshots[0].ShortId} ({VmOptions.Describe(vm)}).");
             },
             cancellationToken
         );

@@ -39,7 +39,7 @@ public sealed partial class ManualTests
         Assert.NotEmpty(commands);
         AssertNone(
             from command in commands
-            let error = UsageErrors.Of(root.Parse(CommandWords.Split(command)))
+            let error = UsageErrors.Of(HoldfastCommandLine.Parse(root, [.. CommandWords.Split(command)]))
             where error is not null
             select $"holdfast {command}: {error.Message}"
         );

@@ -17,11 +17,16 @@ internal sealed class RestoreKeys
     private readonly VaultAccess _access;
     private readonly string _target;
 
-    /// <exception cref="UsageException">The other nodes could not open the vault.</exception>
-    public RestoreKeys(Invocation run, VaultAccess access, InstantRestoreOptions instant, string target)
+    private RestoreKeys(
+        Invocation run,
+        VaultAccess access,
+        SelectedVault selected,
+        InstantRestoreOptions instant,
+        string target
+    )
     {
         (_run, _access, _target) = (run, access, FullPath(target));
-        var vault = access.Url(run);
+        var vault = selected.Location;
         if (VaultPlace.Split(vault).Login is not null)
         {
             throw new UsageException(
@@ -31,20 +36,28 @@ internal sealed class RestoreKeys
             );
         }
 
-        var passwordFile = run.Get(access.PasswordFile)
-            ?? Variable("HOLDFAST_PASSWORD_FILE")
+        var passwordFile = selected.Password?.File
             ?? throw new UsageException(
                 "password-missing",
                 "--role needs the vault's password in a file that has the same path on every node.",
                 "Set it with --password-file."
             );
-        var authority = run.Parsed.GetValue<string?>("--cacert") ?? Variable("HOLDFAST_CACERT");
+        var authority = run.Parsed.GetValue<string?>("--cacert") ?? run.Variable("HOLDFAST_CACERT");
         Set("vault", VaultPlace.IsOnServer(vault) ? vault : FullPath(vault));
         Set("password-file", FullPath(passwordFile));
         Set("cacert", authority is null ? null : FullPath(authority));
         Set("target", _target);
         Set("hydration-rate", run.Get(instant.HydrationRate));
     }
+
+    /// <exception cref="UsageException">The other nodes could not open the vault.</exception>
+    public static async Task<RestoreKeys> CreateAsync(
+        Invocation run,
+        VaultAccess access,
+        InstantRestoreOptions instant,
+        string target,
+        CancellationToken cancellationToken
+    ) => new(run, access, await access.SelectAsync(run, cancellationToken), instant, target);
 
     public static string FullPath(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
@@ -82,6 +95,4 @@ internal sealed class RestoreKeys
         Set("snapshot", directory.Length > 0 ? $"{chosen.Id}:{directory}" : chosen.Id);
         return ToRestore();
     }
-
-    private string? Variable(string name) => _run.Surroundings.Environment(name) is { Length: > 0 } text ? text : null;
 }

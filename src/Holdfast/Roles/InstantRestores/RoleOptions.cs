@@ -28,6 +28,8 @@ internal sealed class RoleOptions
         "--exclude",
         "--iexclude",
         "--verify",
+        "--overwrite",
+        "--no-lock",
         "--delete",
         "--no-sparse",
         "--inside",

@@ -1,0 +1,29 @@
+using Holdfast.Cli.CommandLine;
+using Holdfast.Vault.Crypto;
+
+namespace Holdfast.Cli.Vaults;
+
+/// <summary>Where a vault's password comes from.</summary>
+/// <param name="origin">The option or variable, for messages.</param>
+internal sealed class PasswordSource(string origin, Func<CancellationToken, Task<VaultPassword>> read)
+{
+    public string Origin => origin;
+
+    /// <summary>Gets the file, if the password is in one.</summary>
+    public string? File { get; private init; }
+
+    public static PasswordSource OfFile(Invocation run, string origin, string file) =>
+        new(origin, _ => Task.FromResult(VaultPassword.FromFile(file))) { File = file };
+
+    public static PasswordSource OfCommand(string origin, string command) =>
+        new(origin, cancellationToken => PasswordCommand.RunAsync(origin, command, cancellationToken));
+
+    public static PasswordSource OfText(string origin, string text) =>
+        new(origin, _ => Task.FromResult(new VaultPassword(text)));
+
+    /// <summary>The exact bytes of a variable, as restic uses them, even if they are not UTF-8.</summary>
+    public static PasswordSource OfRawVariable(string name, string decoded) =>
+        new(name, _ => Task.FromResult(VaultPassword.FromBytes(RawArguments.BytesOfVariable(name, decoded))));
+
+    public Task<VaultPassword> ReadAsync(CancellationToken cancellationToken) => read(cancellationToken);
+}
