@@ -22,7 +22,7 @@ internal static class Program
           --watchdog DEVICE    reset the machine with this watchdog if the leash hangs. If the lease is too
                                short for the reset to precede a failover, the leash logs watchdog-late
           --no-standby-agent   run no standby agent: saves memory, but the lease may expire if the agent crashes
-          --unprivileged       run without root: no addresses, no mounts, no other accounts, no standby agent
+          --unprivileged       for development: no standby agent; without root also no addresses, mounts or other accounts
           --version, --help
 
         Exit codes: 0 clean exit, 1 could not start or could not stop all resources, 2 invalid usage.

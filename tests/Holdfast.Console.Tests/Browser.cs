@@ -26,6 +26,9 @@ public sealed class Browser : IAsyncLifetime
     /// <summary>A window of its own, with no cookies.</summary>
     public Task<Window> OpenAsync(bool phone = false, bool dark = false) => _chromium!.OpenAsync(Service.Address, phone, dark);
 
+    /// <summary>A window onto another cluster.</summary>
+    public Task<Window> OpenAsync(DevService service) => _chromium!.OpenAsync(service.Address);
+
     /// <summary>What the service has been filled with, by the first who asks.</summary>
     internal Task<Contents> ContentsAsync() => _contents ??= Contents.FillAsync(Service);
 

@@ -215,11 +215,12 @@ public sealed class StepTests(Browser browser)
     [ConsoleFact]
     public async Task A_policy_is_shown_with_its_jobs_before_it_is_applied()
     {
+        await browser.Service.Admin.SetAsync(HttpMethod.Put, "vaults/shed", new { location = "/srv/shed", passwordFile = "/etc/shed.key" }); // An only vault is preselected.
         await browser.Service.Admin.SetAsync(HttpMethod.Put, "vaults/attic", new { location = Path.Combine(browser.Service.State, "attic"), passwordFile = Path.Combine(browser.Service.State, "attic.key") });
         await using var window = await browser.SignedInAsync();
         var page = window.Page;
         await window.GoAsync("/new-policy", "New policy");
-        var apply = page.GetByRole(AriaRole.Button, new() { Name = "Apply" });
+        var apply = page.GetByRole(AriaRole.Button, new() { Name = "Apply", Exact = true });
 
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Name", Exact = true }).FillAsync("letters");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Path" }).FillAsync("relative/path");
@@ -278,8 +279,6 @@ public sealed class StepTests(Browser browser)
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Directory" }).FillAsync(target);
         await window.PressAsync("Next");
         var restore = page.GetByRole(AriaRole.Button, new() { Name = "Restore", Exact = true });
-        await Assertions.Expect(restore).ToBeDisabledAsync();
-        await window.PressAsync("Dry run");
         await Assertions.Expect(page.GetByLabel("Planned changes, table").GetByText(Contents.Register)).ToBeVisibleAsync();
         await window.KeepAsync("restore-dry-run");
         Assert.False(Directory.Exists(target));
@@ -302,10 +301,10 @@ public sealed class StepTests(Browser browser)
         var dialog = page.GetByRole(AriaRole.Dialog);
         await dialog.GetByRole(AriaRole.Textbox, new() { Name = "Name" }).FillAsync("pantry");
         await dialog.GetByRole(AriaRole.Textbox, new() { Name = "Location" }).FillAsync(Path.Combine(state, "pantry"));
+        await dialog.GetByLabel("In a file on the nodes").CheckAsync();
         await dialog.GetByRole(AriaRole.Textbox, new() { Name = "Password file" }).FillAsync(Path.Combine(state, "pantry.key"));
-        await dialog.GetByLabel("Initialize a new vault at this location").CheckAsync();
-        await dialog.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
-        await window.SeesAsync("Vault pantry was created");
+        await dialog.GetByRole(AriaRole.Button, new() { Name = "Create" }).ClickAsync();
+        await window.SeesAsync("Vault pantry created");
         foreach (var content in (string[])["flour", "flour and sugar"])
         {
             await File.WriteAllTextAsync(Path.Combine(state, "list.txt"), content);
@@ -371,7 +370,6 @@ public sealed class StepTests(Browser browser)
         var target = Path.Combine(vault.Folder, "restored");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Directory" }).FillAsync(target);
         await window.PressAsync("Next");
-        await window.PressAsync("Dry run");
         await window.SeesAsync("shop is restored from base backup");
         await window.KeepAsync("restore-database-dry-run");
         Assert.False(Directory.Exists(target));

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Local;
+using Holdfast.Agent.Logins;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Resources.Management;
 using Holdfast.Agent.Trust;
@@ -26,7 +27,7 @@ internal sealed class ClusterBackups(LocalNode local, ClusterOperations operatio
     /// Makes the configuration that of a backup: in place when it is of this cluster, or as the first configuration of another one.
     /// Everything is checked before anything changes; what is then written is compared with what was judged.
     /// </summary>
-    /// <exception cref="HoldfastException">Codes <c>backup.*</c>, <c>restore.not-empty</c>, <c>restore.sealed</c>, <c>restore.interrupted</c>, <c>format.not-yet</c>, <c>store.unavailable</c>.</exception>
+    /// <exception cref="HoldfastException">Codes <c>backup.*</c>, <c>restore.not-empty</c>, <c>restore.sealed</c>, <c>restore.sheet-unsaved</c>, <c>restore.interrupted</c>, <c>format.not-yet</c>, <c>store.unavailable</c>.</exception>
     public async Task<RestoreResponse> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
         var backup = BackupFile.Read(request.Backup);
@@ -39,6 +40,7 @@ internal sealed class ClusterBackups(LocalNode local, ClusterOperations operatio
         var another = backup.Cluster.Id != settings.Id;
         if (another) RequireEmpty(backup, present);
         var wanted = another || !backup.IsSealedLike(present) ? Resealed(backup, request, present) : backup.Records;
+        if (present.Records.TryGetValue(UnsavedSheets.Key, out var vaults)) UnsavedSheets.RequireKept(vaults.Value, wanted.GetValueOrDefault(UnsavedSheets.Key));
         var steps = RestorePlan.Steps(wanted, present, another);
         var response = new RestoreResponse(backup.Cluster.Name, backup.TakenAt, backup.TakenBy, another, [.. steps.Select(step => new RestoreChange(step.Key, step.Action.ToString().ToLowerInvariant()))]);
         if (request.DryRun) return response;

@@ -21,7 +21,7 @@ internal sealed class Examination(LocalNode local, LeaseKeeper keeper, PeerClien
     {
         var here = OfNodeAsync(cancellationToken);
         var there = Others().Select(other => AskAsync(other, cancellationToken)).ToList();
-        List<Finding> findings = [.. (await Task.WhenAll([here, history.FindAsync(cancellationToken), .. there])).SelectMany(found => found), .. roles.Find()];
+        List<Finding> findings = [.. (await Task.WhenAll([here, history.FindAsync(cancellationToken), VaultFindings.FindAsync(local, cancellationToken), .. there])).SelectMany(found => found), .. roles.Find()];
         return new DoctorReport(
             findings.All(finding => finding.Level != FindingLevel.Problem),
             [.. findings.OrderByDescending(finding => finding.Level).ThenBy(finding => finding.Node, StringComparer.Ordinal).ThenBy(finding => finding.Check, StringComparer.Ordinal)]);

@@ -36,8 +36,10 @@ internal sealed partial class JobLoop
     /// <summary>The vaults on servers that the job's worker opens.</summary>
     private IReadOnlyList<string> ServersOf(ResourceSpec resource) => [.. JobKinds.OptionsOf(Job.Value, resource)?.Servers() ?? []];
 
+    private IReadOnlyList<string> SecretsOf(ResourceSpec resource) => JobKinds.OptionsOf(Job.Value, resource) is { } options ? [.. options.Servers(), .. options.SealedPasswords()] : [];
+
     private Task<ImmutableSortedDictionary<string, VaultLogin>> LoginsOfAsync(ResourceSpec resource) =>
-        _desk.Logins is { } find && ServersOf(resource) is { Count: > 0 } servers ? find(servers, _abandoned.Token) : Task.FromResult(ImmutableSortedDictionary<string, VaultLogin>.Empty);
+        _desk.Logins is { } find && SecretsOf(resource) is { Count: > 0 } secrets ? find(secrets, _abandoned.Token) : Task.FromResult(ImmutableSortedDictionary<string, VaultLogin>.Empty);
 
     private async Task<WorkerAssignment> AssignmentAgainAsync(JobLedger ledger, JobRun row, RunAttempt attempt)
     {

@@ -5,10 +5,11 @@ namespace Holdfast.Agent.Logins;
 
 /// <summary>
 /// How one of the product's own commands is given the logins of its vaults: as the first line of its standard input, which nobody else on the machine can see. A variable says that there is one.
+/// A command that the leash starts has no such input, and gets them in the variable itself.
 /// </summary>
 public static class LoginInput
 {
-    private const string Variable = "HOLDFAST_LOGINS";
+    private const string Variable = SealedPassword.Variable;
     private const string FromInput = "input";
     private const int Longest = 64 * 1024;
 
@@ -22,8 +23,10 @@ public static class LoginInput
     /// <summary>Takes what this process was given, and leaves the rest of its input to whoever reads that.</summary>
     public static IReadOnlyDictionary<string, VaultLogin> Take(Func<Stream> openInput)
     {
-        if (Environment.GetEnvironmentVariable(Variable) != FromInput) return new Dictionary<string, VaultLogin>();
+        var given = Environment.GetEnvironmentVariable(Variable);
+        if (given is not (FromInput or ['{', ..])) return new Dictionary<string, VaultLogin>();
         Environment.SetEnvironmentVariable(Variable, null); // Commands that this one starts are given nothing.
+        if (given != FromInput) return JsonSerializer.Deserialize(given, ApiJson.Default.IReadOnlyDictionaryStringVaultLogin)!;
         using var input = openInput();
         List<byte> line = [];
         // Byte by byte: what is read too far is lost to the password that may follow.

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Holdfast.Agent.Logins;
 using Holdfast.Cluster;
 using Holdfast.Contracts.Nodes;
@@ -13,6 +14,9 @@ internal static class NodeLook
     /// <exception cref="HoldfastException">What the command says, or codes <c>look.invalid</c>, <c>look.too-long</c>, <c>look.timeout</c>, <c>look.incomplete</c>.</exception>
     public static async Task<byte[]> HereAsync(LookRequest request, string runDirectory, VaultLogins logins, TimeProvider time, CancellationToken cancellationToken)
     {
+        if (request.Kind == LookKind.Directories)
+            return JsonSerializer.SerializeToUtf8Bytes(await DirectoryLister.ListAsync(request.Path ?? "/", request.User, time, cancellationToken), ApiJson.Default.DirectoryListing);
+        if (request.Kind == LookKind.DatabaseServers) return JsonSerializer.SerializeToUtf8Bytes(RunningDatabases.Find("/proc"), ApiJson.Default.IReadOnlyListRunningDatabase);
         var (answer, warnings) = await OwnCommand.RunAsync(ArgumentsOf(request, runDirectory), logins, time, cancellationToken);
         if (request is { Kind: LookKind.Snapshots, Snapshot: null }) RequireAll(warnings);
         return answer;

@@ -63,7 +63,7 @@ internal static class OwnCommand
 
     private static async Task<ProcessResult> ExecuteAsync(IReadOnlyList<string> arguments, VaultLogins logins, string? input, RunOptions options, CancellationToken cancellationToken)
     {
-        var known = await logins.FindAsync(VaultPlace.AmongArguments(arguments), cancellationToken);
+        var known = await logins.FindAsync([.. VaultPlace.AmongArguments(arguments), .. SealedPassword.AmongArguments(arguments)], cancellationToken);
         var spec = new ProcessSpec(Environment.ProcessPath!, arguments) { WorkingDirectory = "/", Environment = LoginInput.EnvironmentFor(known) };
         return await ProcessRunner.RunAsync(spec, options with { Input = Encoding.UTF8.GetBytes(LoginInput.LineFor(known) + input) }, cancellationToken);
     }

@@ -25,7 +25,7 @@ internal sealed class JobFeature : IAgentFeature
     {
         (_node, _operations) = (node, operations.Cluster);
         var ledgers = new JobRegistry(node.Registry);
-        var files = new JobFiles(node.Options.StateDirectory, node.Options.RunDirectory);
+        var files = new JobFiles(node.Options.StateDirectory, Local.DevWorkerDirectory.Of(node.Options));
         _spool = new JobSpool(files.Spool, ledgers, node.Journal, node.Time);
         Desk = new JobDesk(
             new JobDeskContext(

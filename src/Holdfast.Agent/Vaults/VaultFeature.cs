@@ -12,7 +12,7 @@ using static Holdfast.Contracts.Http.NodeApi;
 
 namespace Holdfast.Agent.Vaults;
 
-/// <summary>Keeps the credentials of vault servers, and runs vault commands on a node for the management service.</summary>
+/// <summary>Keeps the passwords and server credentials of vaults, and runs vault commands on a node for the management service.</summary>
 internal sealed class VaultFeature(
     NodeContext node,
     OperationsFeature operations,
@@ -30,6 +30,7 @@ internal sealed class VaultFeature(
     public void MapEndpoints(NodeRoutes routes)
     {
         routes.Map(NodeVaultApi.PutLogin, PutLoginAsync);
+        new SealedPasswordEndpoints(node.Local, Logins).Map(routes);
         routes.MapFile(NodeVaultApi.Look, (http, request) =>
             Remote(http) is var (peer, at) ? peer.LookAsync(at, request, http.RequestAborted) : LookAsync(http, request)
         );

@@ -124,4 +124,8 @@ public enum AlertTrigger
     /// <summary>A part of the management history cannot be copied or moved.</summary>
     [JsonStringEnumMemberName("history-incomplete")]
     HistoryIncomplete,
+
+    /// <summary>Nobody has confirmed saving the recovery sheet of a vault with a sealed password.</summary>
+    [JsonStringEnumMemberName("recovery-sheet-unsaved")]
+    RecoverySheetUnsaved,
 }

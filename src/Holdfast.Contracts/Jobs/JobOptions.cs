@@ -12,6 +12,10 @@ public abstract record JobOptions
     public virtual IEnumerable<string> Servers() =>
         Vaults().Select(vault => vault.Location).Where(VaultPlace.IsOnServer).Distinct();
 
+    /// <summary>The references of the sealed passwords that the worker needs.</summary>
+    public virtual IEnumerable<string> SealedPasswords() =>
+        Vaults().Select(vault => vault.PasswordFile).Where(SealedPassword.IsReference);
+
     /// <summary>
     /// The paths of the data that the job reads or writes. If one is on a role's disk, the job runs only while that is
     /// mounted: it would find an empty mount point, or write what the next mount hides.

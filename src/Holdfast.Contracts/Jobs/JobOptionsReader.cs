@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Contracts.Jobs;
 
@@ -77,6 +78,10 @@ public sealed class JobOptionsReader(string job, IReadOnlyDictionary<string, Pro
         CheckAbsolute(key, List(key));
         return Required(key, reason);
     }
+
+    /// <summary>Reads an absolute path, or the reference of a sealed password.</summary>
+    public string RequiredPasswordFile(string key, string reason) =>
+        SealedPassword.IsReference(Text(key)) ? Required(key, reason) : RequiredPath(key, reason);
 
     public string? Choice(string key, params IReadOnlyList<string> choices)
     {

@@ -10,7 +10,10 @@ public sealed record JobVault(string Location, string PasswordFile, string? KeyC
     internal static IReadOnlyList<PropertyRule> Properties { get; } =
     [
         Text("vault", "The vault: a directory, rest:URL or s3:URL."),
-        Text("password-file", "The vault's password file, at the same absolute path on every node."),
+        Text(
+            "password-file",
+            "The vault's password file, at the same absolute path on every node, or sealed:ID from 'holdfast vault list'."
+        ),
         Text(
             "key-cache",
             "Temporarily cache the key derived from the password in the account's kernel keyring, so that the next run starts sooner: on (the default) or off."
@@ -20,7 +23,7 @@ public sealed record JobVault(string Location, string PasswordFile, string? KeyC
     internal static JobVault Read(JobOptionsReader reader) =>
         new(
             reader.Required("vault", "the job needs a vault"),
-            reader.RequiredPath("password-file", "the job needs the vault's password file"),
+            reader.RequiredPasswordFile("password-file", "the job needs the vault's password file"),
             reader.Choice("key-cache", "on", "off")
         );
 

@@ -34,6 +34,12 @@ public enum LookKind
 
     /// <summary>What work on a vault would do.</summary>
     WorkPreview,
+
+    /// <summary>The subdirectories of a directory on the node.</summary>
+    Directories,
+
+    /// <summary>The database servers that run on the node.</summary>
+    DatabaseServers,
 }
 
 /// <summary>
@@ -56,6 +62,10 @@ public sealed record LookRequest(
     /// <summary>Gets whether paths are those of the file systems inside an image.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Inside { get; init; }
+
+    /// <summary>Gets the account that lists directories; null for the agent's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? User { get; init; }
 
     /// <summary>What commands say on standard error between the name of something that they cannot read and why: then their list is not the whole.</summary>
     public const string LeftOut = " is left out: ";

@@ -10,6 +10,21 @@ public static class NodeVaultApi
     public static Contract<VaultLoginPut, Done> PutLogin =>
         new(Group, "PUT /vault-logins", Admin, [], "Saves or removes the credentials of a vault server.");
 
+    public static Contract<SealPasswordRequest, Done> SealPassword =>
+        new(Group, "POST /vault-passwords/seal", Admin, [], "Encrypts and saves a vault password.");
+
+    public static Contract<SealedPasswordRequest, SealedPasswordUsers> ListPasswordUsers =>
+        new(Group, "POST /vault-passwords/users", Admin, [], "Lists the roles and jobs that use a sealed password.")
+        {
+            IsAudited = false,
+        };
+
+    public static Contract<SealedPasswordRequest, Done> DeletePassword =>
+        new(Group, "POST /vault-passwords/delete", Admin, [], "Deletes a sealed password that no role or job uses.");
+
+    public static Contract<VaultAccessRequest, VaultAccessInfo> Reveal =>
+        new(Group, "POST /vault-passwords/reveal", Admin, [], "Returns the password and credentials of a vault.");
+
     public static Contract<LookRequest, Stream> Look =>
         new(
             Group,

@@ -11,6 +11,11 @@ public sealed record VaultLogin(string User, string Password, string? Region = n
     public static Func<string, string?> EnvironmentOf(IReadOnlyDictionary<string, VaultLogin> logins, string place, Func<string, string?> environment) =>
         logins.TryGetValue(place, out var login) ? name => login.Variable(name, environment) : environment;
 
+    /// <summary>The login as the <c>NAME=value</c> variables that Holdfast and restic read for a vault.</summary>
+    public string[] ToVariables(string vault) => vault.StartsWith("rest:", StringComparison.Ordinal)
+        ? [$"RESTIC_REST_USERNAME={User}", $"RESTIC_REST_PASSWORD={Password}"]
+        : [$"AWS_ACCESS_KEY_ID={User}", $"AWS_SECRET_ACCESS_KEY={Password}", .. Region is null ? [] : (string[])[$"AWS_DEFAULT_REGION={Region}"]];
+
     /// <summary>The user alone: what is printed is read by others.</summary>
     public override string ToString() => User;
 

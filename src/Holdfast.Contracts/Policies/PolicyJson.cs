@@ -11,6 +11,9 @@ namespace Holdfast.Contracts.Policies;
 [JsonSerializable(typeof(ImmutableArray<Policy>))]
 [JsonSerializable(typeof(PoliciesRecord))]
 [JsonSerializable(typeof(PolicyPreview))]
+[JsonSerializable(typeof(Inventory))]
+[JsonSerializable(typeof(ScheduleRuns))]
+[JsonSerializable(typeof(PolicyYaml))]
 [JsonSerializable(typeof(PolicyVault))]
 [JsonSerializable(typeof(ImmutableArray<PolicyVault>))]
 public sealed partial class PolicyJson : JsonSerializerContext;

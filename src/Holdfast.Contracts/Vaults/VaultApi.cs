@@ -12,13 +12,22 @@ public static class VaultApi
     public static Contract<IReadOnlyList<VaultInfo>> List => new(Group, "/vaults", "Lists registered vaults.");
 
     public static Contract<VaultPut, Done> Put =>
-        new(Group, "PUT /vaults/{name}", Admin, [], "Registers a vault or updates its settings.")
+        new(Group, "PUT /vaults/{name}", Admin, [], "Creates or registers a vault, or updates its settings.")
         {
             ReadOnlyFieldsOf = typeof(VaultInfo),
         };
 
     public static Contract<Done> Delete =>
         new(Group, "DELETE /vaults/{name}", Admin, [VaultDelete], "Unregisters a vault. Its data is kept.");
+
+    public static Contract<VaultAccessInfo> GetAccess =>
+        new(Group, "POST /vaults/{name}/access", Admin, [], "Returns a vault's password and credentials. Audited.");
+
+    public static Contract<RecoverySheet> ShowSheet =>
+        new(Group, "POST /vaults/{name}/sheet", Admin, [], "Returns a vault's recovery sheet. Audited.");
+
+    public static Contract<SheetConfirmation, Done> ConfirmSheet =>
+        new(Group, "POST /vaults/{name}/sheet/confirm", Admin, [], "Confirms that the recovery sheet was saved.");
 
     public static Contract<Done> Test =>
         new(Group, "POST /vaults/{name}/test", Admin, [], "Tests a vault by opening it and listing its snapshots.");

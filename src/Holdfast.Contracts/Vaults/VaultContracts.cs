@@ -5,20 +5,33 @@ namespace Holdfast.Contracts.Vaults;
 
 /// <summary>GET /api/v1/vaults: one vault.</summary>
 /// <param name="Location">A folder, <c>rest:URL</c> or <c>s3:URL</c>.</param>
+/// <param name="PasswordFile">An absolute path, or <c>sealed:ID</c> for a password that is sealed in the cluster.</param>
 /// <param name="Node">The node that is asked about it; null for any.</param>
 /// <param name="Snapshots">How many of its snapshots the catalogue has; null while the database is away.</param>
 /// <param name="Listed">When its snapshots were listed last; each vault is listed once a day, and soon after it was made known.</param>
 /// <param name="Trouble">Why they could not be listed the last time; null when they could.</param>
 /// <param name="HasLogin">Whether a login for its server is kept.</param>
 /// <param name="Revision">Which state of the vault's settings this is.</param>
-public sealed record VaultInfo(string Name, string Location, string PasswordFile, string? Node, long? Snapshots, DateTimeOffset? Listed, string? Trouble = null, bool HasLogin = false, string Revision = "");
+/// <param name="SheetUnsaved">Whether the password is sealed and nobody has confirmed saving the recovery sheet.</param>
+public sealed record VaultInfo(string Name, string Location, string PasswordFile, string? Node, long? Snapshots, DateTimeOffset? Listed, string? Trouble = null, bool HasLogin = false, string Revision = "", bool SheetUnsaved = false);
 
 /// <summary>PUT /api/v1/vaults/{name}</summary>
-/// <param name="PasswordFile">The file with its password, at the same absolute path on every node.</param>
+/// <param name="PasswordFile">The file with its password, at the same absolute path on every node. Null keeps the present password.</param>
 /// <param name="Node">The node that is asked about it, where not every one reaches it; null for any.</param>
 /// <param name="Login">The login for its server, S3's keys among them: kept sealed, given to jobs, restores and looks, and never shown. Null keeps the one that there is for this location; one with an empty user forgets it.</param>
 /// <param name="Revision">The state that the change was made of: when it is another one meanwhile, nothing is changed. Null for whichever there is, <c>none</c> for a vault that must not be known yet.</param>
-public sealed record VaultPut(string Location, string PasswordFile, string? Node = null, VaultLogin? Login = null, string? Revision = null);
+public sealed record VaultPut(string Location, string? PasswordFile = null, string? Node = null, VaultLogin? Login = null, string? Revision = null)
+{
+    /// <summary>Gets the vault's password, to be sealed in the cluster. It must open the vault, unless that is created.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? VaultPassword { get; init; }
+
+    /// <summary>Gets whether a new vault is initialized. Without a password or password file, one is generated and sealed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Create { get; init; }
+
+    public override string ToString() => VaultPlace.Split(Location ?? "").Place;
+}
 
 /// <summary>One entry of a folder in a snapshot.</summary>
 /// <param name="Kind">file, directory, symlink …</param>

@@ -7,9 +7,9 @@ namespace Holdfast.Contracts.Vaults;
 public sealed record VaultKey(string Id, string User, string Host, DateTimeOffset? Created, bool Current);
 
 /// <summary>POST /api/v1/vaults/{name}/keys</summary>
-/// <param name="Password">The password; it is in no record. Null when a file has it.</param>
+/// <param name="Password">The password. Null when a file has it.</param>
 /// <param name="PasswordFile">The file with it, at the same absolute path on every node.</param>
-/// <param name="Use">The vault is opened with that file from now on; the old password goes on opening it until its key is removed.</param>
+/// <param name="Use">The cluster opens the vault with the new key from now on; the old password goes on opening it until its key is removed. Without a file, the password is sealed in the cluster, and generated if none is given.</param>
 public sealed record KeyAsked(string? Password = null, string? PasswordFile = null, bool Use = false);
 
 /// <summary>POST /api/v1/vaults/{name}/create</summary>

@@ -43,7 +43,7 @@ internal sealed class LeashHost
         RevokeList.Write(_settings.RunDirectory, []);
         // A state folder without an incarnation is that of a new node. What this machine closed in another cluster says nothing about the roles of this one, whose epochs begin anew.
         var core = new LeashCore(incarnations.Last, incarnations.Last == 0 ? [] : ClosedEpochs.Load(_settings.RunDirectory));
-        using var roleGroup = isolation == Isolation.Namespaces ? RoleGroup.TryCreate() : null;
+        using var roleGroup = isolation == Isolation.Namespaces && !_settings.Unprivileged ? RoleGroup.TryCreate() : null;
         var shell = _shell = new LeashShell(_settings, core, _reactor) { KillTime = _settings.KillTime, RoleGroup = roleGroup };
         shell.End = () =>
         {

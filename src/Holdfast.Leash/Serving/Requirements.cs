@@ -20,6 +20,9 @@ internal static class Requirements
     public static Isolation Probe(bool unprivileged)
     {
         if (Libc.geteuid() == 0 && !unprivileged) return Isolation.Namespaces;
+        // A user namespace has one account only, so root would lose nobody, the default account of roles and jobs.
+        if (Libc.geteuid() == 0 && Succeeds("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--", "true"))
+            return Succeeds("unshare", "--mount", "--pid", "--fork", "--mount-proc", "--", "true") ? Isolation.Namespaces : Isolation.Sessions;
         return Succeeds("unshare", "--user", "--map-current-user", "--mount", "--pid", "--fork", "--mount-proc", "--", "true") ? Isolation.UserNamespaces : Isolation.Sessions;
     }
 

@@ -19,13 +19,25 @@ internal sealed class VaultOperations(VaultDesk desk, SnapshotDesk snapshots, Re
         VaultApi.List.HandledBy((http, _) => desk.ListAsync(http.RequestAborted)),
         VaultApi.Put.HandledBy(async (http, by, put) =>
         {
-            await desk.PutAsync(NodeApi.Part(http, "name"), put, by, http.RequestAborted);
-            return new Done($"Vault {NodeApi.Part(http, "name")} saved.");
+            var name = NodeApi.Part(http, "name");
+            var before = desk.All.FirstOrDefault(vault => vault.Name == name);
+            await desk.PutAsync(name, put, by, http.RequestAborted);
+            var saved = desk.Require(name);
+            var policies = before is not null && before.ForPolicies != saved.ForPolicies ? " Apply its policies again to update their jobs." : "";
+            return new Done($"Vault {name} {(put.Create ? "created" : "saved")}.{policies}{(saved.SheetUnsaved ? " Save its recovery sheet: without the password, the backups cannot be read." : "")}");
         }),
         VaultApi.Delete.HandledBy(async (http, by) =>
         {
+            var password = SealedPassword.IsReference(desk.Require(NodeApi.Part(http, "name")).PasswordFile) ? " Its sealed password is deleted once no job uses it; keep the recovery sheet." : "";
             await desk.RemoveAsync(NodeApi.Part(http, "name"), by, http.RequestAborted);
-            return $"Vault {NodeApi.Part(http, "name")} unregistered and its server credentials deleted. Its data is kept.";
+            return $"Vault {NodeApi.Part(http, "name")} unregistered and its server credentials deleted. Its data is kept.{password}";
+        }),
+        VaultApi.GetAccess.HandledBy((http, by) => desk.GetAccessAsync(NodeApi.Part(http, "name"), by, http.RequestAborted)),
+        VaultApi.ShowSheet.HandledBy((http, by) => desk.ShowSheetAsync(NodeApi.Part(http, "name"), by, http.RequestAborted)),
+        VaultApi.ConfirmSheet.HandledBy(async (http, by, confirmation) =>
+        {
+            await desk.ConfirmSheetAsync(NodeApi.Part(http, "name"), confirmation.Revision, by, http.RequestAborted);
+            return new Done($"The recovery sheet of vault {NodeApi.Part(http, "name")} is marked as saved.");
         }),
         VaultApi.Test.HandledBy(async (http, _) =>
             $"The vault is accessible. Snapshots: {await desk.CatalogueAsync(NodeApi.Part(http, "name"), http.RequestAborted)}."),

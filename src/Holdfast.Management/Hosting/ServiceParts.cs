@@ -75,7 +75,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var backfill = new StoreBackfill(agent, alertStore, _repository, policies.OriginOf);
         var history = new HistoryKeeper(agent, documents, connection, _follower, _collector, backfill, options, time, loggers.CreateLogger<HistoryKeeper>());
         _alerts = new AlertService(alertStore, sender, () => alertDesk.Settings, time, loggers.CreateLogger<AlertService>());
-        var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, history, time, loggers.CreateLogger<AlertWatch>());
+        var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, history, vaults, time, loggers.CreateLogger<AlertWatch>());
         var format = new FormatGuard(agent);
         var recoveries = new RecoveryService(agent, vaults, jobs, _follower, format, RecoveryDirectories.Beside(options.StateDirectory));
         var recoveryWatch = new RecoveryWatch(agent, _alerts, vaults, time, loggers.CreateLogger<RecoveryWatch>());
@@ -99,8 +99,9 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new MachineOperations(machines, _follower).All(),
             .. new VaultOperations(vaults, new SnapshotDesk(agent, vaults, loggers.CreateLogger<SnapshotDesk>()), new RestoreDesk(agent, vaults, jobs, _follower, format)).All(),
             .. new RecoveryOperations(recoveries, vaults).All(),
-            .. new VaultWorkOperations(new KeyDesk(agent, vaults), _work).All(),
+            .. new VaultWorkOperations(new KeyDesk(agent, vaults, format), _work).All(),
             .. new PolicyOperations(policies, compliance).All(),
+            .. new EditorOperations(agent, machines, format, time).All(),
             .. new AlertOperations(_alerts, alertDesk, _repository, format).All(),
             .. new SettingsOperations(settings, _repository, new DatabaseTest(time)).All(),
             .. new ApprovalOperations(_approvals, () => settings.Current.SecondPerson, time).All(),

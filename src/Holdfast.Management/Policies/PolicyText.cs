@@ -77,17 +77,18 @@ public static class PolicyText
     }
 
     /// <summary>Writes a policy as <see cref="Read(string, string)"/> reads it; defaults are left out.</summary>
-    public static string Write(Policy policy)
+    /// <param name="documentedKeys">Writes items, directory and verify instead of the first release's things, tree and proof.</param>
+    public static string Write(Policy policy, bool documentedKeys = false)
     {
         var root = new YamlBuilder().Add("kind", "Policy").Add("name", policy.Name).Add("description", policy.Description).Add("suspended", policy.Suspended ? "true" : null).Add("user", policy.User);
-        root.Add("things", policy.Things.Select(WriteThing));
+        root.Add(documentedKeys ? "items" : "things", policy.Things.Select(thing => WriteThing(thing, documentedKeys)));
         root.Add("vaults", policy.Vaults);
         var schedule = new YamlBuilder().Add("when", policy.Schedule.When);
         foreach (var (key, value) in policy.Schedule.Rules) schedule.Add(key, value);
         root.Add("schedule", schedule.Add("preferred", policy.Schedule.Preferred).Add("required", policy.Schedule.Required));
         root.Add("retention", new YamlBuilder().Add("keep", policy.Retention.Keep).Add("when", policy.Retention.When).Add("delay", policy.Retention.Delay));
         var verification = policy.Verification;
-        var checks = new YamlBuilder().Add("check", verification.CheckWhen).Add("read", verification.CheckRead).Add("proof", verification.ProofWhen).Add("scratch", verification.Scratch)
+        var checks = new YamlBuilder().Add("check", verification.CheckWhen).Add("read", verification.CheckRead).Add(documentedKeys ? "verify" : "proof", verification.ProofWhen).Add("scratch", verification.Scratch)
             .Add("sample", verification.Sample).Add("max-age", Span(verification.MaxAge));
         foreach (var (key, text) in PolicyBoot.Keys(verification)) checks.Add(key, text);
         root.Add("verification", checks);
@@ -95,9 +96,9 @@ public static class PolicyText
         return root.ToString();
     }
 
-    private static YamlBuilder WriteThing(PolicyThing thing)
+    private static YamlBuilder WriteThing(PolicyThing thing, bool documentedKeys)
     {
-        var node = new YamlBuilder().Add(ProtectedThing.KindWord(thing.Kind), thing.Name).Add("node", thing.Node).Add("with", thing.With).Add("exclude", thing.Exclude).Add("file-systems", thing.FileSystems)
+        var node = new YamlBuilder().Add(documentedKeys && thing.Kind == ThingKind.Tree ? "directory" : ProtectedThing.KindWord(thing.Kind), thing.Name).Add("node", thing.Node).Add("with", thing.With).Add("exclude", thing.Exclude).Add("file-systems", thing.FileSystems)
             .Add("allow-empty", thing.AllowEmpty == true ? "on" : null);
         if (thing.Server is { } server)
             node.Add("server", new YamlBuilder().Add("engine", server.Engine).Add("data", server.Data).Add("spool", server.Spool).Add("user", server.User).Add("socket", server.Socket));

@@ -7,7 +7,7 @@ namespace Holdfast.Management.Vaults;
 
 /// <summary>
 /// Lists each vault into the catalogue by itself: soon after it was made known or worked on, and once a day, because others write to it and remove from it too. A node's own command looks; this service only
-/// takes the answer.
+/// takes the answer. Each round also deletes the sealed passwords that are no longer used.
 /// </summary>
 internal sealed partial class CatalogueKeeper(VaultDesk vaults, RepositoryDatabase repository, TimeProvider time, ILogger<CatalogueKeeper> logger)
 {
@@ -32,6 +32,7 @@ internal sealed partial class CatalogueKeeper(VaultDesk vaults, RepositoryDataba
         try
         {
             foreach (var vault in (await vaults.ListAsync(cancellationToken)).Where(IsDue).Select(vault => vault.Name).ToList()) await TryListAsync(vault, cancellationToken);
+            await vaults.DeleteUnusedPasswordsAsync(cancellationToken);
             return CatalogueTiming.RestUntil((await vaults.ListAsync(cancellationToken)).Select(DueAt), time.GetUtcNow());
         }
         catch (HoldfastException notNow)

@@ -6,12 +6,15 @@ using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Api;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
+using Holdfast.Management.Recoveries;
 
 namespace Holdfast.Management.Vaults;
 
 /// <summary>Vaults themselves, in whose name it is asked: made, their passwords, their locks. A node does it with the product's own commands.</summary>
-internal sealed class KeyDesk(AgentLink agent, VaultDesk vaults)
+internal sealed class KeyDesk(AgentLink agent, VaultDesk vaults, FormatGuard format)
 {
+    private const string UpdateJobs = "Apply the vault's policies again, and update password-file in its other jobs.";
+
     /// <summary>The passwords that open a vault, without them.</summary>
     public async Task<IReadOnlyList<VaultKey>> ListAsync(string name, CancellationToken cancellationToken) =>
         JsonSerializer.Deserialize(await vaults.LookAsync(vaults.Require(name), null, new LookRequest(LookKind.Keys), cancellationToken), MachineJson.Default.VaultKeyArray) ?? [];
@@ -21,8 +24,9 @@ internal sealed class KeyDesk(AgentLink agent, VaultDesk vaults)
     public async Task<string> AddAsync(string name, KeyAsked asked, Person by, CancellationToken cancellationToken)
     {
         var vault = vaults.Require(name);
+        if (asked is { Use: true, PasswordFile: null }) return await RotateAsync(vault, asked.Password ?? PasswordRules.Generate(), by, cancellationToken);
         if (asked.Password is null == asked.PasswordFile is null) throw Invalid("password: specify exactly one of password and passwordFile.", "Nothing was changed.");
-        if (asked.Use && asked.PasswordFile is null) throw Invalid("use: requires a password file on every node.", "Set passwordFile.");
+        if (asked.Use) PasswordRules.RequireSavedSheet(vault, "replace the password of");
         if (asked.PasswordFile is { } file && !file.StartsWith('/')) throw Invalid("passwordFile: must be an absolute path.", "Nothing was changed.");
         var key = await ActAsync(vault, new(VaultAct.AddKey, "", "", asked.Password, asked.PasswordFile), MachineJson.Default.ChangedKey, by, cancellationToken);
         if (!asked.Use) return $"Key {key.Id[..10]} was added to vault {name}.";
@@ -33,8 +37,15 @@ internal sealed class KeyDesk(AgentLink agent, VaultDesk vaults)
 
     /// <summary>Removes a password.</summary>
     /// <exception cref="HoldfastException">What the vault says: the one in use stays.</exception>
-    public async Task<string> RemoveAsync(string name, string key, Person by, CancellationToken cancellationToken) =>
-        $"Key {(await ActAsync(vaults.Require(name), new(VaultAct.RemoveKey, "", "", Key: key), MachineJson.Default.ChangedKey, by, cancellationToken)).Id[..10]} was removed from vault {name}.";
+    public async Task<string> RemoveAsync(string name, string key, Person by, CancellationToken cancellationToken)
+    {
+        var vault = vaults.Require(name);
+        // It may be the key of the only sheet that was saved, or the one that jobs still use.
+        foreach (var alias in vaults.All.Where(other => other.Location == vault.Location)) PasswordRules.RequireSavedSheet(alias, "remove a key of");
+        if (await vaults.ListRetiredUsersAsync(vault.Location, cancellationToken) is [var first, ..] users)
+            throw new HoldfastException(ErrorKind.Conflict, "vault.password-in-use", $"An earlier password of vault {name} is still used by {first}{(users.Count > 1 ? $" and {users.Count - 1} more" : "")}.", UpdateJobs);
+        return $"Key {(await ActAsync(vault, new(VaultAct.RemoveKey, "", "", Key: key), MachineJson.Default.ChangedKey, by, cancellationToken)).Id[..10]} was removed from vault {name}.";
+    }
 
     /// <summary>Removes locks whose owners are gone, or all.</summary>
     public async Task<string> UnlockAsync(string name, UnlockAsked asked, Person by, CancellationToken cancellationToken) =>
@@ -49,6 +60,16 @@ internal sealed class KeyDesk(AgentLink agent, VaultDesk vaults)
         var made = await ActAsync(vault, new(VaultAct.Create, "", "", Like: like?.Location, LikePasswordFile: like?.PasswordFile), MachineJson.Default.MadeVault, by, cancellationToken);
         vaults.Outdate(vault.Name);
         return $"Vault {name} was created ({made.Id[..10]}). Store its password safely: the data cannot be recovered without it.";
+    }
+
+    private async Task<string> RotateAsync(VaultRecord vault, string password, Person by, CancellationToken cancellationToken)
+    {
+        if (PasswordRules.ProblemOf(password) is { } problem) throw Invalid($"password: {problem}", "Nothing was changed.");
+        await format.RequireAsync("A sealed vault password", cancellationToken);
+        var key = await ActAsync(vault, new(VaultAct.AddKey, "", "", password), MachineJson.Default.ChangedKey, by, cancellationToken);
+        var revision = Revisions.Of(vault.AsSet, RestJson.Default.VaultPut);
+        await vaults.PutAsync(vault.Name, new VaultPut(vault.Location, Node: vault.Node, Revision: revision) { VaultPassword = password }, by, cancellationToken);
+        return $"Key {key.Id[..10]} was added, and its password is sealed in the cluster. Save the new recovery sheet of vault {vault.Name}. {UpdateJobs} The old password stays valid until its key is removed.";
     }
 
     private async Task<T> ActAsync<T>(VaultRecord vault, VaultActRequest request, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type, Person by, CancellationToken cancellationToken) =>

@@ -19,7 +19,7 @@ using Holdfast.Management.Repository.Rows;
 namespace Holdfast.Management.Vaults;
 
 /// <summary>The vaults: who they are, and which snapshots are in them. That is looked at by a node, with the product's own commands.</summary>
-internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFollower follower, RepositoryDatabase repository, TimeProvider time)
+internal sealed partial class VaultDesk(AgentLink agent, Documents documents, ClusterFollower follower, RepositoryDatabase repository, TimeProvider time)
 {
     private readonly ConcurrentDictionary<string, (DateTimeOffset At, string Reason)> _trouble = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _outdated = new(StringComparer.Ordinal);
@@ -48,7 +48,7 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
         }
 
         return [.. All.OrderBy(vault => vault.Name, StringComparer.Ordinal).Select(vault => seen.FirstOrDefault(row => row.Vault == vault.Location) is var row
-            ? new VaultInfo(vault.Name, VaultPlace.Split(vault.Location).Place, vault.PasswordFile, vault.Node, row?.Snapshots, row?.Listed, TroubleOf(vault.Name)?.Reason, vault.HasLogin, Revisions.Of(vault.AsSet, RestJson.Default.VaultPut)) : null!)];
+            ? new VaultInfo(vault.Name, VaultPlace.Split(vault.Location).Place, vault.PasswordFile, vault.Node, row?.Snapshots, row?.Listed, TroubleOf(vault.Name)?.Reason, vault.HasLogin, RevisionOf(vault), vault.SheetUnsaved) : null!)];
     }
 
     /// <summary>When and why a vault could not be listed the last time; null when it could, or this owner did not try.</summary>
@@ -65,8 +65,8 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
     /// <summary>Whether <see cref="Outdate"/> was called since a vault was listed.</summary>
     public bool IsOutdated(string name) => _outdated.ContainsKey(name);
 
-    /// <summary>Makes or changes a vault's name; the vault itself is not touched.</summary>
-    /// <exception cref="HoldfastException">Codes <c>vault.invalid</c>, <c>vault.changed</c>.</exception>
+    /// <summary>Makes or changes a vault's name; the vault itself is not touched unless it is created.</summary>
+    /// <exception cref="HoldfastException">Codes <c>vault.invalid</c>, <c>vault.changed</c>, <c>vault.sheet-unsaved</c>, or what the vault says.</exception>
     public async Task PutAsync(string name, VaultPut put, Person by, CancellationToken cancellationToken)
     {
         EntityName.Require(name, "vault");
@@ -74,7 +74,9 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
             throw Invalid("location", "must be an absolute directory path, rest:URL or s3:URL.");
         // Else what is meant as a password there would be taken for a part of the address, and shown.
         if (put.Location.StartsWith("rest:", StringComparison.Ordinal) && !(Uri.TryCreate(put.Location["rest:".Length..], UriKind.Absolute, out var address) && address.Host.Length > 0)) throw Invalid("location", "must have a valid URL after rest:.");
-        if (put.PasswordFile is not { } file || !file.StartsWith('/')) throw Invalid("passwordFile", "must be an absolute path.");
+        var present = All.FirstOrDefault(vault => vault.Name == name);
+        if (PasswordRules.Validate(put, present) is var (field, problem)) throw Invalid(field, problem);
+        put = put with { PasswordFile = put.PasswordFile ?? present?.PasswordFile };
         put = put with { Node = NodeName.Normalize(put.Node) };
         if (put.Node is { } node && follower.Status?.Nodes.All(known => known.Name != node) == true) throw Invalid("node", $"'{node}' does not exist.");
         // A login that is written into the address is a login all the same: the address is shown to everybody.
@@ -85,25 +87,39 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
         var login = put.Login ?? written ?? before.Where(vault => vault.Name == name).Select(vault => VaultPlace.Split(vault.Location)).FirstOrDefault(old => old.Place == location).Login;
         if (login is not null && !VaultPlace.IsOnServer(location)) throw Invalid("login", "does not apply to a local directory.");
         if (login is { User.Length: > 0, Password: null or "" }) throw Invalid("login.password", "is missing.");
+        RequirePasswordKept(present, put with { Location = location });
+        // A failed attempt to create it must not change the credentials of the vault that is there.
+        if (put.Create && before.FirstOrDefault(vault => vault.Location == location) is { } twin) throw Invalid("location", $"is already registered as vault {twin.Name}.");
         if (login is not null) await KeepLoginAsync(location, string.IsNullOrEmpty(login.User) ? null : login, by, cancellationToken); // First: a vault that is known is used.
         var has = login is null ? before.Any(vault => vault.Location == location && vault.HasLogin) : !string.IsNullOrEmpty(login.User);
+        var file = await PreparePasswordAsync(new VaultRecord(name, location, put.PasswordFile ?? "", put.Node), put, by, cancellationToken);
         _trouble.TryRemove(name, out _); // It may be mended by this.
         await ChangeAsync(
             vaults =>
             {
                 RequireUnchanged(name, put with { Location = location }, vaults); // Again, on what is there at that moment.
-                return [.. vaults.Where(vault => vault.Name != name).Select(vault => vault.Location == location ? vault with { HasLogin = has } : vault), new VaultRecord(name, location, file, put.Node, has)];
+                var current = vaults.FirstOrDefault(vault => vault.Name == name);
+                // The password that is kept, or created, belongs to the registration that was read.
+                if (current?.PasswordFile != present?.PasswordFile && current?.PasswordFile != file) throw Revisions.Changed("vault.changed", $"vault {name}", present is null ? Revisions.None : "", current is null ? Revisions.None : "");
+                if (current?.PasswordFile != file || current.Location != location) RequirePasswordKept(current, put with { Location = location });
+                var record = new VaultRecord(name, location, file, put.Node, has) { SheetUnsaved = PasswordRules.IsSheetUnsaved(current, location, file, login is not null) };
+                return [.. vaults.Where(vault => vault.Name != name).Select(vault => vault.Location == location ? vault with { HasLogin = has } : vault), record];
             }, $"set vault {name}", by, cancellationToken);
         await ForgetLoginsAsync(before, by, cancellationToken);
     }
 
     /// <summary>Forgets a vault's name; the vault itself is not touched.</summary>
-    /// <exception cref="HoldfastException">Code <c>vault.not-found</c>.</exception>
+    /// <exception cref="HoldfastException">Codes <c>vault.not-found</c>, <c>vault.sheet-unsaved</c>.</exception>
     public async Task RemoveAsync(string name, Person by, CancellationToken cancellationToken)
     {
         Require(name);
         var before = All;
-        await ChangeAsync(vaults => vaults.RemoveAll(vault => vault.Name == name), $"removed vault {name}", by, cancellationToken);
+        await ChangeAsync(
+            vaults =>
+            {
+                PasswordRules.RequireSavedSheet(vaults.FirstOrDefault(vault => vault.Name == name), "unregister");
+                return vaults.RemoveAll(vault => vault.Name == name);
+            }, $"removed vault {name}", by, cancellationToken);
         await ForgetLoginsAsync(before, by, cancellationToken);
     }
 
@@ -154,6 +170,13 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
         ?? follower.Status?.Nodes.FirstOrDefault(node => node.State == "up" && node.Kind == NodeKind.Member)?.Name
         ?? throw new HoldfastException(ErrorKind.Unavailable, "vault.no-node", $"No node with access to vault {vault.Name} is up.", "Start one and retry.");
 
+    // A new sealed password is tried on the vault before it replaces the old one. A file can change at any time.
+    private static void RequirePasswordKept(VaultRecord? present, VaultPut put)
+    {
+        if (put.Location != present?.Location) PasswordRules.RequireSavedSheet(present, "change the location of");
+        else if (put.VaultPassword is null && put.PasswordFile != present.PasswordFile) PasswordRules.RequireSavedSheet(present, "replace the password of");
+    }
+
     private static void RequireUnchanged(string name, VaultPut put, ImmutableArray<VaultRecord> vaults) =>
         Revisions.Require(put.Revision, vaults.FirstOrDefault(vault => vault.Name == name)?.AsSet, put with { Login = null, Revision = null }, RestJson.Default.VaultPut, "vault.changed", $"vault {name}");
 
@@ -168,7 +191,7 @@ internal sealed class VaultDesk(AgentLink agent, Documents documents, ClusterFol
 
     private async Task ChangeAsync(Func<ImmutableArray<VaultRecord>, ImmutableArray<VaultRecord>> change, string what, Person by, CancellationToken cancellationToken)
     {
-        await documents.ChangeAsync(VaultsRecord.Document, MachineJson.Default.VaultsRecord, record => new VaultsRecord { Vaults = change(record?.Vaults ?? []) }, by.Did(what), cancellationToken);
+        await documents.ChangeAsync(VaultsRecord.Document, MachineJson.Default.VaultsRecord, record => (record ?? new()).With(change(record?.Vaults ?? [])), by.Did(what), cancellationToken);
         TellChanged();
     }
 

@@ -16,38 +16,34 @@ internal static class KnownVaultCommands
         {
             if (vaults.Count == 0)
             {
-                run.Report.Line("No vaults are registered. Register one: holdfast vault set office location=/srv/vault passwordFile=/etc/vault.password");
+                run.Report.Line("No vaults are registered. Create one: holdfast vault create office location=/srv/vault");
                 return;
             }
 
             var table = new TextTable("VAULT", "LOCATION", "PASSWORD FILE", "SNAPSHOTS", "LISTED", "ERROR");
             foreach (var vault in vaults) table.Row(vault.Name, vault.Location, vault.PasswordFile, vault.Snapshots?.ToString(CultureInfo.InvariantCulture) ?? Phrases.Nothing, vault.Listed is { } at ? Phrases.Instant(at) : Phrases.Nothing, Phrases.OrNothing(vault.Trouble));
             table.Write(run.Report.Out, run.Report.Palette, run.Report.Width);
+            foreach (var vault in vaults.Where(vault => vault.SheetUnsaved)) run.Report.Warn($"{StoredVaults.Warning(vault.Name)} {StoredVaults.Hint(vault.Name)}");
         }, cancellationToken));
 
     public static Verb Set()
     {
         var name = Name();
-        var changes = new Argument<string[]>("NAME=VALUE")
-        {
-            Description = "location: an absolute directory path, rest:URL or s3:URL. passwordFile: the vault's password file, at the same path on every node. node: the node to access it from, if not all nodes can. "
-                + $"user, password={KnownVaultEdit.Asked}, region: credentials for its server; the password is prompted for or read from standard input. '{SettingsEdit.Nothing}' clears a value.",
-            Arity = ArgumentArity.OneOrMore,
-        };
-        return new Verb("set", "Register a vault under a name, or update its registration atomically. Does not modify the vault; create one with 'holdfast vault init'.",
+        var changes = Settings();
+        return new Verb("set", "Register a vault under a name, or update its registration atomically. Does not modify the vault; create one with 'holdfast vault create'.",
             "holdfast vault set office location=/srv/vault passwordFile=/etc/vault.password", "holdfast vault set offsite location=rest:https://vault.example.org:8000/office passwordFile=/etc/vault.password user=office password=-", "holdfast vault set office node=b") { name, changes }
             .Does(async (run, cancellationToken) =>
             {
-                var password = run.Get(changes).Contains($"password={KnownVaultEdit.Asked}") ? await PasswordAsync(run, run.Get(name), cancellationToken) : null;
+                var (password, vaultPassword) = await PasswordsAsync(run, run.Get(name), run.Get(changes), cancellationToken);
                 var present = (await run.Agent.CallAsync(VaultApi.List, cancellationToken)).FirstOrDefault(vault => vault.Name == run.Get(name));
-                run.Report.Done(await run.Agent.CallAsync(VaultApi.Put.At(run.Get(name)), KnownVaultEdit.Changed(present, run.Get(changes), password), cancellationToken));
+                run.Report.Done(await run.Agent.CallAsync(VaultApi.Put.At(run.Get(name)), KnownVaultEdit.Changed(present, run.Get(changes), password, vaultPassword), cancellationToken));
             });
     }
 
     public static Verb Remove()
     {
         var (name, yes) = (Name(), Confirmation.Option());
-        return new Verb("remove", "Unregister a vault and delete its stored server credentials. The vault's data is kept.", "holdfast vault remove office") { name, yes }
+        return new Verb("remove", "Unregister a vault and delete its stored server credentials and sealed password. The vault's data is kept.", "holdfast vault remove office") { name, yes }
             .Does(async (run, cancellationToken) =>
             {
                 Confirmation.Ask(run, yes, $"Unregister vault {run.Get(name)}? Its data is kept.");
@@ -55,9 +51,22 @@ internal static class KnownVaultCommands
             });
     }
 
-    private static Argument<string> Name() => new("VAULT") { Description = "The vault's name." };
+    public static Argument<string> Name() => new("VAULT") { Description = "The vault's name." };
 
-    private static async Task<string> PasswordAsync(Invocation run, string vault, CancellationToken cancellationToken) =>
-        (run.Surroundings.CanAskSecret ? await SecretPrompt.AskTextAsync(run, $"Password for the server of vault {vault}: ", cancellationToken) : await run.Surroundings.In.ReadLineAsync(cancellationToken)) is { Length: > 0 } password ? password
-            : throw new UsageException("setting", "No password was given for password=-.", "Enter it at the prompt, or pass it as one line on standard input.");
+    public static Argument<string[]> Settings() => new("NAME=VALUE")
+    {
+        Description = "location: an absolute directory path, rest:URL or s3:URL. passwordFile: the vault's password file, at the same path on every node. "
+            + $"vaultPassword={KnownVaultEdit.Asked}: the vault's password, to be sealed in the cluster instead. node: the node to access it from, if not all nodes can. "
+            + $"user, password={KnownVaultEdit.Asked}, region: credentials for its server. Passwords are prompted for or read from standard input, the server's first. '{SettingsEdit.Nothing}' clears a value.",
+        Arity = ArgumentArity.OneOrMore,
+    };
+
+    /// <summary>Asks for the passwords that the settings announce.</summary>
+    public static async Task<(string? Server, string? Vault)> PasswordsAsync(Invocation run, string vault, string[] settings, CancellationToken cancellationToken) => (
+        settings.Contains($"password={KnownVaultEdit.Asked}") ? await PasswordAsync(run, "password", $"the server of vault {vault}", cancellationToken) : null,
+        settings.Contains($"vaultPassword={KnownVaultEdit.Asked}") ? await PasswordAsync(run, "vaultPassword", $"vault {vault}", cancellationToken) : null);
+
+    private static async Task<string> PasswordAsync(Invocation run, string setting, string subject, CancellationToken cancellationToken) =>
+        (run.Surroundings.CanAskSecret ? await SecretPrompt.AskTextAsync(run, $"Password for {subject}: ", cancellationToken) : await run.Surroundings.In.ReadLineAsync(cancellationToken)) is { Length: > 0 } password ? password
+            : throw new UsageException("setting", $"No password was given for {setting}=-.", "Enter it at the prompt, or pass it as one line on standard input.");
 }

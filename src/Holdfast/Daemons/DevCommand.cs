@@ -36,6 +36,7 @@ internal static class DevCommand
 
                 RequireFree(run.Get(listen));
                 Directory.CreateDirectory(socket.RunDirectory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+                using var workers = DevWorkerDirectory.TryCreate(socket.RunDirectory);
                 await using var leash = LeashProcess.StartUnprivileged(socket.RunDirectory, ListenOf(run.Get(listen)), run.Surroundings.Time);
                 try
                 {
@@ -86,7 +87,7 @@ internal static class DevCommand
 
         var option = run.Get(GlobalOptions.RunDirectory) is null && AgentSocket.Find(null, run.Surroundings.Environment) == socket ? "" : $" --run-dir {socket.RunDirectory}";
         report.Line($"Cluster {agent.Cluster} runs on node {agent.Node}; its state is in {socket.RunDirectory}. Press Ctrl-C to stop.");
-        report.Line("Roles and jobs run as your user. Even as root, they may be unable to read other users' files.");
+        report.Line(Environment.IsPrivilegedProcess ? "Roles and jobs run as nobody unless they set a user, as in a real cluster." : "Roles and jobs run as your user.");
         report.Line();
         if (listen != AgentOptions.NotListening)
         {
@@ -96,7 +97,7 @@ internal static class DevCommand
             report.Line();
         }
         report.Line("Try, in another terminal:");
-        report.Line($"  holdfast{option} role create tick --process 'sleep infinity' --user {run.Surroundings.Environment("USER") ?? "root"} --wait");
+        report.Line($"  holdfast{option} role create tick --process 'sleep infinity' --wait");
         report.Line($"  holdfast{option} role list");
         report.Line($"  holdfast{option} role explain tick");
         report.Line($"  holdfast{option} cluster watch");

@@ -13,7 +13,7 @@ internal sealed class PasswordSource(string origin, Func<CancellationToken, Task
     public string? File { get; private init; }
 
     public static PasswordSource OfFile(Invocation run, string origin, string file) =>
-        new(origin, _ => Task.FromResult(VaultPassword.FromFile(file))) { File = file };
+        new(origin, _ => Task.FromResult(PasswordFiles.Read(file, run.Surroundings.Logins))) { File = file };
 
     public static PasswordSource OfCommand(string origin, string command) =>
         new(origin, cancellationToken => PasswordCommand.RunAsync(origin, command, cancellationToken));

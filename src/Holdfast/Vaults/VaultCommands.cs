@@ -10,9 +10,12 @@ internal static class VaultCommands
         "holdfast vault init --vault /srv/vault --password-file /etc/vault.password", "holdfast vault key list --vault /srv/vault")
     {
         VaultInitCommand.Create(),
+        SealedVaultCommands.Create(),
         KnownVaultCommands.List(),
         KnownVaultCommands.Set(),
         KnownVaultCommands.Remove(),
+        SealedVaultCommands.Sheet(),
+        SealedVaultCommands.Rotate(),
         VaultKeyCommands.Create(),
         VaultCatCommand.Create(),
         CheckCommand.Create(),

@@ -4,7 +4,6 @@ using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Vault.Backends;
-using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 
@@ -56,7 +55,7 @@ internal sealed class WorkerVault : IAsyncDisposable
     {
         var place = vault.Location;
         var url = VaultUrl.Parse(place);
-        using var password = VaultPassword.FromFile(vault.PasswordFile);
+        using var password = PasswordFiles.Read(vault.PasswordFile, assignment.Logins);
         var backend = VaultCache.Before(VaultBackends.Open(url, new VaultConnectOptions
         {
             UploadBytesPerSecond = assignment.BytesPerSecond, DownloadBytesPerSecond = assignment.ReadBytesPerSecond, Time = time, Environment = VaultLogin.EnvironmentOf(assignment.Logins, place, Environment.GetEnvironmentVariable),

@@ -10,6 +10,19 @@ namespace Holdfast.Agent.Tests.Logins;
 public sealed class VaultLoginsTests
 {
     [Fact]
+    public void A_sealed_password_is_never_overwritten() => SimulationRun.Play(1, async simulation =>
+    {
+        var (cluster, key) = (await SimulatedCluster.StartAsync(simulation, ["a"]), RandomNumberGenerator.GetBytes(32));
+        var (logins, reference) = (new VaultLogins(cluster.Registry, _ => Task.FromResult((key, 0L))), SealedPassword.NewReference());
+        await logins.SealPasswordAsync(reference, "first", CancellationToken.None);
+
+        await Assert.ThrowsAsync<HoldfastException>(() => logins.SealPasswordAsync(reference, "second", CancellationToken.None));
+        await Assert.ThrowsAsync<HoldfastException>(() => logins.SetAsync(reference, null, CancellationToken.None));
+
+        Assert.Equal("first", (await logins.FindAsync([reference], CancellationToken.None))[reference].Password);
+    });
+
+    [Fact]
     public void A_login_that_is_forgotten_leaves_nothing_in_the_store() => SimulationRun.Play(1, async simulation =>
     {
         const string Place = "rest:https://vault.example/office/";

@@ -14,6 +14,7 @@ public sealed class DatabaseRestoreTests(DevService dev)
         await using var vault = await KnownVault.CreateAsync(dev, "orders");
         File.SetUnixFileMode(vault.Folder, (UnixFileMode)0b111_111_111);
         await BackUpAsync(vault);
+        await vault.SealAsync();
 
         var database = Assert.Single((await dev.Admin.GetAsync("databases?vault=orders")).EnumerateArray());
         Assert.Equal(("shop", "postgresql", true), (database.GetProperty("name").GetString(), database.GetProperty("engine").GetString(), database.GetProperty("anyPoint").GetBoolean()));
@@ -33,7 +34,6 @@ public sealed class DatabaseRestoreTests(DevService dev)
         var only = new { name = "shop", only = "postgres", tables = (string[])["orders"] };
         Assert.StartsWith("Database postgres of shop is dumped from", (await dev.Admin.PostAsync("restores", Asked(node, dump, only, dryRun: true))).GetProperty("reason").GetString(), StringComparison.Ordinal);
         Assert.False(File.Exists(dump));
-        if (Environment.IsPrivilegedProcess) return; // Root has no other account in the namespace that this service gives its jobs, and PostgreSQL does not run as root.
         await CompletedAsync(await dev.Admin.PostAsync("restores", Asked(node, dump, only)));
         Assert.Contains("\tkept\n", await File.ReadAllTextAsync(dump), StringComparison.Ordinal);
     }

@@ -21,6 +21,11 @@ public sealed partial class DevService : IAsyncLifetime
     /// <summary>Gets variables that it has beside those of the tests.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Gets whether the first sign-in is left to the test, which then has no <see cref="Admin"/> session.</summary>
+    public bool IsUntouched { get; init; }
+
+    public Task<string> OneTimePassword => _password.Task;
+
     public string State { get; } = Directory.CreateTempSubdirectory("hfm").FullName;
 
     public Uri Address { get; private set; } = null!;
@@ -43,7 +48,7 @@ public sealed partial class DevService : IAsyncLifetime
         var oneTime = await _password.Task.WaitAsync(StartLimit);
         Admin = new ApiClient(Address);
         await ServedAsync();
-        await Admin.SignInAsync("admin", oneTime, AdminPassword);
+        if (!IsUntouched) await Admin.SignInAsync("admin", oneTime, AdminPassword);
     }
 
     // On a busy machine the one node may lose its lease right after the start: the door says so with 503 until the service is back.

@@ -28,6 +28,13 @@ public sealed class KnownVault : IAsyncDisposable
         return vault;
     }
 
+    /// <summary>Has the cluster open it with a sealed password instead of the file.</summary>
+    public async Task SealAsync()
+    {
+        await _dev.Admin.PutAsync($"vaults/{Name}", new { location = Location, vaultPassword = await File.ReadAllTextAsync(Key) });
+        await _dev.Admin.PostAsync($"vaults/{Name}/sheet/confirm", new { });
+    }
+
     /// <summary>Runs the product's command on it, in <see cref="Folder"/>.</summary>
     public async Task<string> RunAsync(params string[] arguments)
     {

@@ -13,6 +13,7 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
     public async Task A_target_keeps_its_changes_until_their_discard_is_confirmed()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "luns");
+        await vault.SealAsync();
         var request = await TargetRequestAsync(vault, "lun");
         await Api.PostAsync("recoveries", request);
         var running = await Api.WaitForStateAsync("lun", "running");
@@ -80,7 +81,7 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
         var note = await Api.Http.GetStringAsync(
             $"api/v1/snapshots/{snapshot}/content?vault=images&inside=true&path=/note.txt"
         );
-        // The jobs of a development cluster are unprivileged and cannot mount the image.
+        // Without root, the jobs of a development cluster cannot mount the image.
         var plan = await Api.PostAsync(
             "restores",
             new

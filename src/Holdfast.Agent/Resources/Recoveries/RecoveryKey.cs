@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Resources.Recoveries;
 
@@ -19,6 +20,8 @@ internal sealed record RecoveryKey(string Name, string Help)
 
     /// <summary>Gets whether it names a file that must exist before the resource starts.</summary>
     public bool IsInputFile { get; private init; }
+
+    public bool AcceptsSealedPassword { get; init; }
 
     /// <summary>Gets whether it decides which data is recovered, so that existing state depends on it.</summary>
     public bool SelectsData { get; init; }
@@ -59,6 +62,8 @@ internal sealed record RecoveryKey(string Name, string Help)
             Requirement = text => text.StartsWith('-') ? "a name that does not start with '-'" : null,
         };
 
+    public bool IsSealedPassword(string value) => AcceptsSealedPassword && SealedPassword.IsReference(value);
+
     public bool IsSet(ResourceSpec resource) =>
         IsFlag ? Booleans.Parse(resource.Text(Name)) == true : ValuesOf(resource).Any();
 
@@ -83,7 +88,7 @@ internal sealed record RecoveryKey(string Name, string Help)
         {
             if (value.Length == 0 || value.Any(char.IsControl))
                 yield return "has an empty value or a control character.";
-            else if (Requirement(value) is { } requirement)
+            else if (!IsSealedPassword(value) && Requirement(value) is { } requirement)
                 yield return $"is '{value}'; it must be {requirement}.";
         }
     }

@@ -18,7 +18,13 @@ internal static class RecoveryKeys
         new("vault", "The vault: an absolute path, rest:URL or s3:URL. A server's login is the one saved for it.");
 
     public static RecoveryKey PasswordFile { get; } =
-        RecoveryKey.File("password-file", "The vault's password file, on the role's disk or on every node.");
+        RecoveryKey.File(
+            "password-file",
+            "The vault's password file, on the role's disk or on every node, or sealed:ID."
+        ) with
+        {
+            AcceptsSealedPassword = true,
+        };
 
     /// <summary>Gets the keys that narrow what <c>latest</c> means.</summary>
     public static IReadOnlyList<RecoveryKey> Filters { get; } =

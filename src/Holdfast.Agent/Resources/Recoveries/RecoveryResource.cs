@@ -70,15 +70,18 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
     public Task<string?> CheckAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 
     // In the environment, which only root can read.
-    internal static string[] VariablesOf(VaultLogin login, string vault) =>
-        vault.StartsWith("rest:", StringComparison.Ordinal)
-            ? [$"RESTIC_REST_USERNAME={login.User}", $"RESTIC_REST_PASSWORD={login.Password}"]
-            :
-            [
-                $"AWS_ACCESS_KEY_ID={login.User}",
-                $"AWS_SECRET_ACCESS_KEY={login.Password}",
-                .. login.Region is { } region ? (string[])[$"AWS_DEFAULT_REGION={region}"] : [],
-            ];
+    internal static async Task<string[]> FindSecretsAsync(
+        ResourceContext context,
+        string vault,
+        string passwordFile,
+        CancellationToken cancellationToken
+    )
+    {
+        if (context.Logins is not { } find)
+            return [];
+        var secrets = await find([vault, passwordFile], cancellationToken);
+        return [.. secrets.GetValueOrDefault(vault)?.ToVariables(vault) ?? [], .. SealedPassword.VariablesOf(secrets)];
+    }
 
     private async Task<int> StartAsync(CancellationToken cancellationToken)
     {
@@ -112,18 +115,18 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
 
     private async Task<string[]> FindLoginAsync(CancellationToken cancellationToken)
     {
-        if (context.Logins is not { } find || context.Resource.Text("vault") is not { } vault)
+        if (context.Resource.Text("vault") is not { } vault)
             return [];
         while (true)
         {
             try
             {
-                var logins = await find([vault], cancellationToken);
-                return logins.TryGetValue(vault, out var login) ? VariablesOf(login, vault) : [];
+                var passwordFile = context.Resource.Text(RecoveryKeys.PasswordFile.Name) ?? "";
+                return await FindSecretsAsync(context, vault, passwordFile, cancellationToken);
             }
             catch (StoreUnavailableException)
             {
-                context.ReportWaiting("the cluster store, which holds the vault's login, is unavailable");
+                context.ReportWaiting("the cluster store, which holds the vault's credentials, is unavailable");
                 await Task.Delay(LongestPoll, context.Time, cancellationToken);
             }
         }

@@ -97,7 +97,7 @@ internal abstract class RecoveryResourceType : IResourceType
             from key in _keys
             where key.IsInputFile
             from file in key.ValuesOf(resource)
-            where RoleDisks.Find(role, resource, file) is null && !File.Exists(file)
+            where !key.IsSealedPassword(file) && RoleDisks.Find(role, resource, file) is null && !File.Exists(file)
             select (key.Name, $"there is no file {file} on node {context.Node}; put it there, or on the role's disk.");
         var problems = missingFiles
             .Concat(CheckNode(role, resource, context.Node))

@@ -15,6 +15,9 @@ public sealed record CommandJob(IReadOnlyList<string> Command) : JobOptions, IWr
     public override IEnumerable<string> Servers() =>
         Command is [OwnProgram, ..] ? VaultPlace.AmongArguments(Command.Skip(1)) : [];
 
+    public override IEnumerable<string> SealedPasswords() =>
+        Command is [OwnProgram, ..] ? SealedPassword.AmongArguments(Command.Skip(1)) : [];
+
     public JobOptionsWriter Write() => new JobOptionsWriter(Kind).Add("command", Command);
 
     private static CommandJob Read(JobOptionsReader reader)

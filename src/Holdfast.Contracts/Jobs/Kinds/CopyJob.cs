@@ -15,7 +15,7 @@ public sealed record CopyJob(JobVault Vault, JobVault Source, IReadOnlyList<stri
             [
                 .. JobVault.Properties,
                 Text("from-vault", "The vault to copy from. Snapshots that were already copied are skipped."),
-                Text("from-password-file", "Absolute path of the source vault's password file."),
+                Text("from-password-file", "Absolute path of the source vault's password file, or sealed:ID."),
                 SharedKeys.Snapshots,
                 Text(
                     "seed",
@@ -55,7 +55,7 @@ public sealed record CopyJob(JobVault Vault, JobVault Source, IReadOnlyList<stri
         {
             Key = "from-vault",
             Location = reader.Required("from-vault", "a copy job needs a source vault"),
-            PasswordFile = reader.RequiredPath(
+            PasswordFile = reader.RequiredPasswordFile(
                 "from-password-file",
                 "a copy job needs the source vault's password file"
             ),

@@ -34,6 +34,7 @@ export type {
   ServiceInfo as ServiceState,
   SessionInfo as Session,
   ManagementSettings as Settings,
+  RecoverySheet,
   SnapshotRow,
   StartRecoveryRequest,
   StreamEvents,

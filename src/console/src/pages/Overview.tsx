@@ -7,6 +7,7 @@ import type { Need, Overview as OverviewData } from '../api/management';
 import { State } from '../parts/Badge';
 import { ConsoleLink, JobLink } from '../parts/ConsoleLink';
 import { outages, summarize } from '../parts/database/databaseText';
+import { FirstRun } from '../parts/FirstRun';
 import { JobProgress } from '../parts/JobProgress';
 import { count, duration } from '../parts/format';
 import { historyState } from '../parts/history';
@@ -27,6 +28,7 @@ export function Overview() {
   return (
     <PageFrame title="Overview" badge={data && <State of={data.cluster.state} />}>
       <ProblemNote error={data ? null : error} />
+      <FirstRun />
       {data && <Figures of={data} databases={databases} />}
       {data && <Needs needs={[...outages(databases), ...(data.needs ?? [])]} />}
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">

@@ -2,6 +2,7 @@ import { Button, Text } from '@mantine/core';
 import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
 import type { Policy } from '../api/management';
+import { BackUpNow } from '../parts/BackUpNow';
 import { State } from '../parts/Badge';
 import { DataTable } from '../parts/DataTable';
 import { duration, some } from '../parts/format';
@@ -24,6 +25,7 @@ export function Policies() {
           { title: 'Schedule', cell: row => <span className="mono">{row.schedule?.when}</span> },
           { title: 'RPO', sort: row => row.rpoSeconds, cell: row => duration(row.rpoSeconds), look: 'right' },
           { title: 'RTO', cell: row => duration(row.rtoSeconds), look: 'right' },
+          { title: '', cell: row => <BackUpNow policy={row} size="compact-xs" />, look: 'tight' },
         ]} />
       </div>
     </PageFrame>

@@ -1,12 +1,12 @@
 import { Button, Group, List, Loader, Stack, Tabs, Text } from '@mantine/core';
 import { useEffect, useState } from 'react';
-import { parse, stringify } from 'yaml';
+import { executed } from '../api/acts';
 import { useCan } from '../api/features';
-import { useChange, useGet } from '../api/hooks';
+import { useChange, useGet, useList } from '../api/hooks';
 import type { Policy, PolicyPreview } from '../api/management';
-import { sentenceOf } from '../api/problem';
 import { call } from '../api/world';
 import { Act } from '../parts/Act';
+import { startBackups } from '../parts/BackUpNow';
 import { State } from '../parts/Badge';
 import { DataTable } from '../parts/DataTable';
 import { TextDiff } from '../parts/Diff';
@@ -14,11 +14,11 @@ import { hasDraft, useDraft } from '../parts/drafts';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
-import { go } from '../parts/router';
+import { go, usePlace } from '../parts/router';
 import { told } from '../parts/told';
-import { YamlEditor } from '../parts/YamlEditor';
-import { emptyPolicy } from './policyDraft';
+import { suggestedPolicy } from './policyDraft';
 import { PolicyForm } from './PolicyForm';
+import { PolicyYaml } from './PolicyYaml';
 import { termFor } from '../parts/terms';
 
 const touches = ['/policies', '/jobs', '/things', '/schedulers', '/overview'];
@@ -27,11 +27,15 @@ const touches = ['/policies', '/jobs', '/things', '/schedulers', '/overview'];
 export function PolicyEdit({ policy: name }: { policy?: string }) {
   const there = useGet(name ? '/policies/{name}' : null, { name: name ?? '' });
   const trail = [{ to: '/policies', text: 'Policies' }];
-  if (name && !there.data) return <PageFrame title={name} trail={trail}><ProblemNote error={there.error} /></PageFrame>;
-  return <Editor key={name} name={name ?? null} start={there.data ?? emptyPolicy} />;
+  const isFirst = usePlace().query.get('first') === 'true';
+  const inventory = useGet('/inventory');
+  const vaults = useList('/vaults');
+  if (name ? !there.data : inventory.isPending || vaults.pending) return <PageFrame title={name ?? 'New policy'} trail={trail}><ProblemNote error={there.error} /></PageFrame>;
+  const start = name && there.data ? there.data : suggestedPolicy(isFirst ? 'daily' : '', inventory.data?.account, vaults.items);
+  return <Editor key={name} name={name ?? null} start={start} back={isFirst ? '/' : '/policies'} />;
 }
 
-function Editor({ name, start }: { name: string | null; start: Policy }) {
+function Editor({ name, start, back }: { name: string | null; start: Policy; back: string }) {
   const can = useCan();
   const key = `policy.${name ?? ' new'}`;
   const [drafted] = useState(() => hasDraft(key));
@@ -40,8 +44,15 @@ function Editor({ name, start }: { name: string | null; start: Policy }) {
   const apply = useChange('PUT /policies/{name}', touches);
   const may = can('PUT /policies/{name}');
   const wrong = (preview.answer?.problems.length ?? 0) > 0;
-  const leave = () => { clear(); go('/policies'); };
-  const submit = () => apply.mutateAsync({ params: { name: policy.name }, body: { revision: name ? undefined : 'none', ...policy } }).then(answer => { told(answer, `Policy ${policy.name} applied.`); leave(); }, () => undefined);
+  const [yamlPending, setYamlPending] = useState(false);
+  const blocked = !policy.name || wrong || yamlPending || preview.busy || preview.error !== null;
+  const leave = () => { clear(); go(back); };
+  const submit = (backUp: boolean) => apply.mutateAsync({ params: { name: policy.name }, body: { revision: name ? undefined : 'none', ...policy } }).then(async answer => {
+    told(answer, `Policy ${policy.name} applied.`);
+    const applied = executed(answer);
+    if (backUp && applied) await startBackups(applied);
+    leave();
+  }, () => undefined);
   return (
     <PageFrame title={name ?? 'New policy'} trail={[{ to: '/policies', text: 'Policies' }]} lead={drafted ? 'This draft has not been applied.' : undefined}
       actions={name && (
@@ -52,9 +63,9 @@ function Editor({ name, start }: { name: string | null; start: Policy }) {
       )}>
       <div className="panel">
         <Tabs defaultValue="form" keepMounted={false}>
-          <Tabs.List><Tabs.Tab value="form">Form</Tabs.Tab><Tabs.Tab value="text">YAML</Tabs.Tab></Tabs.List>
+          <Tabs.List><Tabs.Tab value="form">Form</Tabs.Tab>{can('POST /policy-yaml/format') && <Tabs.Tab value="text">YAML</Tabs.Tab>}</Tabs.List>
           <Tabs.Panel value="form" p="md"><PolicyForm policy={policy} onChange={setPolicy} fixedName={name !== null} problems={preview.answer?.problems ?? []} readOnly={!may} /></Tabs.Panel>
-          <Tabs.Panel value="text" p="md"><PolicyText policy={policy} onChange={setPolicy} /></Tabs.Panel>
+          <Tabs.Panel value="text" p="md"><PolicyYaml policy={policy} onChange={setPolicy} onPending={setYamlPending} /></Tabs.Panel>
         </Tabs>
       </div>
       <Preview of={preview} />
@@ -63,33 +74,12 @@ function Editor({ name, start }: { name: string | null; start: Policy }) {
           <ProblemNote error={apply.error} />
           <Group justify="flex-end" gap="xs">
             <Button variant="subtle" color="gray" onClick={leave}>Discard</Button>
-            <Button disabled={!policy.name || wrong || preview.busy || preview.error !== null} loading={apply.isPending} onClick={() => void submit()}>Apply</Button>
+            <Button variant={name ? 'filled' : 'default'} disabled={blocked} loading={apply.isPending} onClick={() => void submit(false)}>Apply</Button>
+            {!name && !policy.suspended && <Button disabled={blocked} loading={apply.isPending} onClick={() => void submit(true)}>Apply and back up now</Button>}
           </Group>
         </>
       )}
     </PageFrame>
-  );
-}
-
-function PolicyText({ policy, onChange }: { policy: Policy; onChange: (policy: Policy) => void }) {
-  const [text, setText] = useState(() => stringify({ ...policy, revision: undefined }, { lineWidth: 0 }));
-  const [wrong, setWrong] = useState<string | null>(null);
-  const take = (next: string) => {
-    setText(next);
-    try {
-      const read: unknown = parse(next);
-      if (typeof read !== 'object' || read === null || Array.isArray(read)) throw new Error('A policy must be a YAML mapping.');
-      setWrong(null);
-      onChange({ ...(read as Policy), name: String((read as Policy).name ?? ''), revision: policy.revision });
-    } catch (error) {
-      setWrong(sentenceOf(error));
-    }
-  };
-  return (
-    <Stack gap="xs">
-      <YamlEditor label="Policy as YAML" value={text} onChange={take} />
-      {wrong && <Text size="sm" c="var(--bad)" role="alert">{wrong} The form keeps the last valid version until you fix this.</Text>}
-    </Stack>
   );
 }
 

@@ -1,9 +1,12 @@
 import { Button, Fieldset, Group, MultiSelect, NumberInput, Select, SimpleGrid, Stack, Switch, TagsInput, TextInput } from '@mantine/core';
 import { useCan } from '../api/features';
-import { useList } from '../api/hooks';
+import { useGet, useList } from '../api/hooks';
 import type { Policy, PolicyProblem, PolicyThing } from '../api/management';
+import { FolderInput } from '../parts/FolderInput';
+import { ScheduleInput } from '../parts/ScheduleInput';
 import { useCluster } from '../parts/useCluster';
 import { changed, problemOfField, withBoot, withoutThing, withThing } from './policyDraft';
+import { DatabaseServerFields, PolicyItemName } from './PolicyItemName';
 
 interface Props {
   policy: Policy;
@@ -28,6 +31,12 @@ export function PolicyForm({ policy, onChange, problems, fixedName, readOnly }: 
   const hours = (label: string, path: 'rpoSeconds' | 'rtoSeconds', description: string) =>
     <NumberInput label={label} description={description} min={0} decimalScale={2} value={policy[path] ? policy[path] / 3600 : ''} onChange={value => set(path, value === '' ? null : Math.round(Number(value) * 3600))} error={wrong(path)} />;
   const { schedule, retention, verification } = policy;
+  const when = (label: string, path: string, value: string | null | undefined, more: { placeholder?: string; required?: boolean }) =>
+    <ScheduleInput label={label} value={value ?? ''} zone={schedule.zone} onChange={next => set(path, next)} error={wrong(path)} {...more} />;
+  const members = useCluster().data?.nodes.filter(node => node.kind !== 'witness').map(node => node.name) ?? [];
+  const account = useGet(can('GET /inventory') ? '/inventory' : null).data?.account;
+  const defaultUser = account === undefined || account === 'root' ? 'nobody' : account;
+  const user = policy.user || defaultUser;
   return (
     <Stack gap="md" component="fieldset" style={{ border: 0, padding: 0, margin: 0, minWidth: 0 }} {...(readOnly ? { disabled: true } : {})}>
       <SimpleGrid cols={{ base: 1, sm: 2 }}>
@@ -36,19 +45,20 @@ export function PolicyForm({ policy, onChange, problems, fixedName, readOnly }: 
       </SimpleGrid>
       <Fieldset legend="Protected items">
         <Stack gap="sm">
-          {(policy.things ?? []).map((thing, i) => <ThingFields key={i} at={i} thing={thing} problem={wrong(`things[${i}]`)} onChange={next => onChange(withThing(policy, i, next))} onRemove={() => onChange(withoutThing(policy, i))} />)}
+          {(policy.things ?? []).map((thing, i) => <ThingFields key={i} at={i} thing={thing} user={user} problem={wrong(`things[${i}]`)} onChange={next => onChange(withThing(policy, i, next))} onRemove={() => onChange(withoutThing(policy, i))} />)}
           <Group><Button variant="default" onClick={() => onChange({ ...policy, things: [...(policy.things ?? []), { kind: 'tree', name: '' }] })}>Add item</Button></Group>
         </Stack>
       </Fieldset>
       <Fieldset legend="Destination and schedule">
-        <SimpleGrid cols={{ base: 1, sm: 2 }}>
+        <SimpleGrid cols={{ base: 1, sm: 2 }} style={{ alignItems: 'end' }}>
           {vaults.length > 0 ? <MultiSelect label="Vaults" required data={vaults} value={policy.vaults ?? []} onChange={value => set('vaults', value)} error={wrong('vaults')} /> : <TagsInput label="Vaults" required value={policy.vaults ?? []} onChange={value => set('vaults', value)} error={wrong('vaults')} />}
-          {text('Schedule', 'schedule.when', schedule.when, { required: true, description: 'A cron expression, every 6h, or on-demand.' })}
+          {when('Schedule', 'schedule.when', schedule.when, { required: true })}
           {text('Time zone', 'schedule.zone', schedule.zone, { placeholder: 'UTC' })}
           <TagsInput label="Backup window" splitChars={[';']} placeholder="22:00-06:00" value={listOf(schedule.window)} onChange={value => set('schedule.window', value.length > 0 ? value : null)} error={wrong('schedule.window')} />
           <Select label="Missed runs" data={[{ value: 'run-once', label: 'Run as soon as possible' }, { value: 'skip', label: 'Skip' }]} value={schedule.missed ?? 'run-once'} onChange={value => set('schedule.missed', value === 'run-once' ? null : value)} error={wrong('schedule.missed')} />
           {text('Bandwidth limit', 'schedule.bandwidth', schedule.bandwidth, { placeholder: '10MiB', description: 'Per second.' })}
-          {text('Run as user', 'user', policy.user, { placeholder: 'nobody', description: 'Needs read access to all items and write access to the vaults.' })}
+          {text('Run as user', 'user', policy.user, { placeholder: defaultUser, description: 'Needs read access to all items and write access to the vaults.' })}
+          <MultiSelect label="Allowed nodes" description="For jobs that are not bound to the node of an item, such as pruning." placeholder={listOf(schedule.required).length > 0 ? undefined : 'any'} searchable data={members} value={listOf(schedule.required)} onChange={value => set('schedule.required', value.length > 0 ? value : null)} error={wrong('schedule.required')} />
         </SimpleGrid>
       </Fieldset>
       <Fieldset legend="Retention">
@@ -60,9 +70,9 @@ export function PolicyForm({ policy, onChange, problems, fixedName, readOnly }: 
         <SimpleGrid cols={{ base: 1, sm: 2 }}>
           {hours('RPO (hours)', 'rpoSeconds', 'Raises an alert when the newest snapshot is older than this.')}
           {hours('RTO (hours)', 'rtoSeconds', 'Compared with measured restore and failover times.')}
-          {text('Vault check schedule', 'verification.checkWhen', verification?.checkWhen, { placeholder: '0 6 * * 0' })}
-          {text('Restore verification schedule', 'verification.proofWhen', verification?.proofWhen, { placeholder: '0 8 * * 0' })}
-          {text('Scratch directory for verification', 'verification.scratch', verification?.scratch, { placeholder: '/srv/scratch' })}
+          {when('Vault check schedule', 'verification.checkWhen', verification?.checkWhen, { placeholder: '0 6 * * 0' })}
+          {when('Restore verification schedule', 'verification.proofWhen', verification?.proofWhen, { placeholder: '0 8 * * 0' })}
+          <FolderInput label="Scratch directory for verification" placeholder="/srv/scratch" node={listOf(schedule.required)[0]} user={user} value={verification?.scratch ?? ''} onChange={value => set('verification.scratch', value)} error={wrong('verification.scratch')} />
           {channels.length > 0 && <MultiSelect label="Alert channels" description="Leave empty to use the channels of the alert rules." data={channels} value={policy.alertChannels ?? []} onChange={value => set('alertChannels', value)} />}
         </SimpleGrid>
         {(verification?.boot || policy.things?.some(thing => thing.kind === 'image')) && (
@@ -89,12 +99,13 @@ const listOf = (value: string | string[] | null | undefined) => value === null |
 interface ThingProps {
   at: number;
   thing: PolicyThing;
+  user: string;
   problem: string | undefined;
   onChange: (thing: PolicyThing) => void;
   onRemove: () => void;
 }
 
-function ThingFields({ at, thing, problem, onChange, onRemove }: ThingProps) {
+function ThingFields({ at, thing, user, problem, onChange, onRemove }: ThingProps) {
   const cluster = useCluster().data;
   const nodes = cluster?.nodes.map(node => node.name) ?? [];
   const roles = cluster?.roles.map(role => role.name) ?? [];
@@ -108,11 +119,12 @@ function ThingFields({ at, thing, problem, onChange, onRemove }: ThingProps) {
   return (
     <Stack gap={4} role="group" aria-label={`Item ${at + 1}`}>
       <SimpleGrid cols={{ base: 1, sm: 4 }} style={{ alignItems: 'end' }}>
-        <Select label="Kind" data={kinds} value={thing.kind} onChange={value => onChange({ ...thing, kind: (value ?? 'tree') as PolicyThing['kind'] })} />
-        <TextInput label={thing.kind === 'tree' || thing.kind === 'image' ? 'Path' : `${label} name`} value={thing.name} onChange={event => onChange({ ...thing, name: event.currentTarget.value })} placeholder={thing.kind === 'tree' ? '/srv/data' : undefined} error={problem} spellCheck={false} />
+        <Select label="Kind" data={kinds} value={thing.kind} onChange={value => onChange({ ...thing, kind: (value ?? 'tree') as PolicyThing['kind'], server: undefined, node: value === 'tree' || value === 'image' || value === 'volume' ? thing.node : undefined })} />
+        <PolicyItemName thing={thing} user={user} label={label} error={problem} onChange={onChange} />
         <Select label="Node or role" data={[...nodes, ...(onRole ? roles.map(role => `role ${role}`) : []), ...(where && !nodes.includes(where) && !roles.some(role => `role ${role}` === where) ? [where] : [])]} value={where} onChange={choose} clearable allowDeselect placeholder="any" clearButtonProps={{ 'aria-label': 'Any node' }} />
         <Button variant="default" onClick={onRemove} aria-label={`Remove item ${at + 1}`}>Remove</Button>
       </SimpleGrid>
+      {thing.kind === 'database' && <DatabaseServerFields thing={thing} user={user} onChange={onChange} />}
       {thing.kind !== 'database' && thing.kind !== 'image' && <TagsInput label="Exclude" placeholder={thing.exclude?.length ? undefined : '*.tmp'} value={thing.exclude ?? []} onChange={value => onChange({ ...thing, exclude: value })} />}
       {((thing.kind !== 'database' && thing.kind !== 'image') || thing.allowEmpty) && (
         <Switch label="Allow empty" description="Otherwise a backup fails when this item suddenly has no data."

@@ -1,4 +1,4 @@
-import { Anchor, Breadcrumbs, Button, Checkbox, Group, Radio, SegmentedControl, Stack, Stepper, Text, TextInput } from '@mantine/core';
+import { Anchor, Breadcrumbs, Button, Checkbox, Group, Radio, SegmentedControl, Stack, Stepper, Text } from '@mantine/core';
 import { useState } from 'react';
 import { path } from '../api/client';
 import { useCan } from '../api/features';
@@ -6,12 +6,13 @@ import { useGet, usePaged } from '../api/hooks';
 import type { FileEntry } from '../api/management';
 import { DataTable } from '../parts/DataTable';
 import { Download, downloads } from '../parts/Download';
+import { FolderInput } from '../parts/FolderInput';
 import { bytes, count, moment } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { RestoreNode, RestoreRehearsal } from '../parts/RestoreRehearsal';
 import { go, setQuery, usePlace } from '../parts/router';
-import { StartRecoveryDialog } from '../parts/StartRecoveryDialog';
+import { StartRecoveryDialog, useProposedNode } from '../parts/StartRecoveryDialog';
 import { useDraft } from '../parts/drafts';
 import { below, folderOf, isFolder, joinPath, toggled } from './paths';
 
@@ -31,7 +32,9 @@ export function Restore({ vault, snapshot }: { vault: string; snapshot: string }
 function Steps({ vault, snapshot, inside }: { vault: string; snapshot: string; inside: boolean }) {
   const [step, setStep] = useState(0);
   const [instant, setInstant] = useState(false);
-  const [choice, setChoice, clear] = useDraft<Choice>(`restore.${vault}.${snapshot}${inside ? '.inside' : ''}`, { paths: [], inPlace: false, target: '', node: '' });
+  const [draft, setChoice, clear] = useDraft<Choice>(`restore.${vault}.${snapshot}${inside ? '.inside' : ''}`, { paths: [], inPlace: false, target: '', node: '' });
+  const proposed = useProposedNode(usePlace().query.get('node') ?? '');
+  const choice = { ...draft, node: draft.node || proposed };
   const can = useCan();
   const kind = useGet(can('GET /snapshots/{id}/kind') ? '/snapshots/{id}/kind' : null, { id: snapshot, vault }).data?.kind;
   const placed = choice.node !== '' && (choice.inPlace || choice.target.startsWith('/'));
@@ -71,7 +74,7 @@ function Steps({ vault, snapshot, inside }: { vault: string; snapshot: string; i
 }
 
 function Browse({ vault, snapshot, inside, chosen, onChange }: { vault: string; snapshot: string; inside: boolean; chosen: string[]; onChange: (paths: string[]) => void }) {
-  const [folder, setFolder] = useState('/');
+  const [folder, setFolder] = useState(usePlace().query.get('path') ?? '/');
   const files = usePaged('/snapshots/{id}/files', row => row.name, { id: snapshot, vault, path: folder, inside: inside || null }, 500);
   const steps = folder.split('/').filter(Boolean);
   const can = useCan();
@@ -116,7 +119,7 @@ function Where({ choice, inside, onChange }: { choice: Choice; inside: boolean; 
           {!inside && <Radio value="place" label="Original location" description="Files that differ are overwritten. The dry run lists them." />}
         </Stack>
       </Radio.Group>
-      {!choice.inPlace && <TextInput label="Directory" required placeholder="/srv/restored" value={choice.target} error={choice.target !== '' && !choice.target.startsWith('/') ? 'Enter an absolute path.' : undefined} onChange={event => onChange({ ...choice, target: event.currentTarget.value })} spellCheck={false} />}
+      {!choice.inPlace && <FolderInput label="Directory" required placeholder="/srv/restored" node={choice.node} value={choice.target} error={choice.target !== '' && !choice.target.startsWith('/') ? 'Enter an absolute path.' : undefined} onChange={target => onChange({ ...choice, target })} />}
     </Stack>
   );
 }

@@ -5,6 +5,7 @@ import { useList } from '../api/hooks';
 import type { DatabaseInVault } from '../api/management';
 import { useDraft } from '../parts/drafts';
 import { bytes, moment } from '../parts/format';
+import { FolderInput } from '../parts/FolderInput';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -112,8 +113,8 @@ function Where({ draft, onChange }: StepProps) {
           <TextInput label="Tables" description="Comma-separated. Leave empty for all tables." value={draft.tables} onChange={event => onChange({ ...draft, tables: event.currentTarget.value })} spellCheck={false} />
         </>
       )}
-      <TextInput label={draft.dump ? 'File' : 'Directory'} required description={draft.dump ? 'Must not exist yet.' : 'Must be empty or not exist yet.'} placeholder={draft.dump ? '/srv/shop.sql' : '/srv/restored'} value={draft.target} spellCheck={false}
-        error={draft.target !== '' && (!draft.target.startsWith('/') || draft.target === '/') ? 'Enter an absolute path other than /.' : undefined} onChange={event => onChange({ ...draft, target: event.currentTarget.value })} />
+      <FolderInput label={draft.dump ? 'File' : 'Directory'} node={draft.node} required description={draft.dump ? 'Must not exist yet.' : 'Must be empty or not exist yet.'} placeholder={draft.dump ? '/srv/shop.sql' : '/srv/restored'} value={draft.target}
+        error={draft.target !== '' && (!draft.target.startsWith('/') || draft.target === '/') ? 'Enter an absolute path other than /.' : undefined} onChange={target => onChange({ ...draft, target })} />
     </Stack>
   );
 }

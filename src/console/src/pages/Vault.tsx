@@ -9,6 +9,7 @@ import { bytes } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
+import { isSealed, RecoverySheetButton, UnsavedSheetWarning } from '../parts/RecoverySheet';
 import { go } from '../parts/router';
 import { SnapshotTable } from '../parts/SnapshotTable';
 import { VaultDialog } from '../parts/VaultDialog';
@@ -29,16 +30,18 @@ export function Vault({ vault: name }: { vault: string }) {
     <PageFrame title={name} trail={trail} lead={<span className="mono">{vault.location}</span>} actions={
       <>
         {can('GET /databases') && can('POST /restores') && <Button variant="default" onClick={() => go(path`/restore-database/${name}`)}>Restore database…</Button>}
+        {isSealed(vault) && <RecoverySheetButton vault={name} primary={vault.sheetUnsaved} />}
         {can('PUT /vaults/{name}') && <Button variant="default" onClick={() => setEditing(true)}>Edit…</Button>}
       </>
     }>
+      {vault.sheetUnsaved && <UnsavedSheetWarning />}
       <Panel title="State">
-        <Facts of={[['Snapshots', vault.snapshots], ['Catalog updated', <When key="l" at={vault.listed} />], ['Password file', <span key="p" className="mono">{vault.passwordFile}</span>], ['Access node', vault.node ?? 'any node']]} />
+        <Facts of={[['Snapshots', vault.snapshots], ['Catalog updated', <When key="l" at={vault.listed} />], [isSealed(vault) ? 'Sealed password' : 'Password file', <span key="p" className="mono">{vault.passwordFile}</span>], ['Access node', vault.node ?? 'any node']]} />
         {vault.trouble && <Text size="sm" c="var(--bad)" mt="xs">{vault.trouble}</Text>}
         <Group gap="xs" mt="sm">
           <Act size="xs" needs="POST /vaults/{name}/test" params={{ name }} touches={['/vaults', '/snapshots']}>Test</Act>
           {vault.trouble && <Act size="xs" needs="POST /vaults/{name}/create" params={{ name }} body={{}} touches={['/vaults', '/snapshots']}
-            confirm={{ title: `Initialize ${name}`, verb: 'Initialize', children: <Text size="sm">Creates an empty vault at {vault.location}, with the password in {vault.passwordFile}. An existing vault is not modified.</Text> }}>Initialize…</Act>}
+            confirm={{ title: `Initialize ${name}`, verb: 'Initialize', children: <Text size="sm">Creates an empty vault at {vault.location}, with the password in {isSealed(vault) ? 'the cluster' : vault.passwordFile}. An existing vault is not modified.</Text> }}>Initialize…</Act>}
           <VaultWork vault={name} />
           <Act size="xs" needs="POST /vaults/{name}/unlock" params={{ name }} body={{ all }} touches={[]}
             confirm={{ title: `Remove stale locks from ${name}`, verb: 'Remove', danger: all, children: <Checkbox label="Also remove active locks (aborts running operations)" checked={all} onChange={event => setAll(event.currentTarget.checked)} /> }}>Unlock…</Act>

@@ -7,8 +7,9 @@ import type { Vault } from '../api/management';
 import { Act } from '../parts/Act';
 import { DataTable } from '../parts/DataTable';
 import { PageFrame } from '../parts/PageFrame';
+import { isSealed } from '../parts/RecoverySheet';
 import { go, Link } from '../parts/router';
-import { VaultDialog, type EditedVault } from '../parts/VaultDialog';
+import { newVault, VaultDialog, type EditedVault } from '../parts/VaultDialog';
 import { When } from '../parts/When';
 
 /** Where snapshots are kept. */
@@ -17,12 +18,12 @@ export function Vaults() {
   const vaults = useList('/vaults');
   const [edited, setEdited] = useState<EditedVault | null>(null);
   return (
-    <PageFrame title="Vaults" actions={can('PUT /vaults/{name}') && <Button onClick={() => setEdited({ name: '', location: '', passwordFile: '' })}>Add vault…</Button>}>
+    <PageFrame title="Vaults" actions={can('PUT /vaults/{name}') && <Button onClick={() => setEdited(newVault)}>Add vault…</Button>}>
       <div className="panel">
         <DataTable<Vault> label="Vaults" rows={vaults.items} error={vaults.error} pending={vaults.pending} rowKey={row => row.name} empty="No vaults are registered. Jobs can still refer to a vault by its location." columns={[
           { title: 'Vault', cell: row => <Link to={path`/vaults/${row.name}`}>{row.name}</Link>, look: 'tight' },
           { title: 'Location', cell: row => <span className="mono">{row.location}</span> },
-          { title: 'Password file', cell: row => <span className="mono">{row.passwordFile}</span> },
+          { title: 'Password', cell: row => (isSealed(row) ? <>Sealed{row.sheetUnsaved && <Text size="xs" c="var(--warn)">Recovery sheet not saved</Text>}</> : <span className="mono">{row.passwordFile}</span>) },
           { title: 'Access node', cell: row => row.node ?? 'any node' },
           { title: 'Snapshots', cell: row => row.snapshots ?? '–', look: 'right' },
           { title: 'Catalog updated', cell: row => <><When at={row.listed} />{row.trouble && <Text size="xs" c="var(--bad)">{row.trouble}</Text>}</> },
@@ -33,7 +34,7 @@ export function Vaults() {
               {can('GET /databases') && can('POST /restores') && <Button size="compact-xs" variant="default" aria-label={`Restore a database from ${row.name}`} onClick={() => go(path`/restore-database/${row.name}`)}>Restore database…</Button>}
               {can('PUT /vaults/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
               <Act size="compact-xs" needs="DELETE /vaults/{name}" label={`Unregister ${row.name}`} params={{ name: row.name }} touches={['/vaults']}
-                confirm={{ title: `Unregister ${row.name}`, verb: 'Unregister', typed: row.name, children: <Text size="sm">The vault is removed from the configuration, and policies can no longer use it. Its snapshots are not deleted.</Text> }}>Unregister</Act>
+                confirm={{ title: `Unregister ${row.name}`, verb: 'Unregister', typed: row.name, children: <Text size="sm">The vault is removed from the configuration, and policies can no longer use it. Its snapshots are not deleted.{isSealed(row) && ' The cluster deletes its password, so only the recovery sheet will open it.'}</Text> }}>Unregister</Act>
             </Group>
           ) },
         ]} />

@@ -1,6 +1,7 @@
 import { Button, Group, MultiSelect, Select, Stack, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { wordsOf, type PropertyValue } from '../pages/roleDraft';
+import { FolderInput } from './FolderInput';
 import { resourceTypes, type PropertyField } from './resourceTypes';
 
 interface Props {
@@ -35,6 +36,7 @@ export function ResourceForm({ others, busy, onAdd, onCancel }: Props) {
         </Group>
         {fields.map(field => {
           const common = { key: field.name, label: field.label, description: field.help, required: field.required };
+          if (field.kind === 'directory') return <FolderInput {...common} key={field.name} placeholder={field.example} value={values[field.name] ?? ''} onChange={value => setValues({ ...values, [field.name]: value })} />;
           return field.choices
             ? <Select {...common} key={field.name} data={field.choices} value={values[field.name] ?? null} placeholder={field.required ? undefined : field.choices[0]} onChange={value => setValues({ ...values, [field.name]: value ?? '' })} />
             : <TextInput {...common} key={field.name} placeholder={field.example} value={values[field.name] ?? ''} spellCheck={false} onChange={event => setValues({ ...values, [field.name]: event.currentTarget.value })} />;

@@ -1,5 +1,5 @@
 import { Button, Group, Select, Stack, Text } from '@mantine/core';
-import { useState, type ReactNode } from 'react';
+import { useEffect, useState, type ReactNode } from 'react';
 import { executed } from '../api/acts';
 import { path } from '../api/client';
 import { useChange } from '../api/hooks';
@@ -26,6 +26,9 @@ export function RestoreRehearsal({ request, facts, overwrites, done }: Props) {
   const dry = useChange('POST /restores');
   const real = useChange('POST /restores', ['/operations', '/jobs']);
   const [asking, setAsking] = useState(false);
+  const { mutate: startDryRun } = dry;
+  const [initial] = useState(request);
+  useEffect(() => startDryRun({ body: { ...initial, dryRun: true } }), [startDryRun, initial]);
   const preview = executed(dry.data);
   const overwrite = overwrites === true || (preview?.figures?.overwritten ?? 0) > 0;
   const restore = async () => {

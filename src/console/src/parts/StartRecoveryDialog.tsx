@@ -11,6 +11,7 @@ import {
   type RecoveryKind,
   type RecoverySource,
 } from './recoveries';
+import { FolderInput } from './FolderInput';
 import { RestoreNode } from './RestoreRehearsal';
 import { go } from './router';
 import { told } from './told';
@@ -60,6 +61,11 @@ export function StartRecoveryDialog({ kind, source, isImage, initial, onClose }:
     spellCheck: false,
     onChange: (event: { currentTarget: HTMLInputElement }) => set({ [name]: event.currentTarget.value }),
   });
+  const folder = (name: TextField) => ({
+    node,
+    value: draft[name],
+    onChange: (value: string) => set({ [name]: value }),
+  });
   const submit = async (reason: string) => {
     const answer = await start.mutateAsync({ body: startRequest(kind, source, { ...draft, node }), reason });
     told(answer, 'Started.');
@@ -82,13 +88,13 @@ export function StartRecoveryDialog({ kind, source, isImage, initial, onClose }:
       )}
       <RestoreNode value={node} onChange={(node) => set({ node })} />
       {kind === 'mount' && (
-        <TextInput
+        <FolderInput
           label="Directory"
           description={
             'Default: a new one in /mnt/holdfast, for root only.' +
             (draft.inside ? ' Elsewhere, other users can read what the permissions in the image allow.' : '')
           }
-          {...text('target')}
+          {...folder('target')}
         />
       )}
       {kind === 'mount' && isImage && (
@@ -106,12 +112,12 @@ export function StartRecoveryDialog({ kind, source, isImage, initial, onClose }:
         />
       )}
       {kind === 'instantRestore' && (
-        <TextInput
+        <FolderInput
           label="Target directory"
           required
           description="Must be empty or not exist yet."
           placeholder="/srv/restored"
-          {...text('target')}
+          {...folder('target')}
         />
       )}
       {kind === 'vm' && (
@@ -163,10 +169,10 @@ export function StartRecoveryDialog({ kind, source, isImage, initial, onClose }:
         </>
       )}
       {(kind === 'vm' || kind === 'iscsi') && (
-        <TextInput
+        <FolderInput
           label="State directory"
           description="It needs space for all changes. Default: a new one in /var/lib/holdfast-recoveries."
-          {...text('stateDirectory')}
+          {...folder('stateDirectory')}
         />
       )}
     </ConfirmDialog>

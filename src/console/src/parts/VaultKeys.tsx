@@ -18,7 +18,13 @@ export function VaultKeys({ vault }: { vault: string }) {
   const keys = useList('/vaults/{name}/keys', { name: vault });
   const [adding, setAdding] = useState(false);
   return (
-    <Panel title="Passwords" flush actions={can('POST /vaults/{name}/keys') && <Button size="xs" variant="default" onClick={() => setAdding(true)}>Add password…</Button>}>
+    <Panel title="Passwords" flush actions={can('POST /vaults/{name}/keys') && (
+      <>
+        <Act size="xs" needs="POST /vaults/{name}/keys" params={{ name: vault }} body={{ use: true }} touches={['/vaults']}
+          confirm={{ title: `Rotate the password of ${vault}`, verb: 'Rotate', children: <Text size="sm">Adds a key with a generated password, and seals it in the cluster. Then save the new recovery sheet, apply the vault’s policies again and remove the old key.</Text> }}>Rotate…</Act>
+        <Button size="xs" variant="default" onClick={() => setAdding(true)}>Add password…</Button>
+      </>
+    )}>
       <DataTable<VaultKey> label="Passwords" rows={keys.items} error={keys.error} pending={keys.pending} rowKey={row => row.id} columns={[
         { title: 'Key', cell: row => <span className="mono">{row.id.slice(0, 10)}</span>, look: 'tight' },
         { title: 'Created by', cell: row => `${row.user}@${row.host}` },

@@ -4,7 +4,7 @@ export interface PropertyField {
   help?: string;
   required?: boolean;
   /** command: one line, split into words. list: separated by commas. choice: one of these. */
-  kind?: 'command' | 'list';
+  kind?: 'command' | 'list' | 'directory';
   choices?: string[];
   example?: string;
 }
@@ -14,7 +14,7 @@ export const resourceTypes: { type: string; text: string; fields: PropertyField[
   { type: 'process', text: 'Process', fields: [
     { name: 'command', label: 'Command', kind: 'command', required: true, example: '/usr/sbin/nginx -g "daemon off;"', help: 'The program and its arguments; it must stay in the foreground.' },
     { name: 'user', label: 'Run as user', example: 'nobody', help: 'The default is nobody; enter root to run as root.' },
-    { name: 'directory', label: 'Working directory', example: '/' },
+    { name: 'directory', label: 'Working directory', kind: 'directory', example: '/' },
   ] },
   { type: 'service', text: 'systemd service', fields: [{ name: 'service', label: 'Service', required: true, example: 'nginx', help: 'Disable the unit in systemd; the cluster starts it.' }] },
   { type: 'ip-address', text: 'Virtual IP address', fields: [
@@ -23,7 +23,7 @@ export const resourceTypes: { type: string; text: string; fields: PropertyField[
   ] },
   { type: 'disk', text: 'Shared disk', fields: [
     { name: 'device', label: 'Device', required: true, example: 'UUID=…', help: 'UUID=…, a path under /dev, or an image file.' },
-    { name: 'target', label: 'Mount point', required: true, example: '/srv/data' },
+    { name: 'target', label: 'Mount point', kind: 'directory', required: true, example: '/srv/data' },
     { name: 'fence', label: 'Fencing method', choices: ['reservation', 'operator', 'power', 'lease'], help: 'reservation: the disk rejects writes from the failed owner. operator: wait for manual confirmation. power: use the node’s fence device. lease: rely on self-fencing. Defaults to reservation if the disk supports it, otherwise operator.' },
   ] },
   { type: 'network-name', text: 'Network name', fields: [
@@ -38,12 +38,12 @@ export const resourceTypes: { type: string; text: string; fields: PropertyField[
   ] },
   { type: 'file-share', text: 'File share', fields: [
     { name: 'protocol', label: 'Protocol', required: true, choices: ['nfs', 'smb'] },
-    { name: 'path', label: 'Directory', required: true, example: '/srv/data/share', help: 'Must be on a disk resource that this share depends on.' },
+    { name: 'path', label: 'Directory', kind: 'directory', required: true, example: '/srv/data/share', help: 'Must be on a disk resource that this share depends on.' },
     { name: 'clients', label: 'NFS clients', kind: 'list', example: '10.0.0.0/24' },
   ] },
   { type: 'ocf', text: 'OCF resource agent', fields: [{ name: 'agent', label: 'Agent', required: true, example: 'ocf:heartbeat:IPaddr2', help: 'Runs as root. Add its parameters in the YAML editor.' }] },
   { type: 'vault-server', text: 'Vault server', fields: [
-    { name: 'path', label: 'Directory', required: true, example: '/srv/vaults' },
+    { name: 'path', label: 'Directory', kind: 'directory', required: true, example: '/srv/vaults' },
     { name: 'port', label: 'Port', example: '8000' },
     { name: 'append-only', label: 'Append only', choices: ['no', 'yes'] },
   ] },

@@ -64,7 +64,8 @@ public static partial class RestoreSource
                 "without credentials; save them with 'holdfast vault set'",
             Vault when !value.StartsWith('/') && !VaultPlace.IsOnServer(value) =>
                 "an absolute path, rest:URL or s3:URL",
-            PasswordFile when !value.StartsWith('/') => "an absolute path",
+            PasswordFile when !value.StartsWith('/') && !SealedPassword.IsReference(value) =>
+                "an absolute path or sealed:ID",
             TargetTime when !IsAbsoluteTime(value) =>
                 "a date and time with an offset, such as 2026-11-21T13:05:00+01:00",
             TargetLsn when !LsnPattern().IsMatch(value) => "a WAL position, such as 16/B374D848",

@@ -19,7 +19,14 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
         IReadOnlyDictionary<string, string> restore,
         string directory,
         CancellationToken cancellationToken
-    ) => RunAsync(restore[RestoreSource.Vault], directory, RestoreSource.Arguments(restore), cancellationToken);
+    ) =>
+        RunAsync(
+            restore[RestoreSource.Vault],
+            restore[RestoreSource.PasswordFile],
+            directory,
+            RestoreSource.Arguments(restore),
+            cancellationToken
+        );
 
     /// <summary>Restores a standby that can stream from the primary, from the vault of the role's first WAL job.</summary>
     /// <param name="neededLsn">A position from which the primary keeps its WAL for this member.</param>
@@ -48,19 +55,17 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
             "--",
             job.Name,
         ];
-        return RunAsync(job.Vault.Location, directory, arguments, cancellationToken);
+        return RunAsync(job.Vault.Location, job.Vault.PasswordFile, directory, arguments, cancellationToken);
     }
 
     private async Task RunAsync(
         string vault,
+        string passwordFile,
         string directory,
         IEnumerable<string> arguments,
         CancellationToken cancellationToken
     )
     {
-        var login = context.Logins is { } find
-            ? (await find([vault], cancellationToken)).GetValueOrDefault(vault)
-            : null;
         // The database user cannot read the vault's password. The command becomes that user once the vault is open.
         var request = new RunRequest
         {
@@ -77,7 +82,7 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
                 .. settings.Bin is null ? [] : (string[])[$"--programs={settings.Bin}"],
                 .. arguments,
             ],
-            Environment = login is null ? [] : RecoveryResource.VariablesOf(login, vault),
+            Environment = await RecoveryResource.FindSecretsAsync(context, vault, passwordFile, cancellationToken),
             Timeout = Timeout,
         };
         var result = await context

@@ -4,6 +4,7 @@ import { path } from '../../api/client';
 import { touches } from '../../api/databases';
 import { useChange } from '../../api/hooks';
 import { ConfirmDialog } from '../ConfirmDialog';
+import { FolderInput } from '../FolderInput';
 import { go } from '../router';
 import { told } from '../told';
 import { useCluster } from '../useCluster';
@@ -62,10 +63,12 @@ export function CreateDatabaseDialog({ onClose }: { onClose: () => void }) {
         <TextInput label="Primary address (optional)" placeholder="10.0.0.101/24" {...field('address')} />
         <TextInput label="Read-only address (optional)" placeholder="10.0.0.102/24" {...field('readAddress')} />
       </SimpleGrid>
-      <TextInput
+      <FolderInput
         label="Data directory (optional)"
         placeholder={`/var/lib/postgresql/holdfast/${texts.name || 'NAME'}`}
-        {...field('data')}
+        node={nodes[0]}
+        value={texts.data}
+        onChange={(data) => setTexts({ ...texts, data: data.trim() })}
       />
       <Checkbox.Group
         label="Members"

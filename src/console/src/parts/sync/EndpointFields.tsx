@@ -1,6 +1,7 @@
 import { Button, Fieldset, Group, Select, SimpleGrid, Stack, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { isJob } from '../../api/cluster';
+import { FolderInput } from '../FolderInput';
 import { useCluster } from '../useCluster';
 import { Field, type FormProps } from './Field';
 import { withEndpointName, withLocation, withNewEndpoint, withoutEndpoint, withRule, withValue } from './syncDraft';
@@ -99,7 +100,15 @@ function Endpoint({ form, name, position }: { form: FormProps; name: string; pos
           value={location || null}
           onChange={(value) => value && locate(value)}
         />
-        <Field form={form} keys={['endpoints', name, 'path']} label="Directory" required placeholder="/srv/files" />
+        <FolderInput
+          label="Directory"
+          required
+          placeholder="/srv/files"
+          node={node}
+          role={role}
+          value={draft.text('endpoints', name, 'path')}
+          onChange={(path) => edit((text) => withValue(text, ['endpoints', name, 'path'], path))}
+        />
         <Field
           form={form}
           keys={['endpoints', name, 'user']}

@@ -1,5 +1,6 @@
 import { Fieldset, MultiSelect, Select, SimpleGrid, Stack, Switch, TagsInput } from '@mantine/core';
 import { useState } from 'react';
+import { ScheduleInput } from '../ScheduleInput';
 import { useCluster } from '../useCluster';
 import { Field, type FormProps } from './Field';
 import { withValue, type Keys } from './syncDraft';
@@ -33,9 +34,10 @@ export function OptionFields(form: FormProps) {
               set(['schedule'], value === 'schedule' ? 'every 1h' : '');
             }}
           />
-          <Field
-            form={form}
-            keys={['schedule']}
+          <ScheduleInput
+            value={isScheduled ? draft.text('schedule') : ''}
+            zone={draft.text('zone') || draft.text('timezone')}
+            onChange={(value) => set(['schedule'], value)}
             label="Schedule"
             disabled={!isScheduled}
             placeholder="Cron expression, or every 1h"

@@ -1,0 +1,13 @@
+namespace Holdfast.Contracts.Nodes;
+
+/// <summary>The subdirectories of a directory on a machine.</summary>
+/// <param name="Truncated">Whether there are more than <see cref="Limit"/>, so that some are not listed.</param>
+public sealed record DirectoryListing(string Path, IReadOnlyList<string> Directories, bool Truncated)
+{
+    public const int Limit = 1000;
+}
+
+/// <summary>A database server that runs on a machine, outside any role or container.</summary>
+/// <param name="Engine">postgresql or mariadb.</param>
+/// <param name="Data">Its data directory.</param>
+public sealed record RunningDatabase(string Engine, string Data);

@@ -1,0 +1,132 @@
+using System.Collections.Immutable;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
+using Holdfast.Management.Api;
+using Holdfast.Management.People;
+
+namespace Holdfast.Management.Vaults;
+
+/// <content>
+/// Sealed passwords. A registration lets go of one only when its recovery sheet is saved, or when the replacement has
+/// just opened the same vault. It is then retired, and deleted once no role or job refers to it.
+/// </content>
+internal sealed partial class VaultDesk
+{
+    private readonly SealedPasswordClient _passwords = new(agent);
+
+    private ImmutableArray<RetiredPassword> Retired =>
+        documents.Find(VaultsRecord.Document, MachineJson.Default.VaultsRecord)?.Retired ?? [];
+
+    public Task<VaultAccessInfo> GetAccessAsync(string name, Person by, CancellationToken cancellationToken) =>
+        _passwords.RevealAsync(Require(name), "open the vault", by, cancellationToken);
+
+    /// <exception cref="HoldfastException">Code <c>vault.not-sealed</c>.</exception>
+    public async Task<RecoverySheet> ShowSheetAsync(string name, Person by, CancellationToken cancellationToken)
+    {
+        var vault = RequireSealed(name);
+        var access = await _passwords.RevealAsync(vault, "show the recovery sheet", by, cancellationToken);
+        return new(vault.Name, RecoverySheetText.Write(vault, access, time.GetUtcNow()), RevisionOf(vault));
+    }
+
+    /// <exception cref="HoldfastException">Codes <c>vault.not-sealed</c>, <c>vault.sheet-outdated</c>.</exception>
+    public Task ConfirmSheetAsync(string name, string? revision, Person by, CancellationToken cancellationToken)
+    {
+        var vault = RequireSealed(name);
+        revision ??= RevisionOf(vault);
+        return ChangeAsync(
+            vaults =>
+                vaults.FirstOrDefault(known => known.Name == vault.Name) is { } current
+                && RevisionOf(current) == revision
+                    ? vaults.Replace(current, current with { SheetUnsaved = false })
+                    : throw new HoldfastException(
+                        ErrorKind.Conflict,
+                        "vault.sheet-outdated",
+                        $"Vault {vault.Name} has changed since this recovery sheet was shown.",
+                        "Show the sheet again and save the new one."
+                    ),
+            $"confirmed saving the recovery sheet of vault {vault.Name}",
+            by,
+            cancellationToken
+        );
+    }
+
+    /// <summary>The roles and jobs that still open a vault with an earlier sealed password.</summary>
+    public async Task<IReadOnlyList<string>> ListRetiredUsersAsync(string location, CancellationToken cancellationToken)
+    {
+        List<string> users = [];
+        foreach (var retired in Retired.Where(retired => retired.Location == location))
+            users.AddRange(await _passwords.ListUsersAsync(retired.Reference, cancellationToken));
+        return users;
+    }
+
+    public async Task DeleteUnusedPasswordsAsync(CancellationToken cancellationToken)
+    {
+        foreach (var retired in Retired)
+        {
+            if ((await _passwords.ListUsersAsync(retired.Reference, cancellationToken)).Count > 0)
+                continue;
+            await _passwords.DeleteAsync(retired.Reference, cancellationToken);
+            await documents.ChangeAsync(
+                VaultsRecord.Document,
+                MachineJson.Default.VaultsRecord,
+                record => record?.Without(retired),
+                audit: null,
+                cancellationToken
+            );
+        }
+    }
+
+    private static string RevisionOf(VaultRecord vault) => Revisions.Of(vault.AsSet, RestJson.Default.VaultPut);
+
+    private VaultRecord RequireSealed(string name) =>
+        Require(name) is var vault && SealedPassword.IsReference(vault.PasswordFile)
+            ? vault
+            : throw new HoldfastException(
+                ErrorKind.Conflict,
+                "vault.not-sealed",
+                $"Vault {vault.Name} has no recovery sheet: its password is in {vault.PasswordFile}.",
+                $"Keep a copy of that file outside the cluster, or seal a new password with 'holdfast vault rotate {vault.Name}'."
+            );
+
+    /// <summary>Seals a new password, and creates or opens the vault with it.</summary>
+    /// <param name="vault">The new registration. Its password file is ignored if a password is sealed.</param>
+    /// <returns>The password file or reference to register.</returns>
+    private async Task<string> PreparePasswordAsync(
+        VaultRecord vault,
+        VaultPut put,
+        Person by,
+        CancellationToken cancellationToken
+    )
+    {
+        var password = put.VaultPassword
+            ?? (put is { Create: true, PasswordFile: null } ? PasswordRules.Generate() : null);
+        if (password is not null)
+            vault = vault with { PasswordFile = await _passwords.SealAsync(password, by, cancellationToken) };
+        try
+        {
+            if (put.Create)
+            {
+                var request = new VaultActRequest(VaultAct.Create, vault.Location, vault.PasswordFile);
+                await agent.DownloadAsync(
+                    NodeVaultApi.ChangeVault.At(NodeFor(vault)),
+                    request,
+                    cancellationToken,
+                    by.Caller
+                );
+            }
+            else if (password is not null)
+            {
+                await LookAsync(vault, null, new LookRequest(LookKind.Keys), cancellationToken);
+            }
+
+            return vault.PasswordFile;
+        }
+        catch (HoldfastException) when (password is not null)
+        {
+            // Either the caller knows this password, or it belongs to a vault that has no data yet.
+            await _passwords.DeleteAsync(vault.PasswordFile, cancellationToken);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,130 @@
+import { Autocomplete, Select, SimpleGrid, TextInput } from '@mantine/core';
+import { useCan } from '../api/features';
+import { useGet, useList } from '../api/hooks';
+import type { PolicyThing } from '../api/management';
+import { FolderInput, useMachine } from '../parts/FolderInput';
+import { useCluster } from '../parts/useCluster';
+
+interface Props {
+  thing: PolicyThing;
+  /** The account that the policy's jobs run as. */
+  user: string | null | undefined;
+  onChange: (thing: PolicyThing) => void;
+}
+
+/** The path or name of a protected item, with what the cluster has discovered as choices. */
+export function PolicyItemName({
+  thing,
+  user,
+  label,
+  error,
+  onChange,
+}: Props & { label: string; error: string | undefined }) {
+  const can = useCan();
+  const nodes = useCluster().data?.nodes.map(({ name }) => name) ?? [];
+  const items = useGet(can('GET /inventory') ? '/inventory' : null).data?.items ?? [];
+  const rename = (name: string) => onChange({ ...thing, name });
+  if (thing.kind === 'tree') {
+    return (
+      <FolderInput
+        label="Path"
+        placeholder="/srv/data"
+        node={thing.node}
+        role={thing.with}
+        user={user}
+        value={thing.name}
+        onChange={rename}
+        error={error}
+      />
+    );
+  }
+  if (thing.kind === 'image') {
+    return (
+      <TextInput
+        label="Path"
+        value={thing.name}
+        onChange={(event) => rename(event.currentTarget.value)}
+        error={error}
+        spellCheck={false}
+      />
+    );
+  }
+  const found = items.filter(
+    (item) => item.kind === thing.kind && (!thing.node || !item.node || item.node === thing.node),
+  );
+  const names = thing.kind === 'node' ? nodes : [...new Set(found.map((item) => item.name))];
+  return (
+    <Autocomplete
+      label={`${label} name`}
+      placeholder={names.length > 0 ? `${names.length} found` : undefined}
+      data={names}
+      limit={200}
+      value={thing.name}
+      onChange={rename}
+      error={error}
+      spellCheck={false}
+    />
+  );
+}
+
+const engines = { postgresql: 'PostgreSQL', mariadb: 'MariaDB' } as Record<string, string>;
+
+/** How to reach a database that is not a replicated role. */
+export function DatabaseServerFields({ thing, user, onChange }: Props) {
+  const can = useCan();
+  const machine = useMachine(thing.node, thing.with);
+  const running = useList(
+    machine && can('GET /machines/{name}/database-servers') ? '/machines/{name}/database-servers' : null,
+    { name: machine ?? '' },
+  ).items;
+  const { server } = thing;
+  const choices = [
+    { value: 'role', label: 'A replicated database of this cluster' },
+    ...running.map(({ engine, data }) => ({ value: data, label: `${engines[engine]} in ${data} on ${machine}` })),
+    { value: 'other', label: 'Another server' },
+  ];
+  const choose = (value: string | null) => {
+    const found = running.find(({ data }) => data === value);
+    if (value === 'role') onChange({ ...thing, server: undefined });
+    else if (!found) onChange({ ...thing, server: { engine: 'postgresql', data: '' } });
+    else
+      onChange({ ...thing, name: thing.name || found.engine, node: thing.with ? undefined : machine, server: found });
+  };
+  const place = { node: thing.node, role: thing.with, user };
+  return (
+    <SimpleGrid cols={{ base: 1, sm: 2 }} style={{ alignItems: 'end' }}>
+      <Select
+        label="Server"
+        data={choices}
+        value={!server ? 'role' : running.some(({ data }) => data === server.data) ? server.data : 'other'}
+        onChange={choose}
+      />
+      {server && (
+        <>
+          <Select
+            label="Engine"
+            data={Object.entries(engines).map(([value, label]) => ({ value, label }))}
+            value={server.engine ?? 'postgresql'}
+            onChange={(engine) => onChange({ ...thing, server: { data: server.data, engine: engine ?? 'postgresql' } })}
+          />
+          <FolderInput
+            label="Data directory"
+            required
+            {...place}
+            value={server.data}
+            onChange={(data) => onChange({ ...thing, server: { ...server, data } })}
+          />
+          {server.engine !== 'mariadb' && (
+            <FolderInput
+              label="WAL archive directory"
+              description="Where archive_command copies WAL. Needed for point-in-time recovery."
+              {...place}
+              value={server.spool ?? ''}
+              onChange={(spool) => onChange({ ...thing, server: { ...server, spool: spool || undefined } })}
+            />
+          )}
+        </>
+      )}
+    </SimpleGrid>
+  );
+}

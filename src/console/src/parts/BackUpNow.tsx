@@ -1,0 +1,40 @@
+import { Button, type ButtonProps } from '@mantine/core';
+import { useState } from 'react';
+import { useCan } from '../api/features';
+import { invalidate, queries } from '../api/hooks';
+import type { Policy, PolicyPreview } from '../api/management';
+import { sentenceOf } from '../api/problem';
+import { call } from '../api/world';
+import { count } from './format';
+import { tell } from './toasts';
+
+/** Requests a run of each backup job of a policy, and reports the result. */
+export async function startBackups({ jobs }: PolicyPreview, problem = 'The policy has no backup jobs.'): Promise<void> {
+  const backups = jobs.filter((job) => job.purpose === 'backup');
+  try {
+    for (const { name } of backups) await call('POST /jobs/{job}/run', { params: { job: name } });
+    if (backups.length === 0) tell(problem, 'bad');
+    else tell(`Requested ${count(backups.length, 'backup')}.`);
+  } catch (error) {
+    tell(sentenceOf(error), 'bad');
+  }
+  for (const path of ['/jobs', '/operations']) void invalidate(queries, path);
+}
+
+export function BackUpNow({ policy, ...button }: { policy: Policy } & ButtonProps) {
+  const can = useCan();
+  const [busy, setBusy] = useState(false);
+  if (policy.suspended || !can('POST /jobs/{job}/run') || !can('POST /policies/{name}/preview')) return null;
+  const start = () => {
+    setBusy(true);
+    call('POST /policies/{name}/preview', { params: { name: policy.name }, body: policy })
+      .then((preview) => startBackups(preview, preview.problems[0]?.message))
+      .catch((error: unknown) => tell(sentenceOf(error), 'bad'))
+      .finally(() => setBusy(false));
+  };
+  return (
+    <Button variant="default" loading={busy} onClick={start} {...button}>
+      Back up now
+    </Button>
+  );
+}

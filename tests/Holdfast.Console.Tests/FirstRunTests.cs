@@ -1,0 +1,156 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using Holdfast.Management.Tests.Service;
+using Microsoft.Playwright;
+
+namespace Holdfast.Console.Tests;
+
+/// <summary>A newcomer's first minutes, on a cluster that nobody has signed in to.</summary>
+[Collection(BrowserCollection.Name)]
+public sealed class FirstRunTests(Browser browser) : IDisposable
+{
+    private const int MaxSteps = 20;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("hfc-first").FullName;
+    private IPage _page = null!;
+    private int _steps;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [ConsoleFact]
+    public async Task A_file_is_restored_within_twenty_steps_and_the_sheet_alone_opens_the_vault()
+    {
+        var content = RandomNumberGenerator.GetBytes(100_000);
+        var file = Path.Join(Directory.CreateDirectory(In("data")).FullName, "report.bin");
+        await File.WriteAllBytesAsync(file, content);
+        var service = new DevService { IsUntouched = true };
+        string sheet;
+        try
+        {
+            await service.InitializeAsync();
+            await using var window = await browser.OpenAsync(service);
+            _page = window.Page;
+            await window.LoadAsync("/");
+
+            await SignInAsync(await service.OneTimePassword);
+            sheet = await CreateVaultAsync(window);
+            await BackUpAndRestoreAsync(window);
+
+            Assert.Equal(content, await File.ReadAllBytesAsync(In("restored") + file));
+            Assert.InRange(_steps, 1, MaxSteps);
+            await UsePickersAndYamlAsync(window);
+            Assert.Empty(window.Faults);
+        }
+        finally
+        {
+            await service.DisposeAsync();
+        }
+
+        foreach (var program in (string[])["Holdfast", .. File.Exists("/usr/bin/restic") ? (string[])["restic"] : []])
+            Assert.Equal(content, await File.ReadAllBytesAsync(await FollowSheetAsync(sheet, program) + file));
+    }
+
+    private async Task SignInAsync(string oneTimePassword)
+    {
+        await FillAsync(_page.Locator("input[name=username]"), "admin");
+        await FillAsync(_page.Locator("input[name=password]"), oneTimePassword);
+        await ClickAsync(Button("Sign in"));
+        var newPassword = _page.Locator("input[autocomplete=new-password]");
+        await FillAsync(newPassword.First, DevService.AdminPassword);
+        await FillAsync(newPassword.Last, DevService.AdminPassword);
+        await ClickAsync(Button("Sign in"));
+    }
+
+    private async Task<string> CreateVaultAsync(Window window)
+    {
+        await ClickAsync(Button("Create vault…"));
+        await FillAsync(Field("Location"), In("the vault's place"));
+        await window.KeepAsync("first-run-vault");
+        await ClickAsync(Button("Create"));
+        var download = await _page.RunAndWaitForDownloadAsync(() => ClickAsync(Button("Download")));
+        await window.KeepAsync("first-run-sheet");
+        await ClickAsync(Button("I have saved the sheet"));
+        return await File.ReadAllTextAsync(await download.PathAsync());
+    }
+
+    private async Task BackUpAndRestoreAsync(Window window)
+    {
+        await ClickAsync(Button("Create policy…"));
+        await FillAsync(Field("Path"), In("data"));
+        await ClickAsync(Button("Apply and back up now"));
+        await Assertions.Expect(Button("Restore files…")).ToBeVisibleAsync();
+        await window.KeepAsync("first-run-overview");
+        await ClickAsync(Button("Restore files…"));
+        await ClickAsync(_page.GetByLabel("Restore report.bin"));
+        await ClickAsync(Button("Next"));
+        await FillAsync(Field("Directory"), In("restored"));
+        await ClickAsync(Button("Next"));
+        await ClickAsync(Button("Restore"));
+        await Assertions.Expect(_page.Locator("h1 + .badge")).ToHaveTextAsync("Completed");
+    }
+
+    private async Task UsePickersAndYamlAsync(Window window)
+    {
+        Directory.CreateDirectory(In("data/letters"));
+        await window.GoAsync("/policies/daily", "daily");
+        await window.PressAsync("Browse…");
+        await window.PressAsync("letters/");
+        await window.SeesAsync("No subdirectories.");
+        await window.PressAsync("Choose");
+        await window.PressAsync("Choose…");
+        await _page.GetByRole(AriaRole.Menuitem, new() { Name = "Every hour" }).ClickAsync();
+        await window.SeesAsync("Next runs");
+        await window.KeepAsync("first-run-policy", wholePage: true);
+
+        await _page.GetByRole(AriaRole.Tab, new() { Name = "YAML" }).ClickAsync();
+        var editor = _page.GetByLabel("Policy as YAML");
+        foreach (var text in (string[])["kind: Policy", $"directory: {In("data/letters")}", "when: every 1h"])
+            await Assertions.Expect(editor).ToContainTextAsync(text);
+        await editor.FillAsync("{ kind: Policy, name: daily, vaultz: [backups] }");
+        await window.SeesAsync("did you mean 'vaults'");
+        await Assertions.Expect(Button("Apply")).ToBeDisabledAsync();
+        await editor.FillAsync(
+            "{ kind: Policy, name: daily, items: [{ directory: /srv/typed }], vaults: [backups], schedule: every 2h }"
+        );
+        await window.PressAsync("Apply");
+        await window.HeadingAsync("Policies");
+        await window.SeesAsync("/srv/typed");
+    }
+
+    /// <summary>Runs the sheet's commands for a program, and returns where they restored to.</summary>
+    private async Task<string> FollowSheetAsync(string sheet, string program)
+    {
+        var commands = sheet.Split($"With {program}:\n")[1].Split("\n\n")[0];
+        var directory = Directory.CreateDirectory(In(program)).FullName;
+        var start = new ProcessStartInfo("sh", ["-ec", commands])
+        {
+            WorkingDirectory = directory,
+            RedirectStandardOutput = true,
+        };
+        start.Environment["PATH"] = $"{Path.Join(DevService.Root(), "dist")}:/usr/bin:/bin";
+        start.Environment["XDG_CACHE_HOME"] = directory;
+        using var shell = Process.Start(start)!;
+        var output = await shell.StandardOutput.ReadToEndAsync();
+        await shell.WaitForExitAsync();
+        Assert.True(shell.ExitCode == 0, output);
+        return Path.Join(directory, "restored");
+    }
+
+    private Task ClickAsync(ILocator target)
+    {
+        _steps++;
+        return target.ClickAsync();
+    }
+
+    private Task FillAsync(ILocator field, string text)
+    {
+        _steps++;
+        return field.FillAsync(text);
+    }
+
+    private ILocator Button(string name) => _page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
+
+    private ILocator Field(string name) => _page.GetByRole(AriaRole.Textbox, new() { Name = name, Exact = true });
+
+    private string In(string name) => Path.Join(_folder, name);
+}
