@@ -71,6 +71,7 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
         if (request is { Witness: true, Client: true })
             throw new HoldfastException(ErrorKind.Invalid, "join.request-invalid", $"Node {node} cannot be both a witness and a client.", "Join it with --witness or with --client.");
         var votes = !shared && !request.Client && (request.Witness || voters.Count < Voters);
+        if (votes) EtcdPrerequisites.Require(node.Value, request.EtcdObstacle); // Before the token is used up.
         var record = new NodeRecord
         {
             Name = node, Kind = request.Witness ? NodeKind.Witness : request.Client ? NodeKind.Client : NodeKind.Member, Voter = votes, Address = request.Address, ApiPort = request.ApiPort,

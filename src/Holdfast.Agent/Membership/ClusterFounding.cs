@@ -41,6 +41,7 @@ internal sealed class ClusterFounding(AgentOptions options, ILeash leash, EventJ
         var database = request.Store is null ? null : PostgresAddress.Parse(request.Store);
         if (database is not null && request.SingleNode) throw new HoldfastException(ErrorKind.Invalid, "store.two", "--single-node and --store cannot be used together.", "Remove one of them.");
         var kind = request.SingleNode ? StoreKind.Embedded : database is null ? StoreKind.Etcd : StoreKind.Postgres;
+        if (kind == StoreKind.Etcd) EtcdPrerequisites.Require(node.Value, await FindEtcdObstacleAsync(leash, request.Address, cancellationToken));
         var identity = new NodeIdentity
         {
             ClusterId = Guid.NewGuid().ToString("N"), ClusterName = request.Name, Node = node.Value, Address = request.Address,
@@ -61,6 +62,10 @@ internal sealed class ClusterFounding(AgentOptions options, ILeash leash, EventJ
             throw;
         }
     }
+
+    /// <summary>Why this machine could not start an etcd member. One that an unfinished create left is no obstacle: it is replaced.</summary>
+    public static async Task<EtcdObstacle?> FindEtcdObstacleAsync(ILeash leash, string address, CancellationToken cancellationToken) =>
+        (await leash.GetStateAsync(cancellationToken)).Units.Any(unit => unit.Unit == EtcdSupervisor.Unit && unit.ProcessId != 0) ? null : EtcdPrerequisites.Find(address);
 
     /// <summary>Removes whatever an unfinished create left.</summary>
     private static async Task UndoAsync(AgentOptions options, ILeash leash)

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
@@ -10,7 +11,8 @@ namespace Holdfast.Agent.Peers;
 /// <summary>POST /v1/peer/join</summary>
 /// <param name="CertificateRequest">PKCS #10.</param>
 /// <param name="Format">The newest record format that the joining build reads.</param>
-internal sealed record PeerJoinRequest(string TokenId, byte[] TokenSecret, string Node, string Address, int ApiPort, bool Witness, byte[] CertificateRequest, int Format = 1, bool Client = false);
+/// <param name="EtcdObstacle">Why the machine could not be a voter. Only the cluster knows whether it would be one.</param>
+internal sealed record PeerJoinRequest(string TokenId, byte[] TokenSecret, string Node, string Address, int ApiPort, bool Witness, byte[] CertificateRequest, int Format = 1, bool Client = false, EtcdObstacle? EtcdObstacle = null);
 
 /// <summary>What a node needs to be part of the cluster.</summary>
 internal sealed record PeerJoinResponse(

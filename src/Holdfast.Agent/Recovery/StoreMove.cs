@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
@@ -32,6 +33,7 @@ internal sealed class StoreMove(LocalNode local, NodeCondition condition, LeaseK
             throw new HoldfastException(ErrorKind.Conflict, "store.development", "The store of a 'holdfast dev' cluster cannot be moved.", "Back it up, create a cluster, and restore the backup there.");
         LocalAddress.Require(request.Address);
         if (request.Store is { } database) PostgresAddress.Parse(database);
+        else EtcdPrerequisites.Require(local.Name.Value, EtcdPrerequisites.Find(request.Address));
     }
 
     /// <summary>Moves the store; <paramref name="tell"/> is given each step that was done. This agent has to end afterwards, whatever came of it: it holds no lease any more.</summary>

@@ -27,7 +27,7 @@ internal static class DatabaseProgram
         }
         catch (Win32Exception missing) when (missing.NativeErrorCode is Errno.NoSuchFile or Errno.AccessDenied)
         {
-            throw Missing(spec, missing);
+            throw Missing(spec.FileName, missing);
         }
     }
 
@@ -61,7 +61,7 @@ internal static class DatabaseProgram
         }
         catch (Win32Exception missing) when (missing.NativeErrorCode is Errno.NoSuchFile or Errno.AccessDenied)
         {
-            throw Missing(spec, missing);
+            throw Missing(spec.FileName, missing);
         }
     }
 
@@ -74,12 +74,17 @@ internal static class DatabaseProgram
         var switches = FileOwner.Self.User == 0 && owner.User != 0;
         // Servers are not in every user's PATH.
         Dictionary<string, string?> environment = new() { ["LC_ALL"] = "C", ["TZ"] = "UTC", ["PATH"] = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin" };
+        // setpriv starts even if the program is missing, and its exit code would pass for the program's.
+        if (switches && !Exists(program, environment["PATH"]!)) throw Missing(program, new Win32Exception(Errno.NoSuchFile));
         if (switches) environment["HOME"] = null; // root's password file is not theirs to read.
         // What is set for this process must not lead its programs to another server.
         foreach (var variable in Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(key => key.StartsWith("PG", StringComparison.Ordinal))) environment[variable] = null;
         return new(program, arguments) { WorkingDirectory = "/", Environment = environment, User = switches ? new(owner.User, owner.Group, Groups: []) : null };
     }
 
-    private static HoldfastException Missing(ProcessSpec spec, Win32Exception cause) =>
-        new(ErrorKind.Unavailable, "tool.missing", $"'{spec.FileName}' cannot be run: {cause.Message}", "Install its package, or set its directory with --programs.", cause);
+    private static bool Exists(string program, string path) =>
+        program.Contains('/') ? File.Exists(Path.GetFullPath(program, "/")) : path.Split(':').Any(folder => File.Exists(Path.Combine(folder, program)));
+
+    private static HoldfastException Missing(string program, Win32Exception cause) =>
+        new(ErrorKind.Unavailable, "tool.missing", $"'{program}' cannot be run: {cause.Message}", $"{DebianPackages.InstallHint(program)}, or set its directory with --programs.", cause);
 }

@@ -33,7 +33,7 @@ internal static class Tool
             }
         }
 
-        throw new HoldfastException(ErrorKind.Unavailable, "tool.missing", $"'{name}' is not installed.", $"Install the package that provides {name}.");
+        throw new HoldfastException(ErrorKind.Unavailable, "tool.missing", $"'{name}' is not installed.", $"{DebianPackages.InstallHint(name)}.");
     }
 
     private static string LastLine(params string[] texts) =>

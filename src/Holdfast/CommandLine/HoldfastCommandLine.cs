@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using Holdfast.Cli.Access;
 using Holdfast.Cli.Answers;
 using Holdfast.Cli.Clusters;
+using Holdfast.Cli.Completion;
 using Holdfast.Cli.Consoles;
 using Holdfast.Cli.Daemons;
 using Holdfast.Cli.Databases;
@@ -14,6 +15,7 @@ using Holdfast.Cli.History;
 using Holdfast.Cli.Iscsi;
 using Holdfast.Cli.Jobs;
 using Holdfast.Cli.Machine;
+using Holdfast.Cli.Manual;
 using Holdfast.Cli.Mounts;
 using Holdfast.Cli.Nodes;
 using Holdfast.Cli.Output;
@@ -85,6 +87,9 @@ internal static class HoldfastCommandLine
             VmCommands.Create(),
             RecoveryCommands.Create(),
             ClusterSyncCommands.AddTo(SyncCommands.Create()),
+            CompletionCommands.CreateScript(),
+            Hide(CompletionCommands.CreateCandidates()),
+            Hide(ManPagesCommand.Create()),
             HelpCommand.Create(),
         };
         ResticCommands.AddTo(root);

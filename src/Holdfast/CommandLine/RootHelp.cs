@@ -37,13 +37,11 @@ internal static class RootHelp
         var commands = root.Subcommands.Where(command => !command.Hidden).ToDictionary(command => command.Name);
         var ungrouped = commands.Keys.Except(Groups.SelectMany(group => group.Commands)).ToArray();
         foreach (var (title, names) in Groups.Append(("Other", ungrouped)))
-            WriteSection(output, title, names.Select(name => (name, Summary(commands[name]))));
+            WriteSection(output, title, names.Select(name => (name, CommandTree.Summary(commands[name]))));
 
         var options = root.Options.Where(option => !option.Hidden);
         WriteSection(output, "Options", options.Select(option => (Syntax(option), option.Description ?? "")));
     }
-
-    private static string Summary(Command command) => (command.Description ?? "").Split(". ")[0].TrimEnd('.');
 
     private static string Syntax(Option option)
     {

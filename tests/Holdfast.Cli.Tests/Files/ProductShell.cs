@@ -10,7 +10,7 @@ internal static class ProductShell
     /// <summary>Runs a script until its first failing command, and fails the test with the script's trace.</summary>
     /// <param name="directory">The working directory; null for an empty one that is removed afterwards.</param>
     /// <remarks>Background jobs of the script are stopped when it ends.</remarks>
-    public static async Task<string> RunAsync(string script, string? directory = null)
+    public static async Task<string> RunAsync(string script, string? directory = null, TimeSpan? limit = null)
     {
         var home = Directory.CreateTempSubdirectory("hf-sh-").FullName;
         try
@@ -32,8 +32,8 @@ internal static class ProductShell
             await SetEnvironmentAsync(start, home);
 
             using var shell = Process.Start(start)!;
-            using var limit = new CancellationTokenSource(Limit);
-            await using (limit.Token.Register(() => shell.Kill(entireProcessTree: true)))
+            using var timeout = new CancellationTokenSource(limit ?? Limit);
+            await using (timeout.Token.Register(() => shell.Kill(entireProcessTree: true)))
                 await shell.WaitForExitAsync(CancellationToken.None);
 
             var output = await File.ReadAllTextAsync(log);

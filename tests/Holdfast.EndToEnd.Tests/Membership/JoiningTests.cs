@@ -63,6 +63,31 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
     }
 
     [ClusterFact]
+    public async Task A_voter_whose_etcd_port_is_taken_is_refused_and_keeps_its_token()
+    {
+        var token = await Cluster.TokenAsync(A);
+        var listener = await C.ShellAsync(
+            """
+            perl -MIO::Socket::INET -e '
+                my $socket = IO::Socket::INET->new(LocalAddr => "127.0.0.1:2379", Listen => 1, ReuseAddr => 1) or die $!;
+                if (my $child = fork) { print $child; exit }
+                close STDOUT; close STDERR; sleep 600'
+            """);
+        try
+        {
+            await Cluster.RefusedAsync(C, 4, "etcd.port-in-use", "node", "join", "--token", token, "--address", C.Address, "--node", "c");
+            await Cluster.RefusedAsync(C, 4, "etcd.port-in-use", "cluster", "create", "other", "--address", C.Address);
+            await RequireNothingDoneAsync();
+        }
+        finally
+        {
+            await C.ShellAsync($"kill {listener}");
+        }
+
+        await JoinAsync(C, token);
+    }
+
+    [ClusterFact]
     public async Task A_wrong_token_is_refused()
     {
         var token = (await Cluster.TokenAsync(A)).Split('.');

@@ -8,7 +8,7 @@ public static class PostgresPrograms
     /// <param name="named">The folder that somebody named, or null.</param>
     /// <exception cref="HoldfastException"><c>database.programs-missing</c></exception>
     public static string Find(string major, string? named) => TryFind(major, named)
-        ?? throw new HoldfastException(ErrorKind.Unavailable, "database.programs-missing", $"The PostgreSQL {major} binaries were not found in {string.Join(" or ", Folders(major, named))}.", "Install that version, or set its bin directory with --programs.");
+        ?? throw new HoldfastException(ErrorKind.Unavailable, "database.programs-missing", $"The PostgreSQL {major} binaries were not found in {string.Join(" or ", Folders(major, named))}.", $"Install the package postgresql-{major}, or set its bin directory with --programs.");
 
     /// <summary>The folder of a major version's programs, or null.</summary>
     public static string? TryFind(string major, string? named) => Folders(major, named).FirstOrDefault(folder => File.Exists(Path.Combine(folder, "postgres")));

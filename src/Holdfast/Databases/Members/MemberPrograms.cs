@@ -148,6 +148,6 @@ internal sealed class MemberPrograms(string bin)
             ErrorKind.Unavailable,
             "database.programs-missing",
             declared is null ? $"{what} is not installed." : $"{what} is not installed in '{declared}'.",
-            "Install the server and client packages on every member, or set 'bin'."
+            "Install the package postgresql (server and client) on every member, or set 'bin'."
         );
 }

@@ -1,0 +1,84 @@
+using Holdfast.Cli.Tests.Files;
+
+namespace Holdfast.Cli.Tests.Packaging;
+
+/// <summary>Runs <c>install</c> below DESTDIR, on small builds whose leash is <c>sleep</c>.</summary>
+public sealed class InstallScriptTests
+{
+    [Fact]
+    public Task An_installed_release_installs_itself_elsewhere_and_uninstalls_without_a_trace() =>
+        RunAsync(
+            """
+            build 1; 1/install
+            test -L "$DESTDIR/usr/local/share/man/man1/holdfast.1"
+            first=$DESTDIR DESTDIR=$PWD/second
+            "$first/opt/holdfast/current/install" --prefix /srv/hf
+            test "$(readlink "$first/opt/holdfast/current")" = "$(readlink second/srv/hf/current)"
+            grep '^ExecStart=/srv/hf/current/holdfast-leash' second/etc/systemd/system/holdfast.service
+            mkdir -p second/var/lib/holdfast; touch second/var/lib/holdfast/node.json
+            second/srv/hf/current/install --prefix /srv/hf --uninstall
+            test "$(find second ! -type d)" = second/var/lib/holdfast/node.json
+            """
+        );
+
+    [Fact]
+    public Task A_running_release_and_the_previous_one_are_kept() =>
+        RunAsync(
+            """
+            mkdir -p root/data; ln -s data root/opt
+            build 1; 1/install; start
+            for version in 2 3 4; do build $version; $version/install; done
+            4/install
+            test "$(ls root/opt/holdfast/releases | cut -d- -f1 | xargs)" = '1 3 4'
+            4/install --uninstall | grep 'still runs'
+            test "$(ls root/opt/holdfast/releases | cut -d- -f1 | xargs)" = 1
+            """
+        );
+
+    [Theory]
+    [InlineData("/opt/holdfast")]
+    [InlineData("/srv/holdfast")]
+    public Task The_package_takes_over_a_running_installation(string prefix) =>
+        RunAsync(
+            $"""
+            units=root/etc/systemd/system
+            build 1; 1/install --prefix {prefix}; start {prefix}
+            mkdir $units/multi-user.target.wants
+            ln -s /etc/systemd/system/holdfast.service $units/multi-user.target.wants/
+            build 2; 2/install --for-package
+            test -x root{prefix}/releases/1-*/holdfast
+            readlink root{prefix}/current | grep -E '^(releases/2-|/opt/holdfast/current$)'
+            test ! -e $units/holdfast.service -a ! -L root/usr/local/share/man/man1/holdfast.1
+            test "$(readlink $units/multi-user.target.wants/holdfast.service)" = /lib/systemd/system/holdfast.service
+            test "$(readlink root/usr/local/bin/holdfast)" = /opt/holdfast/current/holdfast
+            if 1/install 2>errors || 1/install --uninstall 2>>errors; then exit 1; fi
+            test "$(grep -c 'installed as a Debian package' errors)" = 2
+
+            echo override >$units/holdfast.service
+            2/install --for-package
+            2/install --for-package --uninstall
+            test "$(find root/etc root/usr ! -type d)" = $units/holdfast.service
+            """
+        );
+
+    private static Task<string> RunAsync(string script) =>
+        ProductShell.RunAsync(
+            $$"""
+            export DESTDIR=$PWD/root
+            build() {
+              mkdir -p $1/share/systemd $1/share/man/man1
+              cp '{{Repository.Root}}/install' $1/
+              cp '{{Repository.Root}}/packaging/systemd/holdfast.service' $1/share/systemd/
+              touch $1/share/man/man1/holdfast.1
+              printf '#!/bin/sh\necho holdfast %s\n' $1 >$1/holdfast
+              chmod +x $1/holdfast
+              cp /bin/sleep $1/holdfast-leash
+            }
+            start() {
+              "root${1:-/opt/holdfast}/current/holdfast-leash" 600 &
+              until readlink /proc/$!/exe | grep holdfast-leash; do sleep 0.05; done
+            }
+            {{script}}
+            """
+        );
+}
