@@ -7,6 +7,7 @@ public sealed class CompletionTests
     [Theory]
     [InlineData("role mo", "move")]
     [InlineData("--run-dir role role mo", "move")]
+    [InlineData("-r /srv/vault snapsh", "snapshots")]
     [InlineData("cluster ca re", "replace")]
     [InlineData("cluster create --prof", "--profile")]
     [InlineData("cluster create --single-node --js", "--json")]

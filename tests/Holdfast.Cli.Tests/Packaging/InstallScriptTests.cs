@@ -35,6 +35,17 @@ public sealed class InstallScriptTests
             """
         );
 
+    [Fact]
+    public Task Sleep_is_masked_unless_an_installation_allowed_it() =>
+        RunAsync(
+            """
+            build 1; 1/install --allow-sleep; 1/install
+            test ! -L root/etc/systemd/system/sleep.target
+            rm root/opt/holdfast/.allow-sleep; 1/install
+            test "$(readlink root/etc/systemd/system/sleep.target)" = /dev/null
+            """
+        );
+
     [Theory]
     [InlineData("/opt/holdfast")]
     [InlineData("/srv/holdfast")]
