@@ -63,7 +63,7 @@ internal static partial class Throughput
             await site.BootAsync(host);
         var topology = await site.WaitHealthyAsync();
         Check(topology.Synchronous == 1, $"{topology.Synchronous} standbys are synchronous instead of one");
-        await PgbenchAsync(site, topology.Primary, $"{Load} --time 3");
+        await PgbenchAsync(site, topology.Primary, $"{Load} --time 9");
         var report = await PgbenchAsync(site, topology.Primary, $"{Load} --time 10 --no-vacuum");
         await PowerOffAsync(site);
         return double.Parse(Rate().Match(report).Groups[1].Value, CultureInfo.InvariantCulture);

@@ -20,7 +20,7 @@ internal sealed class HealthPorts(
     TimeProvider time
 )
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<(RoleName Role, int Port), WebApplication> _servers = [];
     private readonly HashSet<(RoleName Role, int Port)> _failing = [];
@@ -31,13 +31,18 @@ internal sealed class HealthPorts(
         {
             while (!cancellationToken.IsCancellationRequested)
             {
+                var state = feed.Current;
                 var wanted = Wanted();
                 await CloseAsync([.. _servers.Keys.Except(wanted)]);
                 foreach (var key in _failing.Except(wanted).ToList())
                     ClearFailure(key);
                 foreach (var (role, port) in wanted.Except(_servers.Keys).ToList())
                     await OpenAsync(role, port, cancellationToken);
-                await Task.Delay(Interval, time, cancellationToken);
+                await (
+                    _failing.Count == 0
+                        ? feed.WaitForNewsAsync(state, cancellationToken)
+                        : Task.Delay(RetryDelay, time, cancellationToken)
+                );
             }
         }
         finally

@@ -9,7 +9,7 @@ namespace Holdfast.Store.Registry;
 /// <summary>What this node knows of the store at one moment: one cut, and when it first saw each lease as it is in that cut.</summary>
 public sealed record FeedState(string StoreId, ClusterView View, ImmutableDictionary<NodeName, LeaseObservation> Sightings)
 {
-    /// <summary>Gets a number that another state has too when nothing happened between them but that live nodes renewed.</summary>
+    /// <summary>Gets a number that another state has too when nothing happened between them but that live nodes renewed and database members advanced.</summary>
     public long News { get; init; }
 }
 
@@ -55,7 +55,7 @@ public sealed class ClusterFeed(IClusterStore store, INodeClock clock, TimeProvi
         return ReferenceEquals(since, Current) ? changed.WaitAsync(cancellationToken) : Task.CompletedTask;
     }
 
-    /// <summary>Completes at the next change after <paramref name="since"/> that is more than renewals, which come all the time; at once when there was one.</summary>
+    /// <summary>Completes at the next change after <paramref name="since"/> that is more than renewals and WAL positions, which come all the time; at once when there was one.</summary>
     public Task WaitForNewsAsync(FeedState? since, CancellationToken cancellationToken)
     {
         var news = _news.Next;
@@ -210,7 +210,7 @@ public sealed class ClusterFeed(IClusterStore store, INodeClock clock, TimeProvi
             }
 
             var view = ViewBuilder.After(known.View, change);
-            Publish(known.StoreId, view, change.Revision, isNews: !change.Changes.All(item => IsRenewal(item.Key, known.View, view)));
+            Publish(known.StoreId, view, change.Revision, isNews: !change.Changes.All(item => IsRenewal(item.Key, known.View, view) || MemberReports.IsProgress(item.Key, known.View, view)));
         }
     }
 

@@ -67,7 +67,7 @@ internal sealed class CleanStopRecorder(
                 .Any(node => view.Cluster.CurrentReportOf(view.Role, node) is not null);
             if (missing && ConfirmationLimit - time.GetElapsedTime(begun) is { Ticks: > 0 } rest)
             {
-                await services.Feed.WaitForNewsAsync(state, rest, cancellationToken);
+                await services.Feed.WaitForChangeAsync(state, rest, cancellationToken);
                 continue;
             }
 

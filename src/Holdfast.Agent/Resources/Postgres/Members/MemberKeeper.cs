@@ -219,7 +219,7 @@ internal sealed class MemberKeeper : IAsyncDisposable
         }
 
         _driver.Report(view);
-        var hasChanged = Report is { } report && MemberReporter.DifferInState(before, report);
+        var hasChanged = Report is { } report && MemberReports.DifferInState(before, report);
         if (isBusy || hasChanged || view.Placement.Revision != _placementRevision)
             (_changedAt, _placementRevision) = (_context.Time.GetTimestamp(), view.Placement.Revision);
         return isBusy ? TimeSpan.Zero : PauseFor(view);
@@ -255,7 +255,7 @@ internal sealed class MemberKeeper : IAsyncDisposable
     private TimeSpan PauseFor(MemberView view)
     {
         var longest = view.Placement.Value?.Phase == PlacementPhase.Releasing ? ShortestPause * 2 : LongestPause;
-        var ticks = _context.Time.GetElapsedTime(_changedAt).Ticks / 20;
+        var ticks = _context.Time.GetElapsedTime(_changedAt).Ticks / 8;
         return new(Math.Clamp(ticks, ShortestPause.Ticks, longest.Ticks));
     }
 }

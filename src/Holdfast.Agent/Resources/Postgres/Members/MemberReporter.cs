@@ -17,10 +17,6 @@ internal sealed class MemberReporter(ResourceContext context, MemberServices ser
 
     public MemberReport? Latest => _latest?.Report;
 
-    /// <summary>Whether two reports differ in more than their time and WAL positions.</summary>
-    public static bool DifferInState(MemberReport? one, MemberReport other) =>
-        one is null || Differ(WithoutPositions(one), WithoutPositions(other));
-
     /// <param name="awaitedSince">
     /// If another member waits for this position, the revision since which it does; it is then written at once.
     /// </param>
@@ -58,20 +54,6 @@ internal sealed class MemberReporter(ResourceContext context, MemberServices ser
         }
     }
 
-    private static bool Differ(MemberReport one, MemberReport other) =>
-        !Encode(one with { At = default }).Span.SequenceEqual(Encode(other with { At = default }).Span);
-
-    private static ReadOnlyMemory<byte> Encode(MemberReport report) =>
-        RegistryJson.Encode(report, RegistryJson.Default.MemberReport);
-
-    private static MemberReport WithoutPositions(MemberReport report) =>
-        report with
-        {
-            Position = report.Position is { } position ? position with { Lsn = 0 } : null,
-            ReplayLsn = null,
-            Standbys = [.. report.Standbys.Select(link => link with { FlushLsn = 0, ReplayLsn = 0, ReplayLag = null })],
-        };
-
     /// <summary>Writes the report if that is due, and returns how long to wait unless something changes.</summary>
     private async Task<TimeSpan> WriteAsync(FeedState state, Publication latest, CancellationToken cancellationToken)
     {
@@ -83,12 +65,12 @@ internal sealed class MemberReporter(ResourceContext context, MemberServices ser
         var stored = state.View.Members.GetValueOrDefault(instance);
         var isUrgent =
             stored.Revision < placement.Revision
-            || DifferInState(stored.Value, report)
+            || MemberReports.DifferInState(stored.Value, report)
             || (
                 latest.AwaitedSince is { } since
                 && (stored.Revision < since || stored.Value.Position != report.Position)
             );
-        if (!isUrgent && !Differ(stored.Value, report))
+        if (!isUrgent && !MemberReports.Differ(stored.Value, report))
         {
             latest.Stored.Set();
             return PositionInterval;
@@ -103,7 +85,7 @@ internal sealed class MemberReporter(ResourceContext context, MemberServices ser
         var outcome = await services.Registry.Store.CommitAsync(
             new(
                 [new(key, stored.Revision), new(RegistryKeys.Placement(instance), placement.Revision)],
-                [new(key, Encode(report))]
+                [new(key, MemberReports.Encode(report))]
             ),
             cancellationToken
         );

@@ -23,9 +23,12 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
         Timeout = TimeoutSeconds,
         CommandTimeout = TimeoutSeconds,
         CancellationTimeout = -1,
+        // Planning the keeper's queries takes longer than running them.
+        MaxAutoPrepare = 32,
+        AutoPrepareMinUsages = 2,
         Options =
             "-c search_path=pg_catalog -c statement_timeout=0 -c log_statement=none -c jit=off"
-            + " -c default_transaction_read_only=off",
+            + " -c default_transaction_read_only=off -c plan_cache_mode=force_generic_plan",
     }.ConnectionString;
 
     private NpgsqlConnection? _session;

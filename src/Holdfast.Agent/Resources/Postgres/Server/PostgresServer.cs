@@ -24,6 +24,7 @@ public sealed partial class PostgresServer : IPostgresServer
     private readonly ServerSettings _settings;
     private readonly ServerUnit _unit;
     private readonly LocalConnection _connection;
+    private readonly ServerSampler _sampler;
     private readonly ServerConfigurator _configurator;
     private readonly ParameterCheck _parameters;
     private readonly AccountPasswords _passwords;
@@ -41,6 +42,7 @@ public sealed partial class PostgresServer : IPostgresServer
         _settings = new(options, _files);
         _unit = new(options);
         _connection = new(options, _files.SocketDirectory);
+        _sampler = new(_connection, options.Credentials.ReplicationUser);
         _configurator = new(options, _files, _saved, _settings, _connection);
         _parameters = new(options, _files, _saved, _unit);
         _passwords = new(options.Credentials, _connection);
@@ -123,11 +125,7 @@ public sealed partial class PostgresServer : IPostgresServer
 
         try
         {
-            var sample = await ServerSampler.SampleAsync(
-                _connection,
-                _options.Credentials.ReplicationUser,
-                cancellationToken
-            );
+            var sample = await _sampler.SampleAsync(cancellationToken);
             if (_isStarting)
                 _parameters.ConfirmStart();
             _isStarting = false;

@@ -9,20 +9,6 @@ internal sealed class ServerConfigurator(
     LocalConnection connection
 )
 {
-    private const string ReadState = """
-        WITH file AS MATERIALIZED (SELECT DISTINCT ON (sourcefile, lower(name)) sourcefile, lower(name) AS name, setting
-            FROM pg_file_settings WHERE name IS NOT NULL ORDER BY sourcefile, lower(name), seqno DESC)
-        SELECT coalesce(current_setting($1, true), ''), current_setting('synchronous_standby_names'), pg_is_in_recovery(),
-            coalesce(pg_read_binary_file('pg_hba.conf', 0, 16777216, true), ''),
-            coalesce(pg_read_binary_file('pg_ident.conf', 0, 16777216, true), ''),
-            ARRAY(SELECT name FROM file WHERE sourcefile LIKE '%/postgresql.auto.conf'),
-            ARRAY(SELECT lower(name) FROM pg_settings WHERE sourcefile LIKE '%/postgresql.auto.conf' AND context <> 'postmaster'),
-            ARRAY(SELECT current_setting(name)::int4 FROM unnest($2) name),
-            ARRAY(SELECT name FROM file WHERE sourcefile = $3 AND CASE WHEN name <> ALL($2) THEN true
-                WHEN setting ~ '^[0-9]{1,9}$' THEN setting::int4 > current_setting(name)::int4 END),
-            EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')
-        """;
-
     private const string IsLoaded = """
         SELECT current_setting($1, true) IS NOT DISTINCT FROM $2 AND NOT EXISTS (SELECT FROM pg_settings
             WHERE sourcefile LIKE '%/postgresql.auto.conf' AND context <> 'postmaster' AND lower(name) = ANY($3))
@@ -38,11 +24,11 @@ internal sealed class ServerConfigurator(
     private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
 
+    private readonly ConfigurationReader _reader = new(connection, options.DataDirectory);
+
     private (string Declared, string[] Valid, string? Problem)? _rules;
     private bool _checkpointerHasList;
     private (Upstream? Upstream, long Since)? _waiting;
-
-    private string OwnSettings => Path.Combine(options.DataDirectory, "postgresql.conf");
 
     /// <summary>Writes the files for a start, with the gate closed.</summary>
     public void WriteForStart(
@@ -70,7 +56,7 @@ internal sealed class ServerConfigurator(
         CancellationToken cancellationToken
     )
     {
-        var state = await ReadStateAsync(cancellationToken);
+        var state = await _reader.ReadAsync(cancellationToken);
         _checkpointerHasList &= state.SynchronousSetting.Length > 0;
         var managed = settings.Managed(configuration, state.IsStandby, parameters, state.Limits, problems);
         string[] owned = [.. managed.Keys, .. ServerSettings.Forbidden, ServerSettings.DigestSetting];
@@ -83,7 +69,7 @@ internal sealed class ServerConfigurator(
         problems.AddRange(
             state
                 .Edited.Intersect(managed.Keys.Except(parameters.Keys))
-                .Select(name => $"{name} in {OwnSettings} has no effect; remove it there. {Instead(name)}")
+                .Select(name => $"{name} in {_reader.OwnSettings} has no effect; remove it there. {Instead(name)}")
         );
         problems.AddRange(
             state
@@ -122,7 +108,7 @@ internal sealed class ServerConfigurator(
             : $"Set it in the role's '{PostgresKeys.Parameters}'.";
 
     /// <summary>Whether a standby has not streamed from its present upstream for a while.</summary>
-    private bool IsIdle(State state, ServerConfiguration configuration)
+    private bool IsIdle(ConfigurationState state, ServerConfiguration configuration)
     {
         if (state.IsStreaming || _waiting is null || _waiting.Value.Upstream != configuration.Upstream)
             _waiting = (configuration.Upstream, options.Time.GetTimestamp());
@@ -226,43 +212,4 @@ internal sealed class ServerConfigurator(
             await Task.Delay(Pause, options.Time, cancellationToken);
         }
     }
-
-    private async Task<State> ReadStateAsync(CancellationToken cancellationToken)
-    {
-        string[] limits = [.. ControlData.LimitLabels.Keys];
-        var rows = await connection.QueryAsync(
-            ReadState,
-            [ServerSettings.DigestSetting, limits, OwnSettings],
-            row => new State(
-                row.GetString(0),
-                row.GetString(1),
-                row.GetBoolean(2),
-                RawText.Decode(row.GetFieldValue<byte[]>(3)),
-                RawText.Decode(row.GetFieldValue<byte[]>(4)),
-                row.GetFieldValue<string[]>(5),
-                row.GetFieldValue<string[]>(6),
-                limits.Zip(row.GetFieldValue<int[]>(7)).ToDictionary(),
-                row.GetFieldValue<string[]>(8),
-                row.GetBoolean(9)
-            ),
-            cancellationToken
-        );
-        return rows[0];
-    }
-
-    /// <param name="Hba">The data directory's own <c>pg_hba.conf</c>.</param>
-    /// <param name="Altered">The settings in <c>postgresql.auto.conf</c>.</param>
-    /// <param name="Edited">The settings in the data directory's <c>postgresql.conf</c>; limits only if they are higher.</param>
-    private sealed record State(
-        string Digest,
-        string SynchronousSetting,
-        bool IsStandby,
-        string Hba,
-        string Ident,
-        string[] Altered,
-        string[] AlteredInEffect,
-        Dictionary<string, int> Limits,
-        string[] Edited,
-        bool IsStreaming
-    );
 }

@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Replication;
+using Npgsql;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>Queries a running server's replication state.</summary>
-internal static class ServerSampler
+internal sealed class ServerSampler(LocalConnection connection, string replicationUser)
 {
     // A member that has just reconnected may appear twice; the newer connection counts.
     private const string Standbys = """
@@ -27,16 +28,16 @@ internal static class ServerSampler
             (SELECT sender_host FROM pg_stat_wal_receiver WHERE status = 'streaming'),
             current_setting('synchronous_standby_names'),
             (SELECT count(*)::int4 FROM pg_stat_activity WHERE wait_event_type = 'IPC' AND wait_event = 'SyncRep'),
-            ARRAY(SELECT name FROM pg_settings WHERE pending_restart ORDER BY name),
+            CASE WHEN pg_conf_load_time() <> $2 THEN ARRAY(SELECT name FROM pg_settings WHERE pending_restart ORDER BY name) END,
             EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event = 'RecoveryPause'),
-            ARRAY(SELECT current_setting(name)::int4 FROM unnest($1) name)
+            ARRAY(SELECT current_setting(name)::int4 FROM unnest($1) name),
+            pg_conf_load_time()
         """;
 
-    public static async Task<ServerSample> SampleAsync(
-        LocalConnection connection,
-        string replicationUser,
-        CancellationToken cancellationToken
-    )
+    // Reading pg_settings costs more than the rest of a sample, and only a reload changes this.
+    private (DateTime LoadedAt, ImmutableArray<string> Names) _pendingRestart = (DateTime.UnixEpoch, []);
+
+    public async Task<ServerSample> SampleAsync(CancellationToken cancellationToken)
     {
         var links = await connection.QueryAsync(
             Standbys,
@@ -57,7 +58,7 @@ internal static class ServerSampler
         string[] limits = [.. ControlData.LimitLabels.Keys];
         var samples = await connection.QueryAsync(
             Server,
-            [(object)limits],
+            [limits, _pendingRestart.LoadedAt],
             row => new ServerSample
             {
                 IsPrimary = !row.GetBoolean(0),
@@ -69,7 +70,7 @@ internal static class ServerSampler
                 StreamingFrom = row.IsDBNull(6) ? null : row.GetString(6),
                 SynchronousStandbys = [.. MemberNames.ParseSynchronousSetting(row.GetString(7))],
                 WaitingCommits = row.GetInt32(8),
-                PendingRestart = [.. row.GetFieldValue<string[]>(9)],
+                PendingRestart = PendingRestartIn(row),
                 IsReplayPaused = row.GetBoolean(10),
                 Limits = limits.Zip(row.GetFieldValue<int[]>(11)).ToDictionary(),
                 Standbys = links.OfType<StandbyLink>().ToImmutableArray(),
@@ -84,5 +85,12 @@ internal static class ServerSampler
 
         var identity = await connection.IdentifyAsync(cancellationToken);
         return samples[0] with { Position = new((int)identity.Timeline, (long)(ulong)identity.XLogPos) };
+
+        ImmutableArray<string> PendingRestartIn(NpgsqlDataReader row)
+        {
+            if (!row.IsDBNull(9))
+                _pendingRestart = (row.GetDateTime(12), [.. row.GetFieldValue<string[]>(9)]);
+            return _pendingRestart.Names;
+        }
     }
 }
