@@ -68,8 +68,9 @@ internal static class MemberRules
             return facts.IsOwner ? Create(view, facts.Directory) : Obtain(view, facts.Directory);
         if (!facts.IsOwner && view.Source is not null && Repair(view, facts, copy!) is { } repair)
             return repair;
+        // Clients wait for the release, and a start would compete with it for the leash.
         if (!facts.IsRunning)
-            return new(MemberAction.Start);
+            return new(view.IsReleasing ? MemberAction.Wait : MemberAction.Start);
         if (facts.Sample is null)
             return new(MemberAction.Wait, "PostgreSQL is recovering");
         if (facts.Sample.NeedsHigherLimits)

@@ -49,6 +49,9 @@ internal sealed record MemberView(
         Spec is { Desired: DesiredState.Offline } or { Deleting: true }
         || Cluster.Placements.GetValueOrDefault(Role.On(Node)).Value?.Phase != PlacementPhase.Assigned;
 
+    /// <summary>Gets whether this node is giving up the role.</summary>
+    public bool IsReleasing => Placement.Value is { Phase: PlacementPhase.Releasing } placement && placement.Owner == Node;
+
     /// <summary>Gets the names and addresses under which clients and other members reach this member.</summary>
     public IEnumerable<string> Hosts =>
         Cluster
