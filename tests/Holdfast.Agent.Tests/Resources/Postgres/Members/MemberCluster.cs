@@ -129,6 +129,18 @@ internal sealed class MemberCluster : IClusterStore
     /// <summary>Lets the first delayed write arrive.</summary>
     public Task<CommitOutcome> CommitDelayedAsync() => _store.CommitAsync(Delayed.First(), default);
 
+    /// <summary>Whether a write wakes the loops that wait for news.</summary>
+    public async Task<bool> IsNewsAsync(Action write)
+    {
+        await SeeAllAsync();
+        var before = _feed.Current!.News;
+        write();
+        await SeeAllAsync();
+        return _feed.Current!.News != before;
+
+        Task SeeAllAsync() => UntilAsync(() => _feed.Trouble is null && _feed.Position == Read().Revision);
+    }
+
     public void Declare(RoleSpec spec) => Put(RegistryKeys.Role(Role), spec, RegistryJson.Default.RoleSpec);
 
     public void Place(RoleName role, NodeName owner, int epoch, PlacementPhase phase = PlacementPhase.Assigned) =>

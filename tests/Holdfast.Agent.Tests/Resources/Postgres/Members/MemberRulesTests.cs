@@ -56,6 +56,16 @@ public sealed class MemberRulesTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal(MemberAction.Refuse, Next(Empty with { IsOwner = true }));
 
     [Fact]
+    public void A_former_primary_starts_again_once_it_has_released_the_role()
+    {
+        _cluster.Place(Role, B, 2, PlacementPhase.Releasing);
+        Assert.Equal(MemberAction.Wait, Next(Stopped));
+
+        _cluster.Place(Role, B, 2, PlacementPhase.Released);
+        Assert.Equal(MemberAction.Start, Next(Stopped));
+    }
+
+    [Fact]
     public void Maintenance_starts_and_repairs_nothing()
     {
         var view = _cluster.View with { InMaintenance = true };
