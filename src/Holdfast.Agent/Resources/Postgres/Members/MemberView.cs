@@ -50,7 +50,8 @@ internal sealed record MemberView(
         || Cluster.Placements.GetValueOrDefault(Role.On(Node)).Value?.Phase != PlacementPhase.Assigned;
 
     /// <summary>Gets whether this node is giving up the role.</summary>
-    public bool IsReleasing => Placement.Value is { Phase: PlacementPhase.Releasing } placement && placement.Owner == Node;
+    public bool IsReleasing =>
+        Placement.Value is { Phase: PlacementPhase.Releasing } placement && placement.Owner == Node;
 
     /// <summary>Gets the names and addresses under which clients and other members reach this member.</summary>
     public IEnumerable<string> Hosts =>
