@@ -100,8 +100,7 @@ internal static class Batch
     private static void Apply(Replica replica, PathExaminer examiner, Stager stager, List<BatchItem> items)
     {
         var index = examiner.Index;
-        if (items.Exists(item => item is { Result: null, Operation.Kind: not OperationKind.SetMetadata }))
-            replica.Keeper.MarkRun();
+        MarkRun(replica, items);
         ReserveVersions(replica, index, items);
         IntentJournal.Write(index, items.Where(item => item.Result is null));
 
@@ -115,6 +114,21 @@ internal static class Batch
 
         applier.Finish();
         IntentJournal.Clear(index);
+    }
+
+    private static void MarkRun(Replica replica, List<BatchItem> items)
+    {
+        var changes = items.FindAll(item => item is { Result: null, Operation.Kind: not OperationKind.SetMetadata });
+        try
+        {
+            if (changes.Count > 0)
+                replica.Keeper.MarkRun();
+        }
+        catch (LinuxError error)
+        {
+            foreach (var item in changes)
+                item.Result = SyncProblems.Failed(SyncProblems.RunNotMarked(error));
+        }
     }
 
     private static void Rescan(Replica replica, PathExaminer examiner, BatchItem item)

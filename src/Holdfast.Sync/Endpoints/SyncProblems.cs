@@ -129,6 +129,13 @@ internal static class SyncProblems
             $"The sync index of {root} {cause}. It is rebuilt, and all files are compared again."
         );
 
+    public static SyncProblem RunNotMarked(LinuxError error) =>
+        new(
+            "sync.write-failed",
+            $"It was not changed, because .holdfast/last-run cannot be replaced ({error.Message}) and an undo would "
+                + "pick an earlier run. Delete that file, or let the sync's account write to .holdfast."
+        );
+
     public static OperationResult ResultOf(LinuxError error) =>
         error.Number switch
         {

@@ -15,13 +15,17 @@ internal static class UndoMarks
 
     public static string? ReadLastRun(TreeRoot root) => Read(root.Directory, $"{OwnDirectory.Top}/{LastRunName}");
 
-    /// <summary>If the write fails, no run is the last, so an undo never picks an earlier one.</summary>
+    public static void RemoveLastRun(TreeRoot root)
+    {
+        using var top = OwnDirectory.TryOpen(root.Directory, OwnDirectory.Top);
+        if (top is not null)
+            new Location(top, LastRunName).Unlink();
+    }
+
     public static void WriteLastRun(TreeRoot root, string run)
     {
         using var top = new Location(root.Directory, OwnDirectory.Top).OpenDirectory();
-        var mark = new Location(top, LastRunName);
-        mark.Unlink();
-        using var file = Create(mark);
+        using var file = Create(new(top, LastRunName));
         file.Write(Encoding.ASCII.GetBytes(run), 0);
         FileSync.Flush(file);
         FileSync.Flush(top);

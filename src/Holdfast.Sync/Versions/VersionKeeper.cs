@@ -31,12 +31,15 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, 
         _growing.TryGetValue(path, out var keptAt) && time.GetUtcNow() - keptAt < TimeSpan.FromHours(1);
 
     /// <summary>Makes this the tree's last run. Call it before each change, because syncs may share a tree.</summary>
+    /// <exception cref="LinuxError">An earlier run's mark cannot be removed, so an undo would pick that run.</exception>
     public void MarkRun()
     {
+        if (IsMarked())
+            return;
+        UndoMarks.RemoveLastRun(root);
         try
         {
-            if (UndoMarks.ReadLastRun(root) != run)
-                UndoMarks.WriteLastRun(root, run);
+            UndoMarks.WriteLastRun(root, run);
         }
         catch (LinuxError)
         {
@@ -98,6 +101,18 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, 
         return VolumeStat.Of(bucket) is var volume && volume.FreeBytes < volume.TotalBytes / 10
             ? SyncProblems.VersionsGrow
             : null;
+    }
+
+    private bool IsMarked()
+    {
+        try
+        {
+            return UndoMarks.ReadLastRun(root) == run;
+        }
+        catch (LinuxError)
+        {
+            return false;
+        }
     }
 
     // An administrator may delete buckets to free space.

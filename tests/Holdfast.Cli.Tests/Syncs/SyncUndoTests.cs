@@ -30,6 +30,24 @@ public sealed class SyncUndoTests : IDisposable
         Assert.Equal((0, "two"), ((await UndoAsync("--last")).Exit, Copy));
     }
 
+    [Fact]
+    public async Task A_run_that_cannot_remove_the_mark_of_the_last_run_changes_nothing()
+    {
+        await SendAsync("one", "two");
+        var mark = Path.Join(B, ".holdfast/last-run");
+        File.Delete(mark);
+        Directory.CreateDirectory(mark); // Not even root can unlink a directory.
+        await File.WriteAllTextAsync(Path.Join(A, "file"), "three");
+
+        var ran = await CommandLineRun.OfAsync(["sync", "run", A, B]);
+
+        Assert.Equal((4, "two"), (ran.Exit, Copy));
+        Assert.Contains("last-run cannot be replaced", ran.Out + ran.Error, StringComparison.Ordinal);
+        Directory.Delete(mark);
+        await SendAsync("three");
+        Assert.Equal((0, "two"), ((await UndoAsync("--last")).Exit, Copy));
+    }
+
     [Theory]
     [InlineData("--last", "two")]
     [InlineData("--since=1h", "one")]
