@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
@@ -46,7 +45,7 @@ public static class JournalReading
         foreach (var entry in page.Entries)
         {
             if (entry.Id is not { } id || id.Journal != page.Last.Journal || id.Number <= at) continue;
-            if (id.Number > at + 1) events.Add(Lost(node, entry.At, at, id.Number));
+            if (id.Number > at + 1) events.Add(new MissingEntries(node, id.Journal, at + 1, id.Number - 1, entry.At).ToEvent());
             at = id.Number;
             switch (entry.Data)
             {
@@ -66,16 +65,12 @@ public static class JournalReading
 
         if (page.Entries.Count == 0 && page.Last.Number > at)
         {
-            events.Add(Lost(node, now, at, page.Last.Number + 1));
+            events.Add(new MissingEntries(node, page.Last.Journal, at + 1, page.Last.Number, now).ToEvent());
             at = page.Last.Number;
         }
 
         return new Collected(node, known, page.Last with { Number = at }, runs.ToImmutable(), owners.ToImmutable(), events.ToImmutable(), changes.ToImmutable(), at >= page.Last.Number);
     }
-
-    private static EventRow Lost(string node, DateTimeOffset at, long before, long next) =>
-        Say(node, at, Gap, next - before == 2 ? $"1 entry of node {node} was lost, number {next - 1}: it is no longer in the journal."
-            : string.Create(CultureInfo.InvariantCulture, $"{next - before - 1} entries of node {node} were lost, numbers {before + 1} to {next - 1}: they are no longer in the journal."));
 
     private static EventRow Say(string node, DateTimeOffset at, string kind, string message) => new(0, at, node, kind, null, null, null, message, null);
 

@@ -27,4 +27,5 @@ internal sealed record FileUse(string Epoch, DateTimeOffset Since, DateTimeOffse
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ImmutableSortedDictionary<string, FileUse>), TypeInfoPropertyName = "FileUses")]
+[JsonSerializable(typeof(string[]), TypeInfoPropertyName = "NodeNames")]
 internal sealed partial class HistoryJson : JsonSerializerContext;

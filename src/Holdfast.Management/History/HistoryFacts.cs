@@ -30,7 +30,7 @@ internal sealed record HistoryFacts
     /// <summary>Gets the database roles whose history is not copied yet.</summary>
     public IReadOnlyList<(string Role, string? Problem)> Former { get; init; } = [];
 
-    /// <summary>Gets the recent events about a file or database that disappeared before it was merged.</summary>
+    /// <summary>Gets the recent events about a file, database or node that disappeared before it was merged.</summary>
     public IReadOnlyList<EventRow> Losses { get; init; } = [];
 
     public bool IsLocal => !IsExternal && Database is null;

@@ -54,6 +54,8 @@ internal sealed partial class HistoryKeeper(
         documents.Find(FileUse.Document, HistoryJson.Default.FileUses)
         ?? ImmutableSortedDictionary<string, FileUse>.Empty;
 
+    private string[] WereDown => documents.Find(EvictedHistory.Document, HistoryJson.Default.NodeNames) ?? [];
+
     public HistoryStatus Report(ClusterStatus cluster)
     {
         var (location, uses, standings) = (connection.Location, FileUses, collector.Standings);
@@ -66,7 +68,7 @@ internal sealed partial class HistoryKeeper(
                 Database = connection.Database,
                 HasStandby = connection.HasStandby,
                 IsAvailable = Repository.State.IsUp,
-                Losses = _losses,
+                Losses = [.. _losses, .. FindEvicted(cluster).Select(evicted => evicted.Loss).OfType<EventRow>()],
                 MovingTo = location.Target,
                 MoveProblem = ProblemOf($"target:{location.Target}"),
                 Former = [.. location.Former.Select(role => (role, ProblemOf($"former:{role}")))],
@@ -117,7 +119,10 @@ internal sealed partial class HistoryKeeper(
         }
 
         await connection.RefreshAsync(cancellationToken);
-        if (!Repository.State.IsUp || follower.Status is not { } cluster)
+        if (follower.Status is not { } cluster)
+            return;
+        await AttemptAsync("down", () => RecordDownAsync(cluster, cancellationToken), TimeSpan.Zero);
+        if (!Repository.State.IsUp)
             return;
 
         await AttemptAsync("uses", () => RecordFileUseAsync(cancellationToken), TimeSpan.Zero);
@@ -135,6 +140,61 @@ internal sealed partial class HistoryKeeper(
         await AttemptAsync("backfill", () => BackfillAsync(members, cancellationToken), TimeSpan.Zero);
         foreach (var node in members.Where(node => node.State == "up"))
             await ImportAsync(node.Name, cancellationToken);
+        await AttemptAsync("evicted", () => RecordEvictedAsync(cluster, cancellationToken), TimeSpan.Zero);
+    }
+
+    // A former database may still hold what an evicted node had.
+    private List<(string Node, EventRow? Loss)> FindEvicted(ClusterStatus cluster) =>
+        _imports is { } imports && connection.Location.Former.All(role => role == connection.Database)
+            ?
+            [
+                .. new EvictedHistory(FileUses, WereDown, imports, _collected).Find(
+                    cluster.Nodes.Select(node => node.Name),
+                    time.GetUtcNow()
+                ),
+            ]
+            : [];
+
+    private async Task RecordDownAsync(ClusterStatus cluster, CancellationToken cancellationToken)
+    {
+        // Without the store, every node looks down.
+        if (cluster.Store != "no-quorum")
+            await SaveDownAsync(EvictedHistory.UpdateDown(WereDown, cluster.Nodes), cancellationToken);
+    }
+
+    private async Task SaveDownAsync(string[] nodes, CancellationToken cancellationToken)
+    {
+        if (!nodes.SequenceEqual(WereDown))
+            await documents.ChangeAsync(
+                EvictedHistory.Document,
+                HistoryJson.Default.NodeNames,
+                _ => nodes,
+                null,
+                cancellationToken
+            );
+    }
+
+    private async Task RecordEvictedAsync(ClusterStatus cluster, CancellationToken cancellationToken)
+    {
+        foreach (var (node, loss) in FindEvicted(cluster))
+        {
+            if (loss is not null)
+                await RecordLossAsync(loss, cancellationToken);
+            await documents.ChangeAsync(
+                FileUse.Document,
+                HistoryJson.Default.FileUses,
+                uses => uses?.Remove(node),
+                null,
+                cancellationToken
+            );
+            await SaveDownAsync([.. WereDown.Where(other => other != node)], cancellationToken);
+        }
+    }
+
+    private async Task RecordLossAsync(EventRow loss, CancellationToken cancellationToken)
+    {
+        await Repository.WriteAsync(transaction => EventsTable.AddAsync(transaction, loss), cancellationToken);
+        await ReadProgressAsync(cancellationToken);
     }
 
     private async Task MoveAsync(string role, CancellationToken cancellationToken)
@@ -159,8 +219,7 @@ internal sealed partial class HistoryKeeper(
         {
             var message = $"Database role {role} was deleted before its history was copied.";
             var lost = new EventRow(0, time.GetUtcNow(), options.Node, DatabaseLost, role, null, null, message, null);
-            await Repository.WriteAsync(transaction => EventsTable.AddAsync(transaction, lost), cancellationToken);
-            await ReadProgressAsync(cancellationToken);
+            await RecordLossAsync(lost, cancellationToken);
         }
 
         await connection.ChangeAsync(
@@ -213,7 +272,7 @@ internal sealed partial class HistoryKeeper(
     private async Task ReadProgressAsync(CancellationToken cancellationToken)
     {
         List<EventRow> losses = [];
-        foreach (var kind in (string[])[FileImporter.FileLost, DatabaseLost])
+        foreach (var kind in (string[])[FileImporter.FileLost, DatabaseLost, EvictedHistory.NodeLost])
         {
             var recent = new EventsQuery(Kind: kind) { From = time.GetUtcNow() - LossesShown };
             losses.AddRange((await Repository.Events.ListAsync(recent, cancellationToken)).Items);

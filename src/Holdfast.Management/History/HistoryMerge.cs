@@ -25,7 +25,8 @@ internal sealed class HistoryMerge(RepositoryDatabase source, RepositoryDatabase
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await CopyAsync<EventRecord>(
-            "SELECT at, node, kind, role, resource, epoch, message, because FROM events ORDER BY at, key",
+            "SELECT at, node, kind, role, resource, epoch, message, because FROM events "
+                + $"WHERE NOT ({JournalCoverage.IsRange}) ORDER BY at, key",
             row => row.At,
             WriteEventsAsync,
             cancellationToken
@@ -38,7 +39,11 @@ internal sealed class HistoryMerge(RepositoryDatabase source, RepositoryDatabase
         );
         await RunStepsAsync(MergeSteps.Rows, cancellationToken);
         if (_damage is null)
+        {
+            await JournalCoverage.MergeAsync(source, target, cancellationToken);
             await RunStepsAsync(MergeSteps.Progress, cancellationToken);
+        }
+
         if (_damage is not null)
             throw _damage;
     }

@@ -49,6 +49,16 @@ internal static class HistoryReport
         };
     }
 
+    /// <summary>A period as the end of a clause, with a leading space; empty if nothing is known of it.</summary>
+    public static string Period(DateTimeOffset? start, DateTimeOffset? end) =>
+        (start, end) switch
+        {
+            (null, null) => "",
+            ({ } from, null) => $" since {Format(from)}",
+            (null, { } to) => $" until {Format(to)}",
+            ({ } from, { } to) => $" from {Format(from)} to {Format(to)}",
+        };
+
     private static HistoryGap? FileGap(HistoryFacts facts, NodeHistory node)
     {
         if (!node.IsMember || (facts.IsLocal && node.Name == facts.Node))
@@ -117,13 +127,7 @@ internal static class HistoryReport
 
     private static string Describe(HistoryGap gap)
     {
-        var period = (gap.From, gap.To) switch
-        {
-            (null, null) => "",
-            ({ } from, null) => $" since {Format(from)}",
-            (null, { } to) => $" until {Format(to)}",
-            ({ } from, { } to) => $" from {Format(from)} to {Format(to)}",
-        };
+        var period = Period(gap.From, gap.To);
         return gap.Source switch
         {
             "lost" => "part of it is lost",

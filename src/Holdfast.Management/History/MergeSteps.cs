@@ -41,6 +41,8 @@ internal static class MergeSteps
                 largest = CASE WHEN excluded.largest > samples.largest THEN excluded.largest ELSE samples.largest END
             """
         ),
+        // The databases may have counted different parts of an hour or a day. The finer points then add up to more.
+        .. SamplesTable.Steps.Zip(SamplesTable.Steps.Skip(1), (finer, step) => RollUp(finer.Seconds, step.Seconds)),
         Upsert(
             "alerts",
             "id, rule, severity, subject, sentence, because, hint, opened, last, count, state, flapping, "
@@ -122,6 +124,24 @@ internal static class MergeSteps
             $"SELECT {columns} FROM {table}",
             $"INSERT INTO {table} ({columns}) VALUES ({ParametersOf(columns)}) {onConflict}"
         );
+
+    private static (string, string) RollUp(long finer, long step)
+    {
+        var parts = FormattableString.Invariant(
+            $"""
+            FROM samples part WHERE part.chart = @chart AND part.step = {finer} AND part.subject = @subject
+                AND part.at >= @at AND part.at < @at + {step * 1000}
+            """
+        );
+        return (
+            FormattableString.Invariant($"SELECT chart, step, subject, at FROM samples WHERE step = {step}"),
+            $"""
+            UPDATE samples SET (count, total) = (SELECT sum(part.count), sum(part.total) {parts})
+            WHERE chart = @chart AND step = @step AND subject = @subject AND at = @at
+                AND count < (SELECT sum(part.count) {parts})
+            """
+        );
+    }
 
     private static string ParametersOf(string columns) =>
         string.Join(", ", columns.Split(", ").Select(name => $"@{name}"));

@@ -43,6 +43,7 @@ public static class RestorePlan
     /// <summary>Documents of the management service that speak of a moment: who is signed in, which alerts are open, what waits for a second person.</summary>
     private static readonly string[] OfTheMoment = [RegistryKeys.Management + "sessions", RegistryKeys.Management + "alert-state", RegistryKeys.Management + "approval-",
         RegistryKeys.Management + "history-files",
+        RegistryKeys.Management + "history-nodes-down",
         RegistryKeys.FenceOptions]; // These belong to node records, which are not restored.
 
     /// <summary>Who may do what. It goes to another cluster, which has nobody yet; in its own, whom it was taken from must not get it back.</summary>

@@ -126,6 +126,13 @@ public sealed class HistoryTests(ThreeNodesWithLocalHistory lab) : IClassFixture
         );
         Assert.Equal(3, (await ReadAsync(first, "job-runs")).Count);
         await Cluster.CommandAsync(first, "delete", "history", "--yes");
+
+        await Cluster.CommandAsync(first, "node", "evict", primary.Name, "--yes");
+        await StatusAsync(
+            first,
+            status => Missing(status).SequenceEqual([$"lost {primary.Name}"]),
+            "the evicted node's history is reported as lost"
+        );
     }
 
     private static bool IsSafe(JsonElement status) =>

@@ -5,6 +5,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.History;
 using Holdfast.Management.Api;
 using Holdfast.Management.History;
+using Holdfast.Management.Repository.Tables;
 
 namespace Holdfast.Management.Tests.History;
 
@@ -96,6 +97,26 @@ public sealed class HistoryReportTests
 
         Assert.False(status.Complete);
         Assert.EndsWith("The file is gone.", Assert.Single(status.Warnings).Sentence, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("1.1", false, null)]
+    [InlineData("1.5", false, "copied: its SQLite history from 2026-11-01 12:00:00 UTC to 2026-11-01 13:00:00 UTC.")]
+    [InlineData("1.1", true, "copied: anything that it recorded since 2026-11-01 12:00:00 UTC.")]
+    public void An_evicted_node_loses_what_was_not_copied(string used, bool wasDown, string? loss)
+    {
+        var history = new EvictedHistory(
+            new Dictionary<string, FileUse> { ["a"] = new(used, Noon, Noon.AddHours(1)) },
+            wasDown ? ["a"] : [],
+            new Dictionary<string, ImportRow> { ["a"] = Healthy("a").Import! },
+            new Dictionary<string, DateTimeOffset> { ["a"] = Noon }
+        );
+
+        Assert.Empty(history.Find(["a", "b"], Noon));
+        Assert.Equal(
+            loss is null ? null : $"Node a was evicted before this was {loss}",
+            Assert.Single(history.Find(["b"], Noon)).Loss?.Message
+        );
     }
 
     [Fact]

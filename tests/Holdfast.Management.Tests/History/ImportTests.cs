@@ -202,6 +202,51 @@ public abstract class ImportTests : CollectorWorld, IHistoryFiles
         Assert.DoesNotContain(await EventsAsync(), row => row.Kind == JournalReading.Gap);
     }
 
+    [Theory]
+    [InlineData(6, false, "")]
+    [InlineData(6, true, "")]
+    [InlineData(2, false, "2 entries of node a were lost, numbers 3 to 4")]
+    [InlineData(2, true, "2 entries of node a were lost, numbers 3 to 4")]
+    public async Task After_a_merge_a_gap_names_only_what_both_databases_lack(
+        int early,
+        bool isGapImported,
+        string left
+    )
+    {
+        var file = await OpenFileAsync("a");
+        var (first, second) = isGapImported ? (Database, file) : (file, Database);
+        Say(early);
+        await CollectIntoAsync(first, "a");
+        Say(8 - early);
+        await Nodes.RestartAsync("a");
+        var journal = Path.Combine(StateOf("a"), "events.jsonl");
+        await File.WriteAllLinesAsync(journal, (await File.ReadAllLinesAsync(journal))[4..]);
+        await CollectIntoAsync(second, "a");
+        Assert.Single(await EventsAsync(second), row => row.Kind == JournalReading.Gap);
+
+        await ImportAsync("a");
+        await new HistoryMerge(file, Database).RunAsync(default);
+
+        var events = (await EventsAsync()).ToLookup(row => row.Kind);
+        Assert.Equal(left, string.Concat(events[JournalReading.Gap].Select(row => row.Message.Split(':')[0])));
+        Assert.Equal(isGapImported ? 0 : 1, events[JournalCoverage.GapFilled].Count());
+        Assert.Equal(Math.Min(early + 4, 8), events["tick"].Count());
+    }
+
+    [Fact]
+    public async Task Measurements_from_different_parts_of_an_hour_are_all_counted_once()
+    {
+        var file = await OpenFileAsync("a");
+        await file.Samples.AddAsync([new(Chart.Rpo, "db", Start, 10), new(Chart.Rpo, "db", Start, 20)], default);
+        await Database.Samples.AddAsync([new(Chart.Rpo, "db", Start.AddMinutes(30), 60)], default);
+
+        await ImportAsync("a");
+        await new HistoryMerge(file, Database).RunAsync(default);
+
+        Assert.Equal([3, 3], await ColumnAsync<long>("SELECT count FROM samples WHERE step > 300"));
+        Assert.Equal([90, 90], await ColumnAsync<double>("SELECT total FROM samples WHERE step > 300"));
+    }
+
     [Fact]
     public async Task A_forgotten_snapshot_does_not_return_with_an_older_file()
     {

@@ -25,7 +25,7 @@ public sealed class ReplicatedHistoryTests : CollectorWorld, IDisposable
         var (certificate, key) = _secrets.IssueServerCertificate(new NodeName("a"), ["127.0.0.1"]);
         await WriteServerFileAsync("server.crt", certificate);
         await WriteServerFileAsync("server.key", key);
-        await _primary.QueryAsync("COPY (SELECT) TO PROGRAM 'chmod 600 server.key'");
+        await _primary.QueryAsync("COPY (SELECT WHERE false) TO PROGRAM 'chmod 600 server.key'");
         await WriteServerFileAsync(
             "pg_hba.conf",
             $"hostssl all {HistoryLogin.Account} all scram-sha-256\nhost all,replication postgres all trust"
