@@ -34,8 +34,11 @@ internal sealed class JobResourceType : IResourceType
         if (role.Resources.Count(other => other.Type == TypeName) > 1) yield return new(ResourceProperties.PathOf(role, resource, "type"), "is job, but the role already has one; a role can have only one job.");
     }
 
-    public Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<SpecProblem>>([.. CommandCheck.Run(role, resource, context.Node, JobKinds.OptionsOf(role.Name.Value, resource) is CommandJob { Command: not [CommandJob.OwnProgram, ..] } ? ["command"] : [])]);
+    public async Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken) =>
+    [
+        .. CommandCheck.Run(role, resource, context.Node, JobKinds.OptionsOf(role.Name.Value, resource) is CommandJob { Command: not [CommandJob.OwnProgram, ..] } ? ["command"] : []),
+        .. await PasswordFileCheck.RunAsync(role, resource, context, cancellationToken),
+    ];
 
     public IResource Create(ResourceContext context) => new JobResource(context);
 }
