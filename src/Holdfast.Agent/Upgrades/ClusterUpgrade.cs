@@ -53,6 +53,7 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
         {
             var leader = await etcdMember.LeaderAsync(cancellationToken) is { } name ? new NodeName(name) : (NodeName?)null;
             if (UpgradeRules.Next(fleet.View, nodes, wanted, local.Name, leader) is not { } node) break;
+            await AwaitStandbysAsync(node, tell, cancellationToken);
             await EmptyAsync(node, nodes.First(known => known.Node == node).Running, wanted, tell, cancellationToken);
             if (node == local.Name)
             {
@@ -86,6 +87,16 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
         var raised = await operations.RaiseFormatAsync(RecordFormat.Newest, cancellationToken);
         if (raised) journal.Add("cluster.format-raised", $"The cluster now uses record format {RecordFormat.Newest}, which older versions cannot read.");
         return raised ? $"Every node runs {Short(wanted)}, and the cluster now uses record format {RecordFormat.Newest}. Versions that do not support it are rejected." : $"Every node runs {Short(wanted)}; the cluster already uses record format {RecordFormat.Newest}.";
+    }
+
+    /// <summary>A broken standby only delays the upgrade. The drain still refuses to block writes.</summary>
+    private async Task AwaitStandbysAsync(NodeName node, Func<string, Task> tell, CancellationToken cancellationToken)
+    {
+        string Pending() => string.Join("; ", StandbyReadiness.Pending(fleet.View, node));
+        if (Pending() is not { Length: > 0 } awaited) return;
+        await tell($"{node}: waiting for standbys: {awaited}");
+        for (var begun = time.GetTimestamp(); Pending().Length > 0 && time.GetElapsedTime(begun) < BackLimit;) await Task.Delay(Look, time, cancellationToken);
+        if (Pending() is { Length: > 0 } left) await tell($"{node}: continuing with less redundancy: {left}");
     }
 
     private async Task EmptyAsync(NodeName node, string running, string wanted, Func<string, Task> tell, CancellationToken cancellationToken)
