@@ -12,6 +12,10 @@ internal static partial class ErrorReference
     private const string Code = "\"(?<code>[a-z][a-z0-9.-]*[a-z0-9])\"|(?<constant>[A-Z]\\w+)";
     private const string Message = $"\\$?\"(?<message>(?>\\\\.|{Hole}|[^\"\\n])*)\"(?<continued>\\s*\\+)?";
 
+    private static readonly string[] Page = File.ReadAllLines(
+        Path.Combine(Repository.Root, "docs", "reference", "error-codes.md")
+    );
+
     public static string Generate() =>
         new MarkdownPage("Error codes")
             .Add(
@@ -38,7 +42,8 @@ internal static partial class ErrorReference
                                 group
                                     .Select(error => error.Message)
                                     .Where(message => message.Any(char.IsLetter))
-                                    .OrderByDescending(message => char.IsUpper(message[0]))
+                                    .OrderByDescending(message => IsShown(group.Key, message))
+                                    .ThenByDescending(message => char.IsUpper(message[0]))
                                     .ThenBy(message => message.Length)
                                     .ThenBy(message => message, StringComparer.Ordinal)
                                     .FirstOrDefault()
@@ -75,6 +80,13 @@ internal static partial class ErrorReference
             }
         }
     }
+
+    // A code keeps its example while the source has it. To choose another of its messages, edit the page.
+    private static bool IsShown(string code, string message) =>
+        Page.Any(row =>
+            row.StartsWith($"| `{code}` |", StringComparison.Ordinal)
+            && row.EndsWith($"| {MarkdownPage.Escape(message)} |", StringComparison.Ordinal)
+        );
 
     [GeneratedRegex($@"({Creation})\s*({Code}),\s*({Message})?")]
     private static partial Regex Error();
