@@ -16,7 +16,7 @@ public sealed class AnswerTests
         Assert.Equal((exit, exit), (ran.Exit, json.Exit));
         Assert.StartsWith(begins, ran.Out, StringComparison.Ordinal);
         Assert.Matches("web +b +c +move +1.2 s", ran.Out);
-        Assert.Contains("these roles have no standby: db.", ran.Out, StringComparison.Ordinal);
+        Assert.Contains("these roles cannot fail over: db.", ran.Out, StringComparison.Ordinal);
         Assert.StartsWith("{\"node\":\"b\"", json.Out, StringComparison.Ordinal);
     }
 

@@ -7,7 +7,7 @@ namespace Holdfast.Agent.Databases;
 /// <param name="Report">Its live state; null if it does not run or the node's lease is suspended.</param>
 /// <param name="IsSynchronous">Whether its copy is recorded as synchronous.</param>
 /// <param name="PrimaryLsn">The primary's last reported position; null if unknown.</param>
-internal sealed record LocalMember(MemberReport? Report, bool IsSynchronous, long? PrimaryLsn)
+internal sealed record MemberHealth(MemberReport? Report, bool IsSynchronous, long? PrimaryLsn)
 {
     public bool IsPrimary => Report is { State: MemberState.Primary, AdmitsClients: true };
 
@@ -20,7 +20,7 @@ internal sealed record LocalMember(MemberReport? Report, bool IsSynchronous, lon
 internal static class HealthChecks
 {
     /// <param name="lag">The query parameter <c>lag</c>: the most replay lag that a standby may have.</param>
-    public static int StatusOf(string path, string? lag, LocalMember member)
+    public static int StatusOf(string path, string? lag, MemberHealth member)
     {
         var maxLag = 0L;
         if (lag is not null && !ByteSize.TryParse(lag, out maxLag))

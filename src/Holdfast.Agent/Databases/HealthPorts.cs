@@ -93,7 +93,7 @@ internal sealed class HealthPorts(
         }
     }
 
-    private LocalMember Observe(RoleName role)
+    private MemberHealth Observe(RoleName role)
     {
         var report = liveState(role);
         if (feed.Current?.View is not { } view || view.ReplicationOf(role) is not { } record)

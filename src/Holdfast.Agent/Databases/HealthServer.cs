@@ -19,7 +19,7 @@ internal static class HealthServer
     public static async Task<WebApplication> StartAsync(
         IPAddress? address,
         int port,
-        Func<LocalMember> member,
+        Func<MemberHealth> member,
         CancellationToken cancellationToken
     )
     {
@@ -52,7 +52,7 @@ internal static class HealthServer
         }
     }
 
-    private static Task AnswerAsync(HttpContext http, LocalMember member)
+    private static Task AnswerAsync(HttpContext http, MemberHealth member)
     {
         var (request, response) = (http.Request, http.Response);
         if (request.Method is not ("GET" or "HEAD" or "OPTIONS"))

@@ -78,7 +78,10 @@ internal static class MemberRequests
         if (Planner.WhyUnavailable(view, seen, node) is { } reason)
             throw Refuse("no-copy", $"{node} {reason}.", $"See 'holdfast database status {name}'.");
 
-        foreach (var safe in role.PossibleOwners.Where(member => IsLossless(view, seen, name, member)))
+        var lossless = role.PossibleOwners.Where(member =>
+            PromotionRules.FailoverKind(view, seen, name, member) is not (null or PromotionKind.AsynchronousFailover)
+        );
+        foreach (var safe in lossless)
         {
             throw Refuse(
                 "force-unneeded",
@@ -102,12 +105,6 @@ internal static class MemberRequests
             return new(name.Value, node.Value, false, null, $"{refusal.Message} {refusal.Hint}");
         }
     }
-
-    private static bool IsLossless(ClusterView view, Observations seen, RoleName name, NodeName node) =>
-        Planner.WhyUnavailable(view, seen, node) is null
-        && view.CopyOn(name, node) is { } copy
-        && PromotionRules.Judge(view, name, copy, ChangeKind.NodeLost).Kind
-            is not (null or PromotionKind.Forced or PromotionKind.AsynchronousFailover);
 
     private static RoleSpec FindMember(ClusterView view, Observations seen, RoleName name, NodeName node)
     {

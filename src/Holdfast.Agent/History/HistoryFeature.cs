@@ -1,8 +1,7 @@
 using Holdfast.Agent.Features;
-using Holdfast.Agent.Membership;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
-using Holdfast.Agent.Resources.Postgres;
+using Holdfast.Agent.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.History;
 using Microsoft.AspNetCore.Http;
@@ -14,7 +13,7 @@ namespace Holdfast.Agent.History;
 internal sealed class HistoryFeature(
     NodeContext node,
     OperationsFeature operations,
-    MembershipFeature membership,
+    RoleFeature roles,
     PeerFeature peers
 ) : IAgentFeature
 {
@@ -22,10 +21,7 @@ internal sealed class HistoryFeature(
     private readonly LocalHistoryFile _file = new(node.Options.StateDirectory);
 
     private HistoryDatabases Databases =>
-        field ??= new(
-            () => operations.Cluster.Situation().View,
-            new DatabaseSecretStore(node.Local.RetryingRegistry, membership.ClusterKeys.CurrentAsync, node.Time)
-        );
+        field ??= new(() => operations.Cluster.Situation().View, roles.DatabaseSecrets);
 
     public void MapEndpoints(NodeRoutes routes)
     {

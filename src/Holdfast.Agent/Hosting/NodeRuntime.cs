@@ -66,7 +66,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         [
             leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, fencing, status, doctor, _recovery,
             new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases), new BackupFeature(node, operations), new AccessFeature(node, operations), management,
-            new HistoryFeature(node, operations, membership, peers),
+            new HistoryFeature(node, operations, _roles, peers),
             new RecoveriesFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),
             new DatabaseFeature(node, operations, _roles, status),
         ];

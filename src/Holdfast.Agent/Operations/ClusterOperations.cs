@@ -61,7 +61,8 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
             (view, seen) => [done = Planner.PlanMove(view, seen, role, to)],
             cancellationToken);
         journal.Add("role.move-asked", $"A move of role {role} was requested.", role.Value);
-        return $"Role {role} is moving from {done!.Next.Owner}{(done.Next.Target is { } target ? $" to {target}" : "")}.";
+        var moving = Situation().View.ReplicationOf(role) is null ? $"Role {role} is moving" : $"Database {role} is switching over";
+        return $"{moving} from {done!.Next.Owner}{(done.Next.Target is { } target ? $" to {target}" : "")}.";
     }
 
     /// <summary>Takes a role back to a more preferred owner, or says that it stays.</summary>

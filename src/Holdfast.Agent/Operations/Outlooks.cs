@@ -32,8 +32,9 @@ internal static class Outlooks
         if (!outlook.Quorum.Holds) reasons.Add(outlook.Quorum.ToString());
         else if (outlook.Quorum.IsBarely) reasons.Add($"While {node} is down, the cluster loses quorum if one more voter fails.");
         reasons.AddRange(outlook.Stay.Values.Select(because => because.Sentence));
+        if (outlook.Yes) reasons.AddRange(DatabaseNotes(view, outlook));
         if (view.SyncsWith(endpoint => endpoint.Node == node) is { Count: > 0 } syncs) reasons.Add($"These syncs have an endpoint on {node} and catch up when it is back: {string.Join(", ", syncs)}.");
-        if (outlook.HasNone.Count > 0) reasons.Add($"These roles already have no standby: {string.Join(", ", outlook.HasNone)}.");
+        if (outlook.HasNone.Count > 0) reasons.Add($"These roles cannot fail over even now: {string.Join(", ", outlook.HasNone)}.");
         return new RebootAnswer(
             node.Value, outlook.Yes, reasons,
             [
@@ -54,9 +55,16 @@ internal static class Outlooks
             [.. failure.Outcome.Waiting.Keys.Where(role => !view.IsSync(role)).Select(role => role.Value)],
             [.. WhatIf.NeedWord(view, seen, failure.Lost, failure.Outcome).Select(role => role.Value)])
         {
-            WritesBlocked = [.. failure.Outcome.WritesBlocked.Select(role => role.Value)],
+            WritesBlocked = [.. WriteRisks.CausedBy(view, failure.Lost, failure.Outcome).Select(role => role.Value)],
         }),
     ];
+
+    private static IEnumerable<string> DatabaseNotes(ClusterView view, RebootOutlook outlook) =>
+        from role in view.Replicated()
+        where view.CopyOn(role.Name, outlook.Node) is not null
+        select outlook.Moves.Where(move => move.Role == role.Name).ToList() is [var switchover]
+            ? $"Database {role.Name} switches over to {switchover.To}, so its clients must reconnect."
+            : $"The standby of database {role.Name} on {outlook.Node} stops, and catches up when the node is back.";
 
     private static RoleOutlook Describe(ClusterView view, WhatIfOutcome outcome, RoleSpec role, HashSet<RoleName> moved)
     {

@@ -80,6 +80,9 @@ internal sealed class DatabaseStatus(
             promotion.Kind is PromotionKind.AsynchronousFailover or PromotionKind.Forced
         );
 
+    private static DivergedWalInfo Describe(DivergedWal wal) =>
+        new(wal.Path, wal.Bytes, wal.Fork.Timeline, WalPosition.Format(wal.Fork.Lsn), wal.At);
+
     private string ConnectionString(List<string> addresses)
     {
         var common = $"port={_settings.Port} dbname=postgres sslmode=verify-full";
@@ -100,9 +103,9 @@ internal sealed class DatabaseStatus(
         {
             Node = node.Value,
             State =
-                current is not null ? current.State.ToString().ToLowerInvariant()
-                : !isViewCurrent ? "unknown"
-                : !isUp ? "down"
+                current is not null ? StateOf(current.State)
+                : !isViewCurrent ? DatabaseMemberState.Unknown
+                : !isUp ? DatabaseMemberState.Down
                 : InstanceState(node),
             IsStale = current is null,
             DataDirectory = _settings.DataOn(node),
@@ -118,9 +121,7 @@ internal sealed class DatabaseStatus(
             CanTakeOver = current is { State: MemberState.Standby } && CanTakeOver(node),
             PendingRestart = current?.PendingRestart ?? [],
             Problem = current is null ? InstanceFailure(node) : UnknownTimeline(node, current) ?? current.Problem,
-            DivergedWal = last?.Diverged is { } wal
-                ? new(wal.Path, wal.Bytes, wal.Fork.Timeline, WalPosition.Format(wal.Fork.Lsn), wal.At)
-                : null,
+            DivergedWal = [.. (last?.Diverged ?? []).Select(Describe)],
         };
     }
 
@@ -130,13 +131,27 @@ internal sealed class DatabaseStatus(
                 + $"newest commits. If it was promoted by hand, run: holdfast database reinit {role.Name} --node {node}"
             : null;
 
-    private string InstanceState(NodeName node) =>
+    private static DatabaseMemberState StateOf(MemberState reported) =>
+        reported switch
+        {
+            MemberState.Primary => DatabaseMemberState.Primary,
+            MemberState.Standby => DatabaseMemberState.Standby,
+            MemberState.Starting => DatabaseMemberState.Starting,
+            MemberState.Initializing => DatabaseMemberState.Initializing,
+            MemberState.Cloning => DatabaseMemberState.Cloning,
+            MemberState.Rewinding => DatabaseMemberState.Rewinding,
+            MemberState.Stopped => DatabaseMemberState.Stopped,
+            MemberState.Failed => DatabaseMemberState.Failed,
+            _ => DatabaseMemberState.Unknown,
+        };
+
+    private DatabaseMemberState InstanceState(NodeName node) =>
         view.Placements.GetValueOrDefault(role.Name.On(node)).Value switch
         {
-            { Phase: PlacementPhase.Failed } => "failed",
-            null or { IsFree: true } => "stopped",
-            { Phase: PlacementPhase.Releasing } => "stopping",
-            _ => "starting",
+            { Phase: PlacementPhase.Failed } => DatabaseMemberState.Failed,
+            null or { IsFree: true } => DatabaseMemberState.Stopped,
+            { Phase: PlacementPhase.Releasing } => DatabaseMemberState.Stopping,
+            _ => DatabaseMemberState.Starting,
         };
 
     private string? InstanceFailure(NodeName node) =>
@@ -145,10 +160,8 @@ internal sealed class DatabaseStatus(
             : null;
 
     private bool CanTakeOver(NodeName node) =>
-        Planner.WhyUnavailable(view, seen, node) is null
-        && (_primary is null || !PromotionRules.IsStale(view, role.Name, _record!))
-        && view.CopyOn(role.Name, node) is { } copy
-        && PromotionRules.Judge(view, role.Name, copy, ChangeKind.NodeLost).Kind is not (null or PromotionKind.Forced);
+        (_primary is null || !PromotionRules.IsStale(view, role.Name, _record!))
+        && PromotionRules.FailoverKind(view, seen, role.Name, node) is not null;
 
     private string? WhyNoFailover(List<DatabaseMember> members) =>
         _primary is null ? null
@@ -189,12 +202,12 @@ internal sealed class DatabaseStatus(
         member switch
         {
             { Problem: { } problem } => $"Member {member.Node}: {problem.TrimEnd('.')}.",
-            { State: "failed" } => $"Member {member.Node} has failed.",
-            { State: not ("primary" or "standby") } => $"Member {member.Node} is {member.State}.",
-            { State: "standby", IsStreaming: false } when _primary is not null =>
+            { State: DatabaseMemberState.Failed } => $"Member {member.Node} has failed.",
+            _ when !member.State.IsServing() => $"Member {member.Node} is {member.State.ToWord()}.",
+            { State: DatabaseMemberState.Standby, IsStreaming: false } when _primary is not null =>
                 $"Member {member.Node} is not streaming from the primary.",
             { LagBytes: { } lag } when lag > _settings.Replication.MaxLagBytes =>
-                $"Member {member.Node} is {PromotionLoss.Size(lag)} behind, more than max-lag.",
+                $"Member {member.Node} is {ByteSize.Describe(lag)} behind, more than max-lag.",
             _ => null,
         };
 }

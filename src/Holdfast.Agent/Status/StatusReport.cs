@@ -39,6 +39,7 @@ internal sealed class StatusReport(
         var nodes = Nodes(view, seen, storeLeader);
         var voters = nodes.Where(node => node.Voter).ToList();
         var quorate = local.Feed.Trouble is null && !leaseMode.IsFailsafe;
+        var databases = Databases(view, seen);
         return new ClusterStatus
         {
             Name = view.Settings?.Name ?? local.Identity.ClusterName,
@@ -52,12 +53,12 @@ internal sealed class StatusReport(
                 : "degraded",
             Lease = leaseMode.Mode,
             Nodes = nodes,
-            Roles = Roles(view, seen),
+            Roles = Roles(view, seen, databases),
             SharedVolumes = SharedVolumes.Places(view, seen.Wall),
             Syncs = [.. view.Syncs().Select(sync => sync.Name.Value)],
             Stopped = view.Settings is { Stopped: true },
             Maintenance = view.Settings?.Maintenance is { } all && all.IsInEffect(seen.Wall) ? all : null,
-            Warnings = [.. Warnings(view, seen, voters)],
+            Warnings = [.. Warnings(view, seen, voters, databases.Values)],
         };
     }
 
@@ -102,7 +103,23 @@ internal sealed class StatusReport(
 
     /// <summary>The roles, except syncs.</summary>
     public IReadOnlyList<RoleSummary> Roles(ClusterView view, Observations seen) =>
-        [.. view.Roles.Values.Where(role => role.Value.Sync is null).Select(role => Role(view, seen, role.Value))];
+        Roles(view, seen, Databases(view, seen));
+
+    private List<RoleSummary> Roles(
+        ClusterView view,
+        Observations seen,
+        Dictionary<RoleName, ReplicatedDatabase> databases
+    ) =>
+        [
+            .. from role in view.Roles.Values.Select(role => role.Value)
+            where role.Sync is null
+            select databases.TryGetValue(role.Name, out var database)
+                ? Replicated(view, seen, role, database)
+                : Role(view, seen, role),
+        ];
+
+    private Dictionary<RoleName, ReplicatedDatabase> Databases(ClusterView view, Observations seen) =>
+        view.Replicated().ToDictionary(role => role.Name, role => Database(view, seen, role));
 
     /// <summary>One role.</summary>
     /// <exception cref="HoldfastException">Code <c>role.not-found</c>.</exception>
@@ -178,21 +195,17 @@ internal sealed class StatusReport(
 
     /// <summary>A replicated database with its members.</summary>
     public ReplicatedDatabase Database(ClusterView view, Observations seen, RoleSpec spec) =>
-        Database(view, seen, spec, Placed(view, seen, spec));
-
-    private ReplicatedDatabase Database(ClusterView view, Observations seen, RoleSpec spec, RoleSummary role) =>
         new DatabaseStatus(
             view,
             seen,
             spec,
-            role.State == "online" ? null : role.Reason,
+            Placed(view, seen, spec) is { State: not "online" } role ? role.Reason : null,
             isViewCurrent: local.Feed.Trouble is null && !leaseMode.IsFailsafe
         ).Describe();
 
-    private RoleSummary Replicated(ClusterView view, Observations seen, RoleSpec spec)
+    private RoleSummary Replicated(ClusterView view, Observations seen, RoleSpec spec, ReplicatedDatabase database)
     {
         var role = Placed(view, seen, spec);
-        var database = Database(view, seen, spec, role);
         var instances = view.MemberInstancesOf(spec)
             .ToDictionary(instance => instance.Name.Node!.Value.Value, instance => Placed(view, seen, instance));
         List<InstanceSummary> members =
@@ -204,7 +217,7 @@ internal sealed class StatusReport(
                 member.Node,
                 instance.Epoch,
                 instance.Phase,
-                member.State,
+                member.State.ToWord(),
                 member.Problem ?? (member.IsSynchronous ? "synchronous" : ""),
                 instance.Resources
             ),
@@ -237,7 +250,7 @@ internal sealed class StatusReport(
         spec switch
         {
             { Mode: RoleMode.Everywhere, Name.Node: null } => Everywhere(view, seen, spec),
-            { Replication: not null } => Replicated(view, seen, spec),
+            { Replication: not null } => Replicated(view, seen, spec, Database(view, seen, spec)),
             _ => Placed(view, seen, spec),
         };
 
@@ -320,7 +333,12 @@ internal sealed class StatusReport(
             _ => !answers && age >= lease.Duration + lease.Margin ? "down" : "up",
         };
 
-    private IEnumerable<string> Warnings(ClusterView view, Observations seen, List<NodeStatus> voters)
+    private IEnumerable<string> Warnings(
+        ClusterView view,
+        Observations seen,
+        List<NodeStatus> voters,
+        IEnumerable<ReplicatedDatabase> databases
+    )
     {
         if (local.Feed.Trouble is { } trouble)
             yield return $"The cluster store is unreachable: {trouble} Showing the last known state.";
@@ -378,9 +396,9 @@ internal sealed class StatusReport(
         )
             yield return $"The fence device of node {node.Name} {node.PowerTrouble}. If {node.Name} fails, roles with 'fence: power' will wait for manual fencing confirmation.";
         foreach (
-            var database in view.Replicated()
-                .Select(role => Database(view, seen, role))
-                .Where(database => database.Health is DatabaseHealth.Degraded or DatabaseHealth.Blocked)
+            var database in databases.Where(database =>
+                database.Health is DatabaseHealth.Degraded or DatabaseHealth.Blocked
+            )
         )
             yield return $"Database {database.Name} is {database.Health.ToString().ToLowerInvariant()}. {string.Join(' ', database.Problems)} See: holdfast database status {database.Name}";
         foreach (var question in planner.Questions.Values)

@@ -23,7 +23,7 @@ internal sealed record ReplicaStanding(string? WhyNot, ReplicaTier Tier = defaul
         var isSynchronous = view.ReplicationOf(role)!.Synchronous.Contains(view.CopyOn(role, node)!.Copy);
         return isSynchronous
             ? new(null, Note: "synchronous standby")
-            : new(null, Lag: lag + 1, Note: $"asynchronous standby{limit}, {PromotionLoss.Size(lag)} behind");
+            : new(null, Lag: lag + 1, Note: $"asynchronous standby{limit}, {ByteSize.Describe(lag)} behind");
     }
 
     /// <summary>Judges a node as the next owner of a role that has none.</summary>

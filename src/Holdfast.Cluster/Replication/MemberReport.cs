@@ -74,8 +74,8 @@ public sealed record MemberReport
     /// <summary>Gets what is wrong, with the next step.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>Gets the WAL that the last rewind or clone set aside, while its directory exists.</summary>
-    public DivergedWal? Diverged { get; init; }
+    /// <summary>Gets the directories of WAL that rewinds and clones set aside, newest first.</summary>
+    public ImmutableArray<DivergedWal> Diverged { get; init; } = [];
 }
 
 /// <summary>A standby's connection, as the primary sees it.</summary>

@@ -32,6 +32,14 @@ public static class PromotionRules
             : verdict;
     }
 
+    /// <summary>How a member would be promoted without force if the primary were lost now; null if it would not be.</summary>
+    public static PromotionKind? FailoverKind(ClusterView view, Observations seen, RoleName role, NodeName node) =>
+        Planner.WhyUnavailable(view, seen, node) is null
+        && view.CopyOn(role, node) is { } copy
+        && Judge(view, role, copy, ChangeKind.NodeLost).Kind is { } kind and not PromotionKind.Forced
+            ? kind
+            : null;
+
     /// <summary>
     /// Why a member without a copy may not initialize, adopt or restore the first one, as the end of a sentence that
     /// starts with its name; null when it may.
@@ -121,7 +129,7 @@ public static class PromotionRules
         var later = view.ReportOf(role, primary) is { } report
             ? $"anything that {primary} committed after {report.At.UtcDateTime:u}"
             : $"anything that {primary} committed without reporting it";
-        return new(lag, lag == 0 ? later : $"{PromotionLoss.Size(lag)} of WAL and {later}");
+        return new(lag, lag == 0 ? later : $"{ByteSize.Describe(lag)} of WAL and {later}");
     }
 
     /// <summary>

@@ -34,7 +34,7 @@ public sealed record ReplicationSpec
     /// <summary>Gets how many standbys confirm each commit while that many are available.</summary>
     public int SynchronousStandbys { get; init; } = 1;
 
-    /// <summary>Gets the lag above which a standby is no target of a move or of an asynchronous failover.</summary>
+    /// <summary>Gets the most lag that a standby may have for a switchover or an asynchronous failover.</summary>
     public long MaxLagBytes { get; init; } = DefaultMaxLagBytes;
 
     /// <summary>Gets the node whose existing database becomes the first primary.</summary>
@@ -47,5 +47,5 @@ public sealed record ReplicationSpec
         Mode == ReplicationMode.Synchronous && OnStandbyLoss == StandbyLossPolicy.Block;
 
     internal string DescribeExcess(long lag) =>
-        $"is {PromotionLoss.Size(lag)} behind, more than max-lag ({PromotionLoss.Size(MaxLagBytes)})";
+        $"is {ByteSize.Describe(lag)} behind, more than max-lag ({ByteSize.Describe(MaxLagBytes)})";
 }

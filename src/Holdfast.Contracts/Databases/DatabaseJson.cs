@@ -7,6 +7,7 @@ namespace Holdfast.Contracts.Databases;
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     Converters = [
         typeof(CamelCaseEnum<DatabaseHealth>),
+        typeof(CamelCaseEnum<DatabaseMemberState>),
         typeof(CamelCaseEnum<ReplicationMode>),
         typeof(CamelCaseEnum<StandbyLossPolicy>),
         typeof(CamelCaseEnum<PromotionKind>),

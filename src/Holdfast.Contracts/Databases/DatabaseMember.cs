@@ -5,11 +5,7 @@ public sealed record DatabaseMember
 {
     public required string Node { get; init; }
 
-    /// <summary>
-    /// Gets primary, standby, starting, initializing, cloning, rewinding, stopping, stopped or failed; down if its node
-    /// is down; unknown if the cluster store is unreachable.
-    /// </summary>
-    public required string State { get; init; }
+    public required DatabaseMemberState State { get; init; }
 
     /// <summary>Gets whether the report is out of date, so that the position is only the last known one.</summary>
     public required bool IsStale { get; init; }
@@ -48,8 +44,8 @@ public sealed record DatabaseMember
 
     public string? Problem { get; init; }
 
-    /// <summary>Gets the WAL that was set aside when it rejoined, while that directory exists.</summary>
-    public DivergedWalInfo? DivergedWal { get; init; }
+    /// <summary>Gets the directories of WAL that it set aside when it rejoined, newest first.</summary>
+    public required IReadOnlyList<DivergedWalInfo> DivergedWal { get; init; }
 }
 
 /// <summary>WAL that a former primary had beyond the point where the new timeline began.</summary>

@@ -8,6 +8,7 @@ public static partial class ByteSize
 {
     private const string Units = "KMGT";
     private const int BitsPerUnit = 10;
+    private static readonly string[] UnitNames = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
     /// <summary>Parses a size. A fraction needs a unit, and is rounded down to whole bytes.</summary>
     public static bool TryParse(string text, out long bytes)
@@ -46,6 +47,15 @@ public static partial class ByteSize
         }
 
         return bytes.ToString(CultureInfo.InvariantCulture) + suffix;
+    }
+
+    /// <summary>Writes a size for people, rounded to one decimal: <c>512 B</c>, <c>1.5 MiB</c>.</summary>
+    public static string Describe(long bytes)
+    {
+        var (amount, unit) = ((double)bytes, 0);
+        for (; amount >= 1 << BitsPerUnit && unit < UnitNames.Length - 1; unit++)
+            amount /= 1 << BitsPerUnit;
+        return $"{amount.ToString(unit == 0 ? "0" : "0.0", CultureInfo.InvariantCulture)} {UnitNames[unit]}";
     }
 
     [GeneratedRegex(@"^(?<number>[0-9]+(\.[0-9]+)?)\s*((?<unit>[KMGTkmgt])[Ii]?)?[Bb]?\z")]

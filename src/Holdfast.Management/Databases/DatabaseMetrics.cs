@@ -21,7 +21,7 @@ internal static class DatabaseMetrics
         PerDatabase("writes_blocked", "Whether commits wait for a standby.", one => Flag(one.WritesBlocked));
         PerDatabase("can_fail_over", "Whether automatic failover is possible.", one => Flag(one.CanFailOver));
         PerDatabase("timeline", "The timeline of the last promotion.", one => one.Timeline);
-        PerMember("primary", "Whether a member is the primary.", one => Flag(one.State == "primary"));
+        PerMember("primary", "Whether a member is the primary.", one => Flag(one.State == DatabaseMemberState.Primary));
         PerMember("streaming", "Whether a member streams from the primary.", one => Flag(one.IsStreaming));
         PerMember("synchronous", "Whether a member is a synchronous standby.", one => Flag(one.IsSynchronous));
         PerMember("pending_restart", "Parameters that wait for a restart.", one => one.PendingRestart.Count);

@@ -43,7 +43,8 @@ internal sealed class DatabaseSignals(IEnumerable<Alert> alerts, DateTimeOffset 
 
         // Restoring the first primary from a backup can take hours.
         var isBeingCreated =
-            database.Timeline is null && database.Members.Any(one => one is { State: "initializing", Problem: null });
+            database.Timeline is null
+            && database.Members.Any(one => one is { State: DatabaseMemberState.Initializing, Problem: null });
         return database.Health != DatabaseHealth.Unavailable || isBeingCreated
             ? null
             : Signal(
@@ -90,15 +91,17 @@ internal sealed class DatabaseSignals(IEnumerable<Alert> alerts, DateTimeOffset 
 
     private AlertSignal? MemberDown(ReplicatedDatabase database, DatabaseMember member)
     {
-        var isUnjudged = database.Primary is null && member is { State: "standby" or "starting", Problem: null };
+        var isUnjudged =
+            database.Primary is null
+            && member is { State: DatabaseMemberState.Standby or DatabaseMemberState.Starting, Problem: null };
         if (database.Health == DatabaseHealth.Unknown || isUnjudged)
             return FindOpen(AlertTrigger.DatabaseMemberDown, SubjectOf(database, member));
 
         var what = member switch
         {
-            { State: "failed" } => "has failed",
-            { State: not ("primary" or "standby") } => $"is {member.State}",
-            { State: "standby", IsStreaming: false } => "is not streaming",
+            { State: DatabaseMemberState.Failed } => "has failed",
+            _ when !member.State.IsServing() => $"is {member.State.ToWord()}",
+            { State: DatabaseMemberState.Standby, IsStreaming: false } => "is not streaming",
             { Problem: not null } => "has a problem",
             _ => null,
         };
@@ -119,7 +122,7 @@ internal sealed class DatabaseSignals(IEnumerable<Alert> alerts, DateTimeOffset 
                 member,
                 AlertTrigger.DatabaseMemberLag,
                 "is lagging",
-                $"It is {PromotionLoss.Size(lag)} behind; max-lag is {PromotionLoss.Size(database.MaxLagBytes)}.",
+                $"It is {ByteSize.Describe(lag)} behind; max-lag is {ByteSize.Describe(database.MaxLagBytes)}.",
                 $"Check the disk of {member.Node} and its network connection to {database.Primary}."
             )
             : null;
@@ -130,7 +133,10 @@ internal sealed class DatabaseSignals(IEnumerable<Alert> alerts, DateTimeOffset 
             .. database
                 .Promotions.Where(promotion => promotion.MayHaveLostCommits && now - promotion.At < LossAge)
                 .Select(promotion => DataLoss(database, promotion)),
-            .. database.Members.Select(member => DivergedWal(database, member)),
+            .. from member in database.Members
+            from wal in member.DivergedWal
+            where !IsUnacknowledged(wal, database)
+            select DivergedWal(database, member, wal),
         ];
 
     // Each promotion has its own subject, so that acknowledging one loss does not hide the next.
@@ -139,7 +145,7 @@ internal sealed class DatabaseSignals(IEnumerable<Alert> alerts, DateTimeOffset 
             database,
             AlertTrigger.DatabaseDataLoss,
             promotion.LostBytes > 0
-                ? $"lost at least {PromotionLoss.Size(promotion.LostBytes)} of WAL when {promotion.To} was promoted"
+                ? $"lost at least {ByteSize.Describe(promotion.LostBytes)} of WAL when {promotion.To} was promoted"
                 : $"may have lost commits when {promotion.To} was promoted",
             $"The promotion was {(promotion.Kind == PromotionKind.Forced ? "forced" : "asynchronous")}. "
                 + $"Timeline {promotion.Timeline} has none of the former primary's commits after {promotion.Lsn}.",
@@ -149,17 +155,18 @@ internal sealed class DatabaseSignals(IEnumerable<Alert> alerts, DateTimeOffset 
             Subject = $"{SubjectOf(database)}/timeline-{promotion.Timeline}",
         };
 
-    private static AlertSignal? DivergedWal(ReplicatedDatabase database, DatabaseMember member) =>
-        member.DivergedWal is not { } wal || IsUnacknowledged(wal, database)
-            ? null
-            : Signal(
-                database,
-                member,
-                AlertTrigger.DatabaseDivergedWal,
-                $"set aside {PromotionLoss.Size(wal.Bytes)} of diverged WAL",
-                $"It had WAL after {wal.Lsn} on timeline {wal.Timeline} that the new primary lacks.",
-                $"Inspect {wal.Path} on {member.Node} with pg_waldump, then delete it."
-            );
+    private static AlertSignal DivergedWal(ReplicatedDatabase database, DatabaseMember member, DivergedWalInfo wal) =>
+        Signal(
+            database,
+            member,
+            AlertTrigger.DatabaseDivergedWal,
+            $"set aside {ByteSize.Describe(wal.Bytes)} of diverged WAL",
+            $"It had WAL after {wal.Lsn} on timeline {wal.Timeline} that the new primary lacks.",
+            $"Inspect {wal.Path} on {member.Node} with pg_waldump, then delete it."
+        ) with
+        {
+            Subject = $"{SubjectOf(database, member)}/{Path.GetFileName(wal.Path)}",
+        };
 
     /// <summary>
     /// Whether the recorded promotions show that only lossless ones left the WAL behind. WAL that no promotion

@@ -32,6 +32,6 @@ internal static class CanRebootCommand
 
         if (answer.LosesRedundancy.Count == 0) return;
         report.Line();
-        TextWrap.Write(report.Out, $"While {answer.Node} is down, these roles have no standby: {string.Join(", ", answer.LosesRedundancy)}.", report.Width, indent: 0);
+        TextWrap.Write(report.Out, $"While {answer.Node} is down, these roles cannot fail over: {string.Join(", ", answer.LosesRedundancy)}.", report.Width, indent: 0);
     }
 }

@@ -17,7 +17,7 @@ internal static class MoveCommand
         var to = Arguments.Text("--to", "The target node. The default is the best eligible node.", "NODE");
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
-        return new Verb("move", "Move a role to another node, stopping it first.", "holdfast role move web", "holdfast role move web --to b --wait") { role, to, wait, timeout }
+        return new Verb("move", "Move a role to another node, stopping it first. For a replicated database, this is a switchover.", "holdfast role move web", "holdfast role move web --to b --wait") { role, to, wait, timeout }
             .Does(async (run, cancellationToken) =>
             {
                 var name = run.Get(role);
@@ -26,8 +26,9 @@ internal static class MoveCommand
                 // The first watch compiles code here and in the agent. That must not compete with the move for the processor.
                 if (run.Get(wait)) await StatusStream.FirstAsync(run, cancellationToken);
                 var done = await run.Agent.CallAsync(RoleApi.Move.At(name), new MoveRequest(target), cancellationToken);
-                if (run.Get(wait)) await RoleWait.UntilAsync(run, [name], done.Message, run.Get(timeout), r => HasMoved(r, before, target), before, cancellationToken, r => Missed(r, before, target));
-                run.Report.Done(done);
+                RoleSummary? last = null;
+                if (run.Get(wait)) await RoleWait.UntilAsync(run, [name], done.Message, run.Get(timeout), r => HasMoved(last = r, before, target), before, cancellationToken, r => Missed(r, before, target));
+                run.Report.Done(last is { Health: not null } ? new Done($"The primary of database {name} is now {last.Owner}. Check its standbys with: holdfast database status {name}") : done);
             });
     }
 

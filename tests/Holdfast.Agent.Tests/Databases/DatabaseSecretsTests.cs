@@ -39,6 +39,26 @@ public sealed class DatabaseSecretsTests
         });
 
     [Fact]
+    public void Secrets_are_not_sealed_with_a_key_that_was_rotated_meanwhile() =>
+        SimulationRun.Play(1, async simulation =>
+        {
+            var cluster = await SimulatedCluster.StartAsync(simulation, ["a"]);
+            var current = (Key: RandomNumberGenerator.GetBytes(32), Revision: 0L);
+            Queue<(byte[], long)> outdated = new([(RandomNumberGenerator.GetBytes(32), 1L)]);
+            var store = new DatabaseSecretStore(
+                cluster.Registry,
+                _ => Task.FromResult<(byte[], long)>(outdated.TryDequeue(out var key) ? key : current),
+                TimeProvider.System
+            );
+
+            var created = await store.GetOrCreateAsync(new("db"), default);
+
+            // A rotation between reading the secret and reading the key is retried too.
+            outdated.Enqueue((RandomNumberGenerator.GetBytes(32), 1L));
+            Assert.Equal(created, await store.FindAsync(new("db"), default));
+        });
+
+    [Fact]
     public void A_server_certificate_is_valid_for_its_hosts_and_only_under_its_own_database()
     {
         var now = TimeProvider.System.GetUtcNow();

@@ -1,10 +1,12 @@
 using Holdfast.Agent.Databases;
 using Holdfast.Agent.Doctor;
+using Holdfast.Agent.Operations;
 using Holdfast.Agent.Status;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Tests.Planning;
 using Holdfast.Cluster.Tests.Replication;
+using Holdfast.Cluster.Upgrades;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
 using static Holdfast.Cluster.Tests.Replication.DatabaseScene;
@@ -24,7 +26,7 @@ public sealed class DatabaseStatusTests
         Assert.Equal((DatabaseHealth.Healthy, "a", true), (status.Health, status.Primary, status.CanFailOver));
         Assert.Equal(
             [("primary", false, null), ("standby", true, 0), ("standby", false, 100)],
-            status.Members.Select(member => (member.State, member.CanTakeOver, member.LagBytes))
+            status.Members.Select(member => (member.State.ToWord(), member.CanTakeOver, member.LagBytes))
         );
         Assert.Equal(FindingLevel.Ok, DatabaseFinding.Of(new("a"), status)!.Level);
     }
@@ -64,7 +66,7 @@ public sealed class DatabaseStatusTests
         var status = StatusOf(Serving.Down("a"));
 
         Assert.Equal((DatabaseHealth.Unavailable, null), (status.Health, status.Primary));
-        Assert.Equal(("down", true), (status.Members[0].State, status.Members[0].IsStale));
+        Assert.Equal((DatabaseMemberState.Down, true), (status.Members[0].State, status.Members[0].IsStale));
         Assert.All(status.Members, member => Assert.Null(member.LagBytes));
         Assert.False(StatusOf(Serving.Down("b")).CanFailOver);
     }
@@ -105,6 +107,52 @@ public sealed class DatabaseStatusTests
         Assert.Equal(Copy("c"), Force(lost).Forced);
         var preview = MemberRequests.Preview(lost.View, lost.Seen, Db, new("c"));
         Assert.Equal((true, 4096), (preview.CanForce, preview.LostBytes));
+    }
+
+    [Fact]
+    public void Every_reported_state_keeps_its_name() =>
+        Assert.All(Enum.GetValues<MemberState>(), state =>
+            Assert.Equal(
+                $"{state}",
+                $"{StatusOf(Serving.Report("c", report => report with { State = state })).Members[2].State}"
+            )
+        );
+
+    [Fact]
+    public void Only_members_are_named_as_failures_that_would_block_writes()
+    {
+        static string Named(Scene scene) =>
+            string.Concat(
+                Outlooks
+                    .Failures(scene.View, scene.Seen, pairs: false)
+                    .Where(one => one.WritesBlocked.Count > 0)
+                    .SelectMany(one => one.Down)
+            );
+
+        Assert.Equal("ab", Named(Serving.Links(Link("b"))));
+        Assert.Equal("", Named(Serving.Links())); // Writes are blocked whatever fails.
+    }
+
+    [Theory]
+    [InlineData("a", "Database db switches over to b")]
+    [InlineData("c", "The standby of database db on c stops")]
+    public void A_reboot_says_what_happens_to_the_database(string node, string note) =>
+        Assert.Contains(Outlooks.Reboot(Serving.View, Serving.Seen, new(node)).Reasons, reason =>
+            reason.StartsWith(note, StringComparison.Ordinal)
+        );
+
+    [Fact]
+    public void An_upgrade_waits_for_the_member_that_it_has_just_restarted()
+    {
+        static IEnumerable<string> Pending(Scene scene, string next) => StandbyReadiness.Pending(scene.View, new(next));
+
+        var catchingUp = Serving.Links(Link("b"));
+        Assert.Equal(["in database db, c is not streaming from the primary"], Pending(catchingUp, "b"));
+        Assert.Single(Pending(Serving.Links(Link("b"), Link("c", lag: 20 << 20)), "a"));
+        Assert.Empty(Pending(catchingUp, "c"));
+        Assert.Empty(Pending(catchingUp, "w"));
+        Assert.Empty(Pending(catchingUp.Down("c"), "b"));
+        Assert.Empty(Pending(Serving, "b"));
     }
 
     private static Scene Admitting(Scene scene) => scene.Report("a", report => report with { AdmitsClients = true });

@@ -20,14 +20,14 @@ public sealed class HealthEndpointTests
     [Fact]
     public async Task Each_state_passes_only_its_own_checks_with_every_method()
     {
-        var member = new LocalMember(null, false, null);
+        var member = new MemberHealth(null, false, null);
         await using var server = await HealthServer.StartAsync(IPAddress.Loopback, 0, () => member, default);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false })
         {
             BaseAddress = new(server.Urls.Single()),
         };
         var standby = Report(MemberState.Standby) with { ReplayLsn = 1000, AdmitsClients = true };
-        (LocalMember Member, string Passing)[] cases =
+        (MemberHealth Member, string Passing)[] cases =
         [
             (member, ""),
             (new(Report(MemberState.Standby), true, 1000), "/health"),

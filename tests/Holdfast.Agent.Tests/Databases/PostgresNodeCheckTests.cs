@@ -95,6 +95,12 @@ public sealed class PostgresNodeCheckTests : IDisposable
         Assert.Empty(await RefusedKeysAsync($"parameters: {{ {parameters} }}", exists: true));
     }
 
+    [Theory]
+    [InlineData("-ALL:HIGH:!aNULL", "")]
+    [InlineData("HIHG", "parameters")]
+    public async Task A_cipher_list_that_selects_nothing_is_refused(string ciphers, string key) =>
+        Assert.Equal(key, string.Concat(await RefusedKeysAsync($"parameters: {{ ssl_ciphers: '{ciphers}' }}")));
+
     private void Write(string path, string text = "")
     {
         File.WriteAllText($"{_root}/{path}", text);

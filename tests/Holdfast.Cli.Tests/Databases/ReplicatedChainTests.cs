@@ -2,8 +2,8 @@ using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Cli.Tests.Workers;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Linux.Files;
 using Holdfast.Protection.Databases.Postgres;
-using Holdfast.Protection.Databases.Postgres.Replicated;
 
 namespace Holdfast.Cli.Tests.Databases;
 
@@ -108,7 +108,7 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
         Assert.Empty(Directory.EnumerateFileSystemEntries(copy.Data, "holdfast_*"));
         Assert.Equal("", copy.Sql("show primary_conninfo"));
         Assert.DoesNotContain(
-            WalArchiving.Spool,
+            MemberFiles.Spool,
             File.ReadAllText($"{copy.Data}/postgresql.conf"),
             StringComparison.Ordinal
         );
@@ -176,7 +176,7 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
         foreach (var member in standbys.Append(primary))
             Assert.True(SpoolUsage.Parse(DebianSite.AsPostgres(limit.TrimCommand(member.Data))).FreeBytes > 0);
 
-        Assert.Empty(new WalSpool($"{primary.Data}/{MemberDirectory.SpoolName}").List());
+        Assert.Empty(new WalSpool($"{primary.Data}/{MemberFiles.Spool}").List());
         Assert.Null((await _site.RunJobAsync(primary, "log")).Snapshot);
     }
 }

@@ -62,7 +62,7 @@ public sealed class ForecastTests
         Assert.Contains("c replaces it. If a also fails before then, the role waits", Explain(Running()));
         Assert.Contains("b fails, writes block", Explain(Running(members: "ab")));
         Assert.Contains("the role waits for it", Explain(Running().Record(record => record with { Synchronous = [] })));
-        Assert.Contains("loses 2 KiB of WAL", Explain(Running(Asynchronous, "ab").Standby("b", lag: 2048)));
+        Assert.Contains("loses 2.0 KiB of WAL", Explain(Running(Asynchronous, "ab").Standby("b", lag: 2048)));
     }
 
     private static WhatIfOutcome Lose(Scene scene, params string[] nodes) =>

@@ -26,7 +26,7 @@ public sealed class PromotionTests
 
         Assert.Equal(
             "db has no primary, because no copy that is known to hold every commit is available: "
-                + "a is down: its lease ended; b is down: its lease ended. Promoting c would lose 3 MiB of WAL and anything "
+                + "a is down: its lease ended; b is down: its lease ended. Promoting c would lose 3.0 MiB of WAL and anything "
                 + "that a committed after 2026-03-01 12:00:00Z: holdfast database promote db --node c --force",
             scene.WaitingOf("db").Sentence
         );
@@ -147,7 +147,7 @@ public sealed class PromotionTests
         lagging.StaysAsItIs("db");
         scene.Links(Link("b")).StaysAsItIs("db");
         var refusal = Assert.Throws<HoldfastException>(() => Planner.PlanMove(lagging.View, lagging.Seen, Db, N("c")));
-        Assert.Equal("c cannot run db: it is 20 MiB behind, more than max-lag (16 MiB).", refusal.Message);
+        Assert.Equal("c cannot run db: it is 20.0 MiB behind, more than max-lag (16.0 MiB).", refusal.Message);
     }
 
     [Fact]

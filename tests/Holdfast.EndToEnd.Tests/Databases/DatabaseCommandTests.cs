@@ -43,6 +43,12 @@ public sealed class DatabaseCommandTests(ThreeDatabaseNodes lab, ITestOutputHelp
         await OnEveryMemberAsync($"SELECT pg_postmaster_start_time() > '{now}'", "t");
 
         await AStandbyIsClonedAgainAsync();
+        Assert.Contains(
+            "The primary of database orders is now",
+            await RunAsync("role move orders --wait"),
+            StringComparison.Ordinal
+        );
+        await _database.HealthyAsync();
         await lab.UntilAsync(
             async () => await SqlAsync(ReadAddress, "SELECT pg_is_in_recovery()", mustSucceed: false) == "t",
             "the read address is on a standby"

@@ -43,10 +43,16 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
         Assert.Equal("failover", (await _database.StatusAsync()).LastPromotion().Text("kind"));
         await _primary.PowerOnAsync();
         await _database.HealthyAsync();
-        var kept = (await _database.StatusAsync()).Member(_primary).GetProperty("divergedWal").Text("path");
+        var kept = (await _database.StatusAsync()).Member(_primary).GetProperty("divergedWal")[0].Text("path");
         Assert.NotEmpty(await _primary.ShellAsync($"ls {kept}"));
         Assert.Contains(kept, await _database.EventsAsync(_primary), StringComparison.Ordinal);
         Assert.Equal("0", await _database.SqlAsync("SELECT count(*) FROM orders WHERE id = -1", _primary));
+
+        await _primary.ShellAsync($"rm -r {kept}");
+        await _database.UntilAsync(
+            status => !status.Member(_primary).GetRawText().Contains(kept, StringComparison.Ordinal),
+            "the deleted directory is no longer listed"
+        );
     }
 
     // Replication rule 14.
@@ -153,7 +159,7 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
         await _database.TrySqlAsync("SELECT pg_promote()", standby);
         await _database.UntilEventAsync(standby, "because it was promoted by hand");
         await _database.HealthyAsync(status => status.Member(standby).Flag("isStreaming"));
-        var kept = (await _database.StatusAsync()).Member(standby).GetProperty("divergedWal").Text("path");
+        var kept = (await _database.StatusAsync()).Member(standby).GetProperty("divergedWal")[0].Text("path");
         Assert.NotEmpty(await standby.ShellAsync($"ls {kept}"));
     }
 

@@ -140,11 +140,14 @@ public sealed class DatabaseSignalsTests
     }
 
     [Fact]
-    public void Diverged_WAL_is_reported_until_it_is_deleted()
+    public void Each_directory_of_diverged_WAL_is_reported_until_it_is_deleted()
     {
         var wal = new DivergedWalInfo("/srv/diverged", 4096, 1, "0/3000148", _world.Now);
 
-        Observe(Degraded(Standby("c") with { DivergedWal = wal }), minutes: 0);
+        Observe(Degraded(Standby("c") with { DivergedWal = [wal with { Path = "/srv/newer" }, wal] }), minutes: 0);
+        Assert.Equal(2, Open.Count());
+
+        Observe(Degraded(Standby("c") with { DivergedWal = [wal] }), minutes: 0);
         Assert.Contains(wal.Path, Assert.Single(Open).Signal.Hint, StringComparison.Ordinal);
 
         Observe(Healthy, minutes: 0);
@@ -166,7 +169,7 @@ public sealed class DatabaseSignalsTests
     )
     {
         var at = _world.Now.AddMinutes(minutesAfterPromotion);
-        var member = Standby("c") with { DivergedWal = new("/srv/diverged", 4096, timeline, "0/3000148", at) };
+        var member = Standby("c") with { DivergedWal = [new("/srv/diverged", 4096, timeline, "0/3000148", at)] };
         var database = Degraded(member) with
         {
             Promotions = [Promotion(kind, 3, lost: 0), Promotion(PromotionKind.Failover, 2, lost: 0)],

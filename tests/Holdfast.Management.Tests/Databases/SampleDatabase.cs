@@ -63,12 +63,13 @@ internal static class SampleDatabase
         new()
         {
             Node = node,
-            State = state,
+            State = Enum.Parse<DatabaseMemberState>(state, ignoreCase: true),
             IsStale = state is "down" or "unknown",
             DataDirectory = "/var/lib/postgresql/holdfast/orders",
             Version = "15.8",
             Timeline = 2,
             Lsn = "0/3000148",
             PendingRestart = [],
+            DivergedWal = [],
         };
 }

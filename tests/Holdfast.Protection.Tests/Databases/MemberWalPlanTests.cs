@@ -48,6 +48,20 @@ public sealed class MemberWalPlanTests
         Assert.Contains("No base backup", Plan([Base(1, 6)], "3:7").Gap, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("1:3 1:4 3:5 3:6", "3:7", "")]
+    [InlineData("1:3 3:5 3:6", "3:7", "1:4 1:4")]
+    [InlineData("1:4 1:5 3:6", "3:7", "1:3 3:5")]
+    [InlineData("1:3 3:5 3:6", "1:4 3:7", "")] // This member fills it.
+    [InlineData("1:3 1:4 3:5", "", "")] // The base backup's last segment is not spooled yet.
+    public void A_gap_before_the_newest_base_backup_is_still_found(string vault, string spool, string gap)
+    {
+        var plan = Plan([Base(1, 2), Log(vault), Base(3, 6)], spool);
+
+        Assert.Null(plan.Gap);
+        Assert.Equal(Segments(gap), plan.EarlierGap is var (first, last) ? [first, last] : []);
+    }
+
     [Fact]
     public void The_segments_of_a_base_backup_are_stored_again_because_retention_may_remove_it() =>
         Assert.Equal(Segments("1:3 1:4"), Plan([Base(1, 2), Base(1, 3)], "1:3 1:4").Segments);

@@ -81,6 +81,11 @@ internal sealed partial record PostgresInstallation(string Bin, int Major, Accou
         ];
     }
 
+    /// <summary>Whether a cipher list selects no cipher, with which no server starts. False without openssl.</summary>
+    public async Task<bool> RejectsCiphersAsync(string ciphers, CancellationToken cancellationToken) =>
+        await RunAsync("openssl", ["ciphers", "--", ciphers], Account, cancellationToken) is { ExitCode: not 0 }
+        && await RunAsync("openssl", ["ciphers", "--", "DEFAULT"], Account, cancellationToken) is { ExitCode: 0 };
+
     private static int? MajorIn(ProcessResult? result) =>
         result is { ExitCode: 0 } && Number().Match(result.Output) is { Success: true } number
             ? int.Parse(number.Value, CultureInfo.InvariantCulture)

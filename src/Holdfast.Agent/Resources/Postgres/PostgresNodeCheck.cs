@@ -1,8 +1,8 @@
 using System.Net.NetworkInformation;
-using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Linux.Accounts;
+using Holdfast.Linux.Files;
 using static Holdfast.Agent.Resources.Postgres.PostgresKeys;
 
 namespace Holdfast.Agent.Resources.Postgres;
@@ -46,21 +46,24 @@ internal sealed class PostgresNodeCheck(RoleSpec role, ResourceSpec resource, No
         else if (await installation!.WhyRejectsAsync(_settings.Parameters, cancellationToken) is { } complaint)
             problems.Add(At(Parameters, $"PostgreSQL {installation.Major} reports: {complaint}"));
         else
-            problems.AddRange(await CheckLibrariesAsync(installation, cancellationToken));
+            problems.AddRange(await CheckStartValuesAsync(installation, cancellationToken));
         return problems;
     }
 
+    // PostgreSQL accepts any text for these until it starts.
     // Unchanged values are skipped, so that a removed package does not block an urgent change of another key.
-    private async Task<List<SpecProblem>> CheckLibrariesAsync(
+    private async Task<List<SpecProblem>> CheckStartValuesAsync(
         PostgresInstallation installation,
         CancellationToken cancellationToken
     )
     {
         List<SpecProblem> problems = [];
-        if (_settings.Parameters.ContainsKey("dynamic_library_path"))
-            return problems;
         foreach (var (name, value) in _settings.Parameters.Except(_present?.Parameters.ToArray() ?? []))
         {
+            if (name == "ssl_ciphers" && await installation.RejectsCiphersAsync(value, cancellationToken))
+                problems.Add(At(Parameters, $"{name} selects no cipher on {Here}; check it with 'openssl ciphers'."));
+            if (_settings.Parameters.ContainsKey("dynamic_library_path"))
+                continue;
             foreach (var path in await installation.MissingLibrariesAsync(name, value, cancellationToken))
                 problems.Add(
                     At(Parameters, $"{name} names {path}, which {Here} lacks; install it or correct the name.")
@@ -118,7 +121,7 @@ internal sealed class PostgresNodeCheck(RoleSpec role, ResourceSpec resource, No
     // Only names are read here. The member checks the marker itself before it changes anything.
     private IEnumerable<SpecProblem> CheckData(int? dataMajor)
     {
-        if (File.Exists($"{DataDirectory}/{MemberRequest.MarkerFile}"))
+        if (File.Exists($"{DataDirectory}/{MemberFiles.Marker}"))
         {
             const string Next = "move it away, choose another directory, or remove 'restore' to reuse it";
             return context.Present is null && _settings.Replication.IsRestored

@@ -33,7 +33,7 @@ internal sealed class PostgresResourceType : IResourceType
         Rule(SynchronousStandbys, "How many standbys confirm each commit while available. The default is 1."),
         Rule(
             MaxLag,
-            "The lag above which a standby is no target of a move or an asynchronous failover. The default is 16MiB."
+            "The most lag that a standby may have for a switchover or an asynchronous failover. The default is 16MiB."
         ),
         Rule(MaxSlotWal, "The most WAL kept for an absent standby, at least 64MiB. The default is 4GiB."),
         Rule(HealthPort, "A TCP port on every member for load balancers' HTTP checks. The default is none."),

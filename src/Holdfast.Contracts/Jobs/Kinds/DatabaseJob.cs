@@ -24,6 +24,12 @@ public sealed record DatabaseJob(
     /// <summary>The figure of a WAL run with the last 16 hexadecimal digits of that segment's name.</summary>
     public const string SegmentFigure = "walSegment";
 
+    /// <summary>The figure with the first segment that is missing before the newest base backup, if one is.</summary>
+    public const string GapFirstFigure = "walGapFirst";
+
+    /// <summary>The figure with the last such segment. Both are written like <see cref="SegmentFigure"/>.</summary>
+    public const string GapLastFigure = "walGapLast";
+
     /// <summary>The figure of a WAL run with the database's system identifier.</summary>
     public const string SystemFigure = "walSystem";
 

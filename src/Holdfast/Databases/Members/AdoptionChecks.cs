@@ -2,11 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Holdfast.Cli.Databases.Members;
 
-/// <summary>Finds settings with which an adoption would break clients or standbys, or expose the database. Pure.</summary>
+/// <summary>Finds settings with which an adoption would break clients, standbys or backups, or expose the database. Pure.</summary>
 internal static partial class AdoptionChecks
 {
     private const string DebianCertificate = "/etc/ssl/certs/ssl-cert-snakeoil.pem";
 
+    private static readonly string[] Archivers = ["archive_library", "archive_command"];
     private static readonly string[] TlsPaths = ["ssl_ca_file", "ssl_crl_file", "ssl_crl_dir", "ssl_dh_params_file"];
 
     public static (string Code, string Cause, string Hint)? FindObstacle(AdoptedConfiguration settings, string role)
@@ -19,6 +20,20 @@ internal static partial class AdoptionChecks
                 $"its certificate '{certificate}' would be replaced, and clients that verify it would fail",
                 $"Give them the new CA (holdfast database credentials {role} --ca). To confirm, set ssl = off in its "
                     + "configuration; Holdfast turns TLS on again."
+            );
+        }
+
+        var mode = settings.ValueOf("archive_mode");
+        if (
+            (IsOn(mode) || "always".Equals(mode, StringComparison.OrdinalIgnoreCase))
+            && Archivers.FirstOrDefault(name => settings.ValueOf(name) is { Length: > 0 }) is { } archiver
+        )
+        {
+            // The value is not shown, because it may hold a password.
+            return (
+                "archiving",
+                $"its {archiver} would stop, and backups that depend on it would get no more WAL",
+                "To confirm, set archive_mode = off in its configuration. Then add a backup job for the role."
             );
         }
 

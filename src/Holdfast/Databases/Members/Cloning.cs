@@ -28,7 +28,12 @@ internal sealed class Cloning(MemberRequest request, MemberStorage directory, Re
         if (!isReady || tablespaces.Length > 0 || !HasRoomForBoth(await primary.MeasureAsync(cancellationToken)))
         {
             if (isReady)
-                directory.Notes.Add("The old copy was deleted first, because there was no room for both.");
+            {
+                var cause =
+                    tablespaces.Length > 0 ? "both would use the same tablespace paths" : "there was no room for both";
+                directory.Notes.Add($"The old copy was deleted before the new one was made, because {cause}.");
+            }
+
             directory.Begin(DirectoryStep.Clone, Source.SystemId, tablespaces);
             directory.Wipe();
             foreach (var path in tablespaces.SelectMany(MemberStorage.Entries))

@@ -22,7 +22,7 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
 
     public string Side => Data + MemberRequest.SideSuffix;
 
-    public string Staging => PathOf(MemberRequest.StagingDirectory);
+    public string Staging => PathOf(MemberFiles.Staging);
 
     public string Wal => PathOf("pg_wal");
 
@@ -54,7 +54,7 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
             _ => DataDirectoryState.Foreign,
         };
 
-    private string MarkerPath => PathOf(MemberRequest.MarkerFile);
+    private string MarkerPath => PathOf(MemberFiles.Marker);
 
     private string RewindMarker => Path.Combine(Side, "rewind.json");
 
@@ -118,7 +118,7 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
         var found = new DataDirectory
         {
             State = State,
-            Diverged = DivergedWalStore.Find(Side),
+            Diverged = DivergedWalStore.List(Side),
             Notes = [.. Notes],
         };
         if (found.State is DataDirectoryState.Empty)
@@ -219,8 +219,8 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
     public async Task InstallAsync(CancellationToken cancellationToken)
     {
         var stagedWal = Path.Combine(Staging, "pg_wal");
-        Delete(Path.Combine(Staging, MemberRequest.MarkerFile));
-        Delete(Path.Combine(Staging, MemberRequest.StagingDirectory));
+        Delete(Path.Combine(Staging, MemberFiles.Marker));
+        Delete(Path.Combine(Staging, MemberFiles.Staging));
         if (Directory.Exists(Wal))
         {
             string[] entries = [.. Entries(stagedWal).Where(path => Path.GetFileName(path) != "lost+found")];

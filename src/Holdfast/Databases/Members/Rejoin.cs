@@ -4,7 +4,6 @@ using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Replication;
 using Holdfast.Linux.Files;
 using Holdfast.Protection.Databases.Postgres;
-using Holdfast.Protection.Databases.Postgres.Replicated;
 
 namespace Holdfast.Cli.Databases.Members;
 
@@ -190,7 +189,7 @@ internal sealed partial class Rejoin(MemberRequest request, MemberStorage direct
             await Programs.RunSqlAsync(directory.Data, "template1", "", cancellationToken);
 
         // The rewind replaces this file with the source's.
-        var restore = $"\nrestore_command = 'cp {MemberDirectory.SpoolName}/%f \"%p\"'\n";
+        var restore = $"\nrestore_command = 'cp {MemberFiles.Spool}/%f \"%p\"'\n";
         await File.AppendAllTextAsync(directory.PathOf("postgresql.auto.conf"), restore, cancellationToken);
         await MemberPrograms.RunToolAsync(
             $"{Programs.Bin}/pg_rewind",

@@ -35,7 +35,7 @@ internal static class DatabaseStatusText
         {
             table.Row(
                 member.Node,
-                member.State,
+                member.State.ToWord(),
                 member.IsSynchronous ? "yes" : Phrases.Nothing,
                 Phrases.OrNothing(member.Timeline?.ToString(CultureInfo.InvariantCulture)),
                 member is { IsStale: true, Lsn: { } last } ? $"{last} (stale)" : Phrases.OrNothing(member.Lsn),
@@ -58,7 +58,7 @@ internal static class DatabaseStatusText
     {
         if (member.PendingRestart.Count > 0)
             yield return $"Member {member.Node} has a restart pending for {string.Join(", ", member.PendingRestart)}.";
-        if (member.DivergedWal is { } wal)
+        foreach (var wal in member.DivergedWal)
         {
             yield return $"Member {member.Node} keeps {SizeText.Format(wal.Bytes)} of diverged WAL, from {wal.Lsn} on "
                 + $"timeline {wal.Timeline}, in {wal.Path}. Delete it when you no longer need it.";

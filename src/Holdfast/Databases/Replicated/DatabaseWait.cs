@@ -10,9 +10,6 @@ internal static class DatabaseWait
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    // Members retry by themselves, so only a lasting failure ends the wait.
-    private static readonly TimeSpan FailureLimit = TimeSpan.FromSeconds(30);
-
     /// <exception cref="HoldfastException">Codes <c>wait.timed-out</c> and <c>database.member-failed</c>.</exception>
     public static async Task<ReplicatedDatabase> UntilHealthyAsync(
         Invocation run,
@@ -23,7 +20,7 @@ internal static class DatabaseWait
     {
         var time = run.Surroundings.Time;
         var hint = $"The members keep trying; see 'holdfast database status {name}'.";
-        var (started, failures) = (time.GetTimestamp(), new Dictionary<string, long>());
+        var (started, failures) = (time.GetTimestamp(), new MemberFailures());
         HashSet<string> shown = [];
         ReplicatedDatabase? database = null;
         await ProgressView.RunAsync(run.Report, $"Creating database {name}…", async say =>
@@ -33,20 +30,18 @@ internal static class DatabaseWait
                 database = await run.Agent.CallAsync(ReplicatedDatabaseApi.Get.At(name), cancellationToken);
                 foreach (var member in database.Members)
                 {
-                    var line = $"{member.Node}: {member.State}{(member.Problem is { } text ? $": {text}" : "")}";
+                    var line =
+                        $"{member.Node}: {member.State.ToWord()}{(member.Problem is { } text ? $": {text}" : "")}";
                     if (shown.Add(line))
                         say(line);
-                    if (member.State is "failed" or "down" && !failures.TryAdd(member.Node, time.GetTimestamp()))
+                    if (failures.IsLasting(member.Node, member.State, time.GetElapsedTime(started)))
                     {
-                        if (time.GetElapsedTime(failures[member.Node]) > FailureLimit)
-                        {
-                            throw new HoldfastException(
-                                ErrorKind.Conflict,
-                                "database.member-failed",
-                                $"Database {name} was created, but is not ready. Member {line}",
-                                hint
-                            );
-                        }
+                        throw new HoldfastException(
+                            ErrorKind.Conflict,
+                            "database.member-failed",
+                            $"Database {name} was created, but is not ready. Member {line}",
+                            hint
+                        );
                     }
                 }
 

@@ -26,7 +26,7 @@ internal sealed class SettingsOptions
     };
     private readonly Option<string?> _maxLag = Arguments.Text(
         "--max-lag",
-        "The lag above which a standby is no target of a move or an asynchronous failover. The default is 16MiB.",
+        "The most lag that a standby may have for a switchover or an asynchronous failover. The default is 16MiB.",
         "SIZE"
     );
     private readonly Option<string?> _maxSlotWal = Arguments.Text(

@@ -5,6 +5,7 @@ using Holdfast.Cli.Databases;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Linux.Files;
 using Holdfast.Management.Alerts.Sources;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
@@ -118,15 +119,32 @@ internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(Da
             opened.Working
         );
         var result = ResultOf(job.Name, saved.Stored, begun, talk);
-        return saved.LastSegment is not { } last
-            ? result
-            : result with
-            {
-                Figures = (result.Figures ?? ImmutableSortedDictionary<string, long>.Empty)
-                    .Add(DatabaseJob.SystemFigure, (long)ulong.Parse(saved.SystemId, CultureInfo.InvariantCulture))
-                    .Add(DatabaseJob.TimelineFigure, Convert.ToInt64(last[..8], 16))
-                    .Add(DatabaseJob.SegmentFigure, Convert.ToInt64(last[8..], 16)),
-            };
+        if (saved.LastSegment is not { } last)
+            return result;
+
+        var figures = (result.Figures ?? ImmutableSortedDictionary<string, long>.Empty)
+            .Add(DatabaseJob.SystemFigure, (long)ulong.Parse(saved.SystemId, CultureInfo.InvariantCulture))
+            .Add(DatabaseJob.TimelineFigure, Convert.ToInt64(last[..8], 16))
+            .Add(DatabaseJob.SegmentFigure, PositionOf(last));
+        if (saved.EarlierGap is not { } gap)
+            return result with { Figures = figures };
+
+        // The run still completes: the newest base backup protects every new commit.
+        var missing =
+            gap.First == gap.Last ? $"WAL segment {gap.First}" : $"WAL segments between {gap.First} and {gap.Last}";
+        talk.Log(
+            $"warning: The vault lacks {missing}, so times from there to the next base backup cannot be restored. "
+                + $"If another member has that WAL in {MemberFiles.Spool}, move the role there and run this job."
+        );
+        return result with
+        {
+            Reason = $"{result.Reason}; before the newest base backup, the vault lacks {missing}",
+            Figures = figures
+                .Add(DatabaseJob.GapFirstFigure, PositionOf(gap.First))
+                .Add(DatabaseJob.GapLastFigure, PositionOf(gap.Last)),
+        };
+
+        static long PositionOf(string segment) => Convert.ToInt64(segment[8..], 16);
     }
 
     private WorkerMessage.Result ResultOf(string name, DatabaseBackupResult? result, long begun, WorkerTalk talk)

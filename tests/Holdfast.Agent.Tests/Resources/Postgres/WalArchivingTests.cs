@@ -10,6 +10,7 @@ using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Files;
 
 namespace Holdfast.Agent.Tests.Resources.Postgres;
 
@@ -78,15 +79,26 @@ public sealed class WalArchivingTests
     }
 
     [Fact]
-    public async Task Trimming_keeps_later_segments_and_later_timelines()
+    public void Spooled_WAL_in_an_earlier_gap_of_any_vault_stays()
+    {
+        var view = WithRun(View(Job("near", "type: log"), Job("far", "type: log")), "near", System, 3, 9, gap: 4);
+
+        Assert.Equal(new(3, 9, 4, 4), WalArchiving.StoredByAll(WithRun(view, "far", System, 3, 9), Orders.Name));
+        Assert.Equal(new(3, 9, 4, 6), WalArchiving.StoredByAll(WithRun(view, "far", System, 3, 9, 6), Orders.Name));
+    }
+
+    [Fact]
+    public async Task Trimming_keeps_later_segments_later_timelines_and_gaps()
     {
         var data = Directory.CreateTempSubdirectory("holdfast-spool-it's ");
         try
         {
-            var spool = data.CreateSubdirectory(WalArchiving.Spool).FullName;
+            var spool = data.CreateSubdirectory(MemberFiles.Spool).FullName;
             string[] kept =
             [
+                "00000001000000000000000A",
                 "000000010000000100000000",
+                "000000020000000000000010",
                 "00000002000000000000001F",
                 "000000030000000000000005",
                 "notes",
@@ -100,7 +112,7 @@ public sealed class WalArchivingTests
                 {
                     Unit = "orders/db",
                     Warrant = new("orders", 1, new(1, 1)),
-                    Command = new SpoolLimit(2, 0x1E).TrimCommand(data.FullName),
+                    Command = new SpoolLimit(2, 0x1E, 0x0A, 0x10).TrimCommand(data.FullName),
                     Timeout = TimeSpan.FromMinutes(1),
                 },
                 default
@@ -201,7 +213,14 @@ public sealed class WalArchivingTests
         };
     }
 
-    private static ClusterView WithRun(ClusterView view, string job, long system, long timeline, long segment)
+    private static ClusterView WithRun(
+        ClusterView view,
+        string job,
+        long system,
+        long timeline,
+        long segment,
+        long gap = 0
+    )
     {
         var failed = new JobRun
         {
@@ -213,7 +232,9 @@ public sealed class WalArchivingTests
         var figures = failed
             .Figures.Add(DatabaseJob.SystemFigure, system)
             .Add(DatabaseJob.TimelineFigure, timeline)
-            .Add(DatabaseJob.SegmentFigure, segment);
+            .Add(DatabaseJob.SegmentFigure, segment)
+            .Add(DatabaseJob.GapFirstFigure, gap)
+            .Add(DatabaseJob.GapLastFigure, gap);
         var ledger = JobLedger.New(new(job), default) with
         {
             Runs = [failed, failed with { State = JobState.Completed, Figures = figures }],

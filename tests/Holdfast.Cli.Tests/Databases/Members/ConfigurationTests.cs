@@ -1,6 +1,7 @@
 using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Naming;
+using Holdfast.Linux.Files;
 using Holdfast.Testing;
 using Npgsql;
 
@@ -194,7 +195,7 @@ public sealed class ConfigurationTests
         await a.RebootAsync();
         Directory.Delete(a.Options.StateDirectory, recursive: true);
         await a.Server.InspectAsync(default);
-        var marker = $"{a.Data}/{MemberRequest.MarkerFile}";
+        var marker = $"{a.Data}/{MemberFiles.Marker}";
         File.Move(marker, marker + ".away");
         await a.FailStartAsync();
         File.Move(marker + ".away", marker);

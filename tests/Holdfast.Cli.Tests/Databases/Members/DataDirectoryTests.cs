@@ -1,4 +1,5 @@
 using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Linux.Files;
 using Holdfast.Testing;
 
 namespace Holdfast.Cli.Tests.Databases.Members;
@@ -14,7 +15,7 @@ public sealed class DataDirectoryTests
         var source = await a.AsSourceAsync();
         await MemberLab.ShellAsync($"install -d -o postgres {lab.Root}/b {b.Data}", "root");
 
-        foreach (var fill in new[] { "echo mine >notes", $"cp {a.Data}/{MemberRequest.MarkerFile} ." })
+        foreach (var fill in new[] { "echo mine >notes", $"cp {a.Data}/{MemberFiles.Marker} ." })
         {
             await MemberLab.ShellAsync($"cd {b.Data}; {fill}");
             Assert.Equal(DataDirectoryState.Foreign, (await b.Server.InspectAsync(default)).State);
@@ -75,7 +76,7 @@ public sealed class DataDirectoryTests
         var interrupted = source with { Fill = (_, _) => throw new OperationCanceledException() };
         await Assert.ThrowsAsync<OperationCanceledException>(() => b.Server.RejoinAsync(interrupted, default));
         Assert.Equal(first.CopyId, (await b.Server.InspectAsync(default)).CopyId);
-        Assert.False(Directory.Exists($"{b.Data}/{MemberRequest.StagingDirectory}"));
+        Assert.False(Directory.Exists($"{b.Data}/{MemberFiles.Staging}"));
 
         var noBackup = source with
         {
@@ -83,7 +84,7 @@ public sealed class DataDirectoryTests
         };
         var second = await b.Server.RejoinAsync(noBackup, default);
         Assert.NotEqual(first.CopyId, second.CopyId);
-        Assert.Null(second.Diverged);
+        Assert.Empty(second.Diverged);
         Assert.Equal($"{lab.Root}/wal", new FileInfo($"{b.Data}/pg_wal").LinkTarget);
         await b.StartAsync(a);
         await b.CatchUpAsync(a);
@@ -165,6 +166,8 @@ public sealed class DataDirectoryTests
             var (code, file, line) in new[]
             {
                 ("certificate", "postgresql.conf", "ssl = on"),
+                ("archiving", "postgresql.conf", "archive_mode = on"),
+                ("archiving", "postgresql.conf", "archive_mode = always"),
                 ("local-path", "postgresql.conf", "ssl_ca_file = '/etc/ca.crt'"),
                 ("local-path", "postgresql.conf", "logging_collector = on\nlog_directory = '/var/log/db'"),
                 ("trust", "pg_hba.conf", "host all all 0.0.0.0/0 trust"),
@@ -199,6 +202,9 @@ public sealed class DataDirectoryTests
         await b.CatchUpAsync(a);
         const string Settings = "SELECT current_setting('work_mem') || ' ' || current_setting('max_connections')";
         Assert.Equal("9MB 33", await b.SqlAsync(Settings, "boss", "old"));
+
+        // Replication rule 10: an adopted database may have no checksums.
+        Assert.Equal("on", await a.SqlAsync("SHOW wal_log_hints"));
     }
 
     [RootFact]

@@ -1,5 +1,6 @@
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Files;
 using Holdfast.Testing;
 
 namespace Holdfast.Cli.Tests.Databases.Members;
@@ -80,9 +81,10 @@ public sealed class FailoverTests
             var rejoined = await member.Server.RejoinAsync(source, default);
             Assert.Contains("The copy was rewound to follow b.", rejoined.Notes.AsEnumerable());
             Assert.NotEqual(original.CopyId, rejoined.CopyId);
-            Assert.Equal(fork, rejoined.Diverged!.Fork);
-            Assert.InRange(rejoined.Diverged.Bytes, 1, 1 << 20);
-            var segment = Directory.GetFiles(rejoined.Diverged.Path, "000000020*").Single();
+            var diverged = Assert.Single(rejoined.Diverged);
+            Assert.Equal(fork, diverged.Fork);
+            Assert.InRange(diverged.Bytes, 1, 1 << 20);
+            var segment = Directory.GetFiles(diverged.Path, "000000020*").Single();
             Assert.True(File.ReadAllBytes(segment).AsSpan().IndexOf("lost"u8) > 0);
             Assert.True(File.Exists($"{member.Data}/standby.signal"));
             await member.StartAsync(b);
@@ -109,7 +111,7 @@ public sealed class FailoverTests
         Assert.False(File.Exists($"{lab.Root}/run-c-1-postgresql/orders/server.key"));
 
         // A directory that was swapped for another copy is not started.
-        await MemberLab.ShellAsync($"cp {b.Data}/{MemberRequest.MarkerFile} {c.Data}");
+        await MemberLab.ShellAsync($"cp {b.Data}/{MemberFiles.Marker} {c.Data}");
         await c.FailStartAsync();
         Assert.EndsWith("no longer holds this member's copy", c.Server.LastError(), StringComparison.Ordinal);
 
@@ -174,16 +176,52 @@ public sealed class FailoverTests
         await Assert.ThrowsAsync<HoldfastException>(() => a.Server.InitializeAsync(default));
 
         var cloned = await a.Server.RejoinAsync(source, default);
-        Assert.NotNull(cloned.Diverged);
+        Assert.Single(cloned.Diverged);
         Assert.False(File.Exists($"{a.Data}/rewinding"));
         await a.StartAsync(b);
         await a.CatchUpAsync(b);
         Assert.Equal("kept", await a.RowsAsync());
     }
 
+    [RootFact]
+    public async Task A_rewind_reads_recycled_WAL_from_the_spool_and_every_diverged_directory_is_listed()
+    {
+        await using var lab = await MemberLab.StartAsync();
+        var (a, b) = (lab.Add("a"), lab.Add("b"));
+        await a.CreatePrimaryAsync();
+        await b.CloneAndStartAsync(a);
+        await b.KeepSlotsAsync(a);
+        await a.SqlAsync("INSERT INTO t VALUES ('1')");
+        var earlier = await a.SqlAsync("SELECT pg_walfile_name(pg_switch_wal())");
+        await a.SqlAsync("INSERT INTO t VALUES ('2')");
+        await b.CatchUpAsync(a);
+        await b.PromoteAsync(3);
+        await b.Server.CheckpointAsync(default);
+        await a.SqlAsync("INSERT INTO t VALUES ('lost')");
+
+        // Replication rule 10: the WAL between the last common checkpoint and the fork is no longer in pg_wal.
+        await MemberLab.ShellAsync($"cd {a.Data}; mkdir -p {MemberFiles.Spool}; cp pg_wal/0* {MemberFiles.Spool}");
+        await a.Server.StopAsync(TestMember.Patience, default);
+        File.Delete($"{a.Data}/pg_wal/{earlier}");
+        var first = await a.Server.RejoinAsync(await b.AsSourceAsync(), default);
+        Assert.Contains("The copy was rewound to follow b.", first.Notes.AsEnumerable());
+
+        await a.StartAsync(b);
+        await a.CatchUpAsync(b);
+        Assert.Equal("1,2", await a.RowsAsync());
+        await a.PromoteAsync(4);
+        await a.SqlAsync("INSERT INTO t VALUES ('lost again')");
+        var discarding = await b.AsSourceAsync() with { DiscardedCopy = first.CopyId };
+        var second = await a.Server.CloneAsync(discarding, default);
+        Assert.Equal([3, 2], second.Diverged.Select(wal => wal.Fork.Timeline));
+
+        Directory.Delete(second.Diverged[0].Path, recursive: true);
+        Assert.Equal(first.Diverged[0], Assert.Single((await a.Server.InspectAsync(default)).Diverged));
+    }
+
     private static async Task AssertRefusedAsync(string code, TestMember member, SourceServer source)
     {
-        var marker = await File.ReadAllTextAsync($"{member.Data}/{MemberRequest.MarkerFile}");
+        var marker = await File.ReadAllTextAsync($"{member.Data}/{MemberFiles.Marker}");
         Assert.Equal(
             code,
             (
@@ -192,6 +230,6 @@ public sealed class FailoverTests
                 )
             ).Code
         );
-        Assert.Equal(marker, await File.ReadAllTextAsync($"{member.Data}/{MemberRequest.MarkerFile}"));
+        Assert.Equal(marker, await File.ReadAllTextAsync($"{member.Data}/{MemberFiles.Marker}"));
     }
 }

@@ -3,14 +3,14 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Linux.Files;
 
 namespace Holdfast.Agent.Resources.Postgres.Archiving;
 
 /// <summary>How the members of a replicated role spool WAL for its backup jobs (ADR 77). Pure.</summary>
 internal static class WalArchiving
 {
-    /// <summary>The spool, relative to the data directory, where pg_basebackup and pg_rewind copy it.</summary>
-    public const string Spool = "holdfast_spool";
+    private const string Spool = MemberFiles.Spool;
 
     // Both programs skip files with this prefix.
     private const string Temporary = $"{Spool}/pgsql_tmp";
@@ -33,7 +33,7 @@ internal static class WalArchiving
         return settings;
     }
 
-    /// <summary>The last segment that every WAL job of the role has stored, together with all before it.</summary>
+    /// <summary>The segments that every WAL job of the role has stored.</summary>
     public static SpoolLimit StoredByAll(ClusterView view, RoleName role)
     {
         // Without a job nothing is known to be stored, and a job that is created again can still use the spool.
@@ -52,9 +52,15 @@ internal static class WalArchiving
                     run.GetValueOrDefault(DatabaseJob.SystemFigure) == system
                     && run.GetValueOrDefault(DatabaseJob.TimelineFigure) == record.Timeline
                 );
-            limit = new(
-                Math.Min(limit.Timeline, figures?.GetValueOrDefault(DatabaseJob.TimelineFigure) ?? 0),
-                Math.Min(limit.Segment, figures?.GetValueOrDefault(DatabaseJob.SegmentFigure) ?? 0)
+            if (figures is null)
+                return default;
+            limit = limit.Intersect(
+                new(
+                    figures.GetValueOrDefault(DatabaseJob.TimelineFigure),
+                    figures.GetValueOrDefault(DatabaseJob.SegmentFigure),
+                    figures.GetValueOrDefault(DatabaseJob.GapFirstFigure),
+                    figures.GetValueOrDefault(DatabaseJob.GapLastFigure)
+                )
             );
         }
 

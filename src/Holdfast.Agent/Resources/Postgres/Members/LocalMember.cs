@@ -13,6 +13,9 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
 {
     private const string RequestedRestart = "the requested restart";
 
+    // A busy member's report is stored every second.
+    private const int MostDiverged = 20;
+
     private DatabaseSecrets? _secrets;
     private IPostgresServer? _server;
     private string? _bin;
@@ -153,7 +156,7 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
                 Sample is { IsReplayPaused: true } ? "WAL replay is paused. Run: SELECT pg_wal_replay_resume()"
                 : _rejected.Count > 0 ? string.Join(" ", _rejected)
                 : _spool?.Problem ?? services.HealthPortProblems.GetValueOrDefault(view.Role),
-            Diverged = Directory?.Diverged,
+            Diverged = [.. (Directory?.Diverged ?? []).Where(wal => Path.Exists(wal.Path)).Take(MostDiverged)],
         };
 
     public async ValueTask DisposeAsync()

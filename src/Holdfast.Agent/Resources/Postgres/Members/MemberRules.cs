@@ -132,7 +132,7 @@ internal static class MemberRules
         {
             Lineage.Diverged => new(MemberAction.Rejoin, "it has WAL that the primary lacks"),
             Lineage.WalRemoved => new(MemberAction.Rejoin, "the primary no longer has the WAL that it needs"),
-            Lineage.NeedsRestart => new(MemberAction.Restart, "it was recovering towards an abandoned timeline"),
+            Lineage.NeedsRestart => new(MemberAction.Restart, "its recovery target is not the primary's timeline"),
             _ => facts.IsComparisonDue ? new(MemberAction.Compare) : null,
         };
     }

@@ -37,8 +37,8 @@ public sealed record DataDirectory
     /// <summary>Gets why it is foreign, interrupted, or ready but damaged, with the next step.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>Gets the WAL that was last set aside, while its directory exists.</summary>
-    public DivergedWal? Diverged { get; init; }
+    /// <summary>Gets the directories of WAL that was set aside, newest first.</summary>
+    public ImmutableArray<DivergedWal> Diverged { get; init; } = [];
 
     /// <summary>Gets what the step changed, removed or warns of, as sentences for the event log.</summary>
     public ImmutableArray<string> Notes { get; init; } = [];

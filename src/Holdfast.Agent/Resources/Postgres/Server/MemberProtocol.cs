@@ -21,12 +21,6 @@ public sealed record MemberRequest
 {
     public const string Variable = "HOLDFAST_MEMBER_REQUEST";
 
-    /// <summary>The marker's name in the data directory.</summary>
-    public const string MarkerFile = "holdfast_member.json";
-
-    /// <summary>The directory within the data directory in which a new copy is built.</summary>
-    public const string StagingDirectory = "holdfast_new";
-
     /// <summary>What is appended to the data directory's path to name the directory for diverged WAL.</summary>
     public const string SideSuffix = ".holdfast";
 

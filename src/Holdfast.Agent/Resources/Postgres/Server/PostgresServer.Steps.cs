@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Linux.Files;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
@@ -9,7 +10,7 @@ public sealed partial class PostgresServer
 
     private MemberAnswer? _inspected;
 
-    private string Staging => Path.Combine(_options.DataDirectory, MemberRequest.StagingDirectory);
+    private string Staging => Path.Combine(_options.DataDirectory, MemberFiles.Staging);
 
     public async Task<DataDirectory> InspectAsync(CancellationToken cancellationToken) =>
         (_inspected = await StepAsync(Request(DirectoryStep.Inspect), cancellationToken)).Directory!;

@@ -1,3 +1,5 @@
+using Holdfast.Linux.Files;
+
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>The file work of a start and a promotion, in <c>sh</c> because a .NET process starts too slowly.</summary>
@@ -15,7 +17,7 @@ internal static class ServerScripts
     /// </remarks>
     public const string Start = $$"""
         umask 077; cd -- "$1" || exit
-        grep -qsF -- "$2" {{MemberRequest.MarkerFile}} || { echo "FATAL:  $1 no longer holds this member's copy"; exit 1; }
+        grep -qsF -- "$2" {{MemberFiles.Marker}} || { echo "FATAL:  $1 no longer holds this member's copy"; exit 1; }
         sockets="\"$3\""; [ -w "$4" ] && sockets="$sockets,\"$4\""
         bin=$5 redo=$6 timeline=$7; shift 7
         [ -s postmaster.pid ] || rm -f postmaster.pid

@@ -18,7 +18,7 @@ public enum Lineage
     /// <summary>It can stream from the primary as it is.</summary>
     Follows,
 
-    /// <summary>It can stream after a restart: the server is recovering towards an abandoned timeline.</summary>
+    /// <summary>It can stream after a restart: the server's recovery target is not the primary's timeline.</summary>
     NeedsRestart,
 
     /// <summary>It has WAL that the primary's history lacks.</summary>

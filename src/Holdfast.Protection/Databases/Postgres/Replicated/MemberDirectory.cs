@@ -1,36 +1,34 @@
+using Holdfast.Linux.Files;
+
 namespace Holdfast.Protection.Databases.Postgres.Replicated;
 
 /// <summary>What backups read in the data directory of a replicated role's member (ADR 77).</summary>
 public sealed class MemberDirectory(string path)
 {
-    /// <summary>The spool's name. The agent's archive_command uses the same.</summary>
-    public const string SpoolName = "holdfast_spool";
-
-    private const string MarkerName = "holdfast_member.json";
-
     /// <summary>The fact with the timeline of the member that wrote a snapshot. It supersedes all lower ones.</summary>
     internal const string TimelineFact = "member-timeline";
 
     public string Path { get; } = System.IO.Path.GetFullPath(path);
 
     /// <summary>Gets the entries that belong to the member and not to its database.</summary>
-    internal static string[] OwnEntries { get; } = [SpoolName, MarkerName, "holdfast_new"];
+    internal static string[] OwnEntries { get; } = [MemberFiles.Spool, MemberFiles.Marker, MemberFiles.Staging];
 
     /// <summary>Gets the database's own configuration. The files that the server was started with are the role's.</summary>
     internal string[] ConfigFiles =>
         [.. RestoredConfiguration.Names.Select(name => System.IO.Path.Combine(Path, name))];
 
-    internal WalSpool Spool => new(System.IO.Path.Combine(Path, SpoolName));
+    internal WalSpool Spool => new(System.IO.Path.Combine(Path, MemberFiles.Spool));
 
     internal WalSpool Wal => new(System.IO.Path.Combine(Path, "pg_wal"));
 
     /// <summary>The member whose spool this is; null for the spool of any other server.</summary>
     public static MemberDirectory? OfSpool(WalSpool spool) =>
-        new DirectoryInfo(spool.Folder) is { Name: SpoolName, Parent: { } data } && IsMember(data.FullName)
+        new DirectoryInfo(spool.Folder) is { Name: MemberFiles.Spool, Parent: { } data } && IsMember(data.FullName)
             ? new(data.FullName)
             : null;
 
-    internal static bool IsMember(string dataFolder) => File.Exists(System.IO.Path.Combine(dataFolder, MarkerName));
+    internal static bool IsMember(string dataFolder) =>
+        File.Exists(System.IO.Path.Combine(dataFolder, MemberFiles.Marker));
 
     /// <summary>The timeline of <see cref="TimelineFact"/>; 0 for a snapshot that no member wrote.</summary>
     internal static uint TimelineOf(DatabaseSnapshot entry) =>

@@ -9,8 +9,14 @@ namespace Holdfast.Protection.Databases.Postgres.Replicated;
 /// <summary>The result of a member's WAL backup.</summary>
 /// <param name="Stored">What was stored; null if the vault already had everything.</param>
 /// <param name="SystemId">The database's system identifier.</param>
-/// <param name="LastSegment">The name of the segment up to which the vault is complete, or null.</param>
-public sealed record MemberWalResult(DatabaseBackupResult? Stored, string SystemId, string? LastSegment);
+/// <param name="LastSegment">The name of the last segment that the newest base backup can reach, or null.</param>
+/// <param name="EarlierGap">The names of the first and last segment that are missing before that base backup.</param>
+public sealed record MemberWalResult(
+    DatabaseBackupResult? Stored,
+    string SystemId,
+    string? LastSegment,
+    (string First, string Last)? EarlierGap
+);
 
 /// <summary>
 /// Stores the WAL of a member's history that the vault lacks. It removes nothing: other vaults may need the same files.
@@ -55,10 +61,13 @@ public sealed class MemberWalBackup(VaultRepository vault, TimeProvider time, Sn
         await RequireSameHistoryAsync(name, wal.History, chain, cancellationToken);
         var plan = MemberWalPlan.Of(wal, chain);
         var last = plan.Gap is null ? plan.Last?.Name(wal.SegmentBytes) : null;
+        (string, string)? earlierGap = plan.EarlierGap is var (from, to)
+            ? (from.Name(wal.SegmentBytes), to.Name(wal.SegmentBytes))
+            : null;
         if (plan.Segments.Count == 0)
         {
             ArchiveHealth.RequireNoneOverdue(member.Path, time.GetUtcNow());
-            return plan.Gap is { } gap ? throw WalGaps.Error(gap) : new(null, control.SystemId, last);
+            return plan.Gap is { } gap ? throw WalGaps.Error(gap) : new(null, control.SystemId, last, earlierGap);
         }
 
         // A history without a segment of its timeline would become the newest timeline and could not be recovered.
@@ -82,7 +91,7 @@ public sealed class MemberWalBackup(VaultRepository vault, TimeProvider time, Sn
             ],
         };
         var stored = await log.StoreAsync(name, batch, earlier, held, cancellationToken);
-        return new(stored with { Gap = plan.Gap }, control.SystemId, last);
+        return new(stored with { Gap = plan.Gap }, control.SystemId, last, earlierGap);
     }
 
     // In this order: the archiver writes to the spool before it removes the .ready file.

@@ -22,6 +22,9 @@ internal sealed record MemberWalPlan(IReadOnlyList<WalSegment> Segments, WalSegm
     /// <summary>Gets the newest base backup on the member's history.</summary>
     public DatabaseSnapshot? Base { get; private init; }
 
+    /// <summary>Gets the first and last segment that the vault lacks between its oldest and its newest base.</summary>
+    public (WalSegment First, WalSegment Last)? EarlierGap { get; private init; }
+
     /// <param name="member">What the member has.</param>
     /// <param name="chain">The snapshots of its database, oldest first.</param>
     public static MemberWalPlan Of(MemberWal member, IReadOnlyList<DatabaseSnapshot> chain)
@@ -48,6 +51,10 @@ internal sealed record MemberWalPlan(IReadOnlyList<WalSegment> Segments, WalSegm
         return new(segments, stored.Count == 0 ? null : stored.MaxBy(segment => segment.Number), FindGap())
         {
             Base = bases.LastOrDefault().Entry,
+            EarlierGap =
+                bases.Count > 0 && Missing(bases[0].Next, bases[^1].Next - 1).ToList() is [var first, ..] earlier
+                    ? (first, earlier[^1])
+                    : null,
         };
 
         // The segment in which a timeline was left differs from member to member. The next timeline has its valid part.
@@ -65,13 +72,18 @@ internal sealed record MemberWalPlan(IReadOnlyList<WalSegment> Segments, WalSegm
                     : null;
             }
 
-            for (var number = bases[^1].Next; number <= end; number++)
-            {
-                if (!stored.Contains(new(TimelineOf(number), number)))
-                    return WalGaps.Describe(bases[^1].Entry, number);
-            }
+            return Missing(bases[^1].Next, end)
+                .Select(segment => WalGaps.Describe(bases[^1].Entry, segment.Number))
+                .FirstOrDefault();
+        }
 
-            return null;
+        IEnumerable<WalSegment> Missing(ulong from, ulong to)
+        {
+            for (var number = from; number <= Math.Min(to, end); number++)
+            {
+                if (new WalSegment(TimelineOf(number), number) is var segment && !stored.Contains(segment))
+                    yield return segment;
+            }
         }
     }
 }

@@ -15,12 +15,13 @@ const note = (text: string | false | null) =>
   );
 
 function problemsOf(member: DatabaseMember, database: ReplicatedDatabase): string[] {
-  const wal = member.divergedWal;
   return [
     member.problem,
     database.primary !== null && member.state === 'standby' && !member.isStreaming && 'Not streaming.',
     (member.lagBytes ?? 0) > database.maxLagBytes && 'Lag exceeds max-lag.',
-    wal && `${bytes(wal.bytes)} of diverged WAL (timeline ${wal.timeline}, after ${wal.lsn}) is in ${wal.path}.`,
+    ...member.divergedWal.map(
+      (wal) => `${bytes(wal.bytes)} of diverged WAL (timeline ${wal.timeline}, after ${wal.lsn}) is in ${wal.path}.`,
+    ),
   ].filter((text) => typeof text === 'string');
 }
 
