@@ -31,6 +31,7 @@ public sealed class NetworkTests(ThreeNodes lab) : IAsyncLifetime
 
         await owner.PlugCableAsync();
         await lab.AllUpAsync();
+        await lab.SettledAsync(owner);
         Assert.True(await IncarnationAsync(owner) > incarnation);
         Assert.Empty(owner.FindRole("cable"));
         Assert.Same(taker, await lab.OnlineAsync("cable"));

@@ -175,6 +175,24 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
         }
     }
 
+    /// <summary>
+    /// Waits until a reconnected node keeps its lease. It is up before its etcd member has replaced its peer connections,
+    /// and a renewal that is lost there waits out the commit timeout of 2 s, which ends a short lease once more.
+    /// </summary>
+    public Task SettledAsync(LabHost host)
+    {
+        var (incarnation, since) = (0L, Stopwatch.StartNew());
+        return UntilAsync(
+            async () =>
+            {
+                var node = await Cluster.NodeAsync(host, host.Name);
+                if (node.Text("state") != "up" || node.Number("incarnation") != incarnation) since.Restart();
+                incarnation = node.Number("incarnation");
+                return since.Elapsed > TimeSpan.FromSeconds(3);
+            },
+            $"{host.Name} keeps its lease");
+    }
+
     /// <summary>Waits until the agent of a host answers.</summary>
     public Task AgentAnswersAsync(LabHost host) =>
         UntilAsync(async () => (await host.RunAsync(["test", "-S", "/run/holdfast/agent.sock"], Limit)).ExitCode == 0, $"the agent of {host.Name} answers");

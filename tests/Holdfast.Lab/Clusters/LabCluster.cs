@@ -63,7 +63,6 @@ public sealed class LabCluster
         var result = await TryCommandAsync(asked, "role", "move", role, "--to", to, "--wait");
         if (result.ExitCode == 0) return true;
         if (IsNothingDone(result) || result.Output.TrimEnd().EndsWith("[role.elsewhere]", StringComparison.Ordinal)) return false;
-        if (result.Output.Contains("[node.not-eligible]", StringComparison.Ordinal) && result.Output.Contains("it is down", StringComparison.Ordinal)) return false; // It is about to register again.
         throw new InvalidOperationException($"Role {role} could not be moved to {to}: {result.Output}");
     }, CommandLimit, $"role {role} to be moved to {to}", Look);
 
