@@ -21,7 +21,7 @@ declare -A package_of=(
   [mariadbd]=mariadb-server-core [mariadb-install-db]=mariadb-server-core [mariadb-backup]=mariadb-backup [mbstream]=mariadb-backup
   [mariadb]=mariadb-client-core [mariadb-dump]=mariadb-client [mariadb-check]=mariadb-client-core
   [corosync]=corosync [pacemakerd]=pacemaker [crm_mon]=pacemaker-cli-utils [patroni]=patroni [/usr/lib/python3/dist-packages/etcd/__init__.py]=python3-etcd
-  [restic]=restic [borg]=borgbackup [mkfs.xfs]=xfsprogs [mkfs.btrfs]=btrfs-progs [partclone.extfs]=partclone [fsfreeze]=util-linux
+  [restic]=restic [rclone]=rclone [borg]=borgbackup [mkfs.xfs]=xfsprogs [mkfs.btrfs]=btrfs-progs [partclone.extfs]=partclone [fsfreeze]=util-linux
   [node]=nodejs [npm]=npm [chromium]=chromium [chromium-headless-shell]=chromium-headless-shell
   [smbd]=samba [smbclient]=smbclient [ganesha.nfsd]=nfs-ganesha [/usr/lib/x86_64-linux-gnu/ganesha/libfsalvfs.so]=nfs-ganesha-vfs [nfs-cp]=libnfs-utils [/usr/lib/python3/dist-packages/samba/__init__.py]=python3-samba
   [/usr/lib/python3/dist-packages/aiosmtpd/smtp.py]=python3-aiosmtpd [/lib/x86_64-linux-gnu/libnss_systemd.so.2]=libnss-systemd
@@ -37,8 +37,8 @@ declare -A package_of=(
 type_needs=(/lib/x86_64-linux-gnu/libnss_systemd.so.2 /usr/lib/ocf/resource.d/heartbeat/IPaddr2 modprobe curl nginx /lib/systemd/systemd named nsupdate smbd smbclient ganesha.nfsd /usr/lib/x86_64-linux-gnu/ganesha/libfsalvfs.so nfs-cp /usr/lib/python3/dist-packages/samba/__init__.py fence_dummy)
 # What the tests of volumes run: file systems that share blocks, and what knows their free blocks.
 volume_needs=(restic mkfs.xfs mkfs.btrfs partclone.extfs fsfreeze)
-# What the tests of S3 run: a server of it.
-s3_needs=(swift-proxy-server swift-account-server swift-container-server swift-object-server memcached)
+# What the tests of vault storage run: rclone and an S3 server.
+s3_needs=(rclone swift-proxy-server swift-account-server swift-container-server swift-object-server memcached)
 # What the tests of databases run beside PostgreSQL: another engine's server and tools.
 database_needs=(restic mariadbd mariadb-install-db mariadb-backup mbstream mariadb mariadb-dump mariadb-check)
 # What instant recovery runs, and the initiators and checkers that its tests use.

@@ -26,7 +26,7 @@ internal sealed class VaultLogins(ClusterRegistry registry, Func<CancellationTok
     /// <exception cref="StoreUnavailableException">The store cannot be asked.</exception>
     public async Task SetAsync(string place, VaultLogin? login, CancellationToken cancellationToken)
     {
-        if (!VaultPlace.IsOnServer(place)) throw Invalid("vault: is a local directory and needs no server credentials.");
+        if (!VaultPlace.TakesLogin(place)) throw Invalid("vault: only rest: and s3: vaults take server credentials.");
         if (VaultPlace.Split(place).Login is not null) throw Invalid("vault: must not contain credentials.");
         if (login is { User: null or "" } or { Password: null or "" }) throw Invalid("login: needs user and password.");
         await WriteAsync(place, login, cancellationToken);

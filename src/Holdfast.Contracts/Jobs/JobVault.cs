@@ -9,7 +9,7 @@ public sealed record JobVault(string Location, string PasswordFile, string? KeyC
 {
     internal static IReadOnlyList<PropertyRule> Properties { get; } =
     [
-        Text("vault", "The vault: a directory, rest:URL or s3:URL."),
+        Text("vault", "The vault: a directory, rest:URL, s3:URL, sftp:HOST:PATH or rclone:REMOTE:PATH."),
         Text(
             "password-file",
             "The vault's password file, at the same absolute path on every node, or sealed:ID from 'holdfast vault list'."

@@ -3,10 +3,35 @@ namespace Holdfast.Contracts.Nodes;
 /// <summary>Where a vault on a server is, apart from who asks for it.</summary>
 public static class VaultPlace
 {
+    /// <summary>The accepted forms, for help texts and errors.</summary>
+    public const string Forms = "an absolute path, rest:URL, s3:URL, sftp:HOST:PATH or rclone:REMOTE:PATH";
+
     private const string Rest = "rest:";
 
     /// <summary>Whether a text is the place of a vault on a server.</summary>
-    public static bool IsOnServer(string text) => text.StartsWith(Rest, StringComparison.Ordinal) || text.StartsWith("s3:", StringComparison.Ordinal);
+    public static bool IsOnServer(string text) =>
+        TakesLogin(text) || text.StartsWith(SftpAddress.Scheme, StringComparison.Ordinal) || text.StartsWith(RcloneAddress.Scheme, StringComparison.Ordinal);
+
+    /// <summary>Whether the cluster can store credentials for it. ssh and rclone have their own configuration.</summary>
+    public static bool TakesLogin(string text) => text.StartsWith(Rest, StringComparison.Ordinal) || text.StartsWith("s3:", StringComparison.Ordinal);
+
+    /// <summary>Why the cluster must not store a location, or null. The sentence lacks its subject and never repeats the location.</summary>
+    public static string? ProblemOf(string? text)
+    {
+        text ??= "";
+        try
+        {
+            if (text.StartsWith(SftpAddress.Scheme, StringComparison.Ordinal)) SftpAddress.Parse(text);
+            if (text.StartsWith(RcloneAddress.Scheme, StringComparison.Ordinal) && !RcloneAddress.Parse(text).IsConfiguredRemote)
+                return "must name a remote from rclone's configuration, as in rclone:remote:path. A connection string can run programs and expose secrets.";
+        }
+        catch (FormatException error)
+        {
+            return error.Message;
+        }
+
+        return text.StartsWith('/') || IsOnServer(text) ? null : $"must be {Forms}.";
+    }
 
     /// <summary>Takes the login out of a place, as restic has it there: <c>rest:https://user:password@host/</c>. What is shown and recorded then has none.</summary>
     public static (string Place, VaultLogin? Login) Split(string text)

@@ -53,11 +53,13 @@ public sealed class ChildProcess : IDisposable
     /// Starts a program that the kernel kills when this process dies. It has its own session, so Ctrl-C at the terminal
     /// does not reach it. A program that cannot be executed exits with code 126 or 127.
     /// </summary>
+    /// <param name="keepTerminal">Lets it prompt: it stays in this session and starts with SIGINT ignored.</param>
     /// <exception cref="Win32Exception">setpriv could not be started.</exception>
-    public static ChildProcess StartTethered(ProcessSpec spec)
+    public static ChildProcess StartTethered(ProcessSpec spec, bool keepTerminal = false)
     {
         // The shell closes the race in which this process dies before setpriv has asked for the signal.
-        var script = $"test $PPID = {Environment.ProcessId} && exec setsid -- \"$@\"";
+        var exec = keepTerminal ? "trap '' INT && exec" : "exec setsid --";
+        var script = $"test $PPID = {Environment.ProcessId} && {exec} \"$@\"";
         var tethered = spec with
         {
             Program = ProcessUser.Setpriv,

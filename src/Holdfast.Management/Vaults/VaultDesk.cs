@@ -70,10 +70,9 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
     public async Task PutAsync(string name, VaultPut put, Person by, CancellationToken cancellationToken)
     {
         EntityName.Require(name, "vault");
-        if (string.IsNullOrWhiteSpace(put.Location) || !(put.Location.StartsWith('/') || put.Location.StartsWith("rest:http", StringComparison.Ordinal) || put.Location.StartsWith("s3:", StringComparison.Ordinal)))
-            throw Invalid("location", "must be an absolute directory path, rest:URL or s3:URL.");
+        if (VaultPlace.ProblemOf(put.Location) is { } fault) throw Invalid("location", fault);
         // Else what is meant as a password there would be taken for a part of the address, and shown.
-        if (put.Location.StartsWith("rest:", StringComparison.Ordinal) && !(Uri.TryCreate(put.Location["rest:".Length..], UriKind.Absolute, out var address) && address.Host.Length > 0)) throw Invalid("location", "must have a valid URL after rest:.");
+        if (put.Location.StartsWith("rest:", StringComparison.Ordinal) && !(Uri.TryCreate(put.Location["rest:".Length..], UriKind.Absolute, out var address) && address is { Scheme: "http" or "https", Host.Length: > 0 })) throw Invalid("location", "must have a valid URL after rest:.");
         var present = All.FirstOrDefault(vault => vault.Name == name);
         if (PasswordRules.Validate(put, present) is var (field, problem)) throw Invalid(field, problem);
         put = put with { PasswordFile = put.PasswordFile ?? present?.PasswordFile };
@@ -85,7 +84,7 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
         RequireUnchanged(name, put with { Location = location }, before);
         // One that was kept in the address before goes on where it does.
         var login = put.Login ?? written ?? before.Where(vault => vault.Name == name).Select(vault => VaultPlace.Split(vault.Location)).FirstOrDefault(old => old.Place == location).Login;
-        if (login is not null && !VaultPlace.IsOnServer(location)) throw Invalid("login", "does not apply to a local directory.");
+        if (login is not null && !VaultPlace.TakesLogin(location)) throw Invalid("login", "applies only to rest: and s3: vaults.");
         if (login is { User.Length: > 0, Password: null or "" }) throw Invalid("login.password", "is missing.");
         RequirePasswordKept(present, put with { Location = location });
         // A failed attempt to create it must not change the credentials of the vault that is there.

@@ -1,3 +1,4 @@
+using Holdfast.Linux.Processes;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Locking;
 using Holdfast.Sync.Model;

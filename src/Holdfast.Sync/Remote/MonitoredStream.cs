@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Sync.Remote;
 

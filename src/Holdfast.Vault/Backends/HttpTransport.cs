@@ -12,10 +12,10 @@ internal sealed class HttpTransport : IDisposable
     private readonly HttpMessageInvoker _http;
     private readonly VaultConnectOptions _options;
 
-    public HttpTransport(VaultConnectOptions options)
+    public HttpTransport(VaultConnectOptions options, HttpMessageHandler? handler = null)
     {
         _options = options;
-        _http = new(Handler(options));
+        _http = new(handler ?? Handler(options));
     }
 
     /// <summary>What sends requests, also those of S3.</summary>

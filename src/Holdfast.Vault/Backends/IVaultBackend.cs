@@ -1,6 +1,6 @@
 namespace Holdfast.Vault.Backends;
 
-/// <summary>Where the files of a vault are: a directory, a REST server, S3. Files are written once, whole, and never changed.</summary>
+/// <summary>Where the files of a vault are: a directory, a REST server, S3, an SFTP server, an rclone remote. Files are written once, whole, and never changed.</summary>
 /// <remarks>
 /// May be called from many threads at once. Errors: <c>vault.file-missing</c> (NotFound), <c>vault.file-exists</c> (Conflict), <c>vault.full</c>,
 /// <c>vault.read-only</c> and <c>vault.unreadable</c> (Forbidden), <c>vault.unreachable</c> (Unavailable; worth another try), <c>vault.damaged</c>,

@@ -12,10 +12,14 @@ internal static class Leftovers
     public static bool Is(string fileName) =>
         fileName.IndexOf(Mark, StringComparison.Ordinal) is var at and > 0 && (fileName[..at] == "config" || VaultLayout.IsName(fileName[..at]));
 
+    /// <summary>The time before which a leftover in a folder must have been written to be removed.</summary>
+    public static DateTimeOffset LimitIn(string folder, DateTimeOffset writtenBefore) =>
+        Path.GetFileName(folder) is "locks" or "keys" ? writtenBefore - UnlockedGrace : writtenBefore;
+
     /// <summary>Removes those of one folder; how many.</summary>
     public static int Remove(string folder, DateTimeOffset writtenBefore, CancellationToken cancellationToken)
     {
-        var limit = Path.GetFileName(folder) is "locks" or "keys" ? writtenBefore - UnlockedGrace : writtenBefore;
+        var limit = LimitIn(folder, writtenBefore);
         var removed = 0;
         foreach (var file in new DirectoryInfo(folder).EnumerateFiles("*" + Mark + "*").Where(file => Is(file.Name) && file.LastWriteTimeUtc < limit))
         {

@@ -13,6 +13,7 @@ public sealed class RestBackend : IVaultBackend
     private readonly VaultUrl.Rest _url;
     private readonly HttpTransport _http;
     private readonly AuthenticationHeaderValue? _login;
+    private readonly string? _location;
 
     /// <summary>The vault at an address; nothing is asked of it yet.</summary>
     /// <exception cref="HoldfastException"><c>vault.authority-invalid</c>.</exception>
@@ -25,8 +26,12 @@ public sealed class RestBackend : IVaultBackend
         if (!string.IsNullOrEmpty(user)) _login = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}")));
     }
 
+    /// <summary>The vault at the root of a server that a handler reaches by its own means.</summary>
+    internal RestBackend(string location, HttpMessageHandler handler, VaultConnectOptions options) =>
+        (_location, _url, _http) = (location, new(new("http://localhost/"), null, null), new(options, handler));
+
     /// <inheritdoc/>
-    public string Location => _url.ToString();
+    public string Location => _location ?? _url.ToString();
 
     /// <inheritdoc/>
     public int WritesAtOnce => 3;

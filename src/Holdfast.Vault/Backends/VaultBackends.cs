@@ -13,6 +13,8 @@ public static class VaultBackends
             VaultUrl.Directory directory => new DirectoryBackend(directory.Path),
             VaultUrl.Rest rest => new RestBackend(rest, options),
             VaultUrl.S3 s3 => new S3Backend(s3, options),
+            VaultUrl.Sftp sftp => new SftpBackend(sftp, options),
+            VaultUrl.Rclone rclone => new RcloneBackend(rclone, options),
             _ => throw new InvalidOperationException($"no back end for {url}"),
         };
         if (options.UploadBytesPerSecond is not null || options.DownloadBytesPerSecond is not null)

@@ -23,6 +23,9 @@ public sealed record VaultConnectOptions
     /// <summary>Gets the most bytes a second from the vault, or null for as many as there are.</summary>
     public long? DownloadBytesPerSecond { get; init; }
 
+    /// <summary>Gets how ssh and rclone are run.</summary>
+    public ProgramOptions Programs { get; init; } = new();
+
     /// <summary>Gets the clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

@@ -1,7 +1,7 @@
 namespace Holdfast.Vault.Backends;
 
 /// <summary>Where a vault is, written as restic writes it: <c>/srv/vault</c>, <c>local:/srv/vault</c>, <c>rest:https://user:password@host:8000/path/</c>,
-/// <c>s3:https://host/bucket/prefix</c> or <c>s3:host/bucket</c>.</summary>
+/// <c>s3:https://host/bucket/prefix</c>, <c>s3:host/bucket</c>, <c>sftp:user@host:/path</c> or <c>rclone:remote:path</c>.</summary>
 public abstract record VaultUrl
 {
     private VaultUrl()
@@ -37,6 +37,21 @@ public abstract record VaultUrl
         public override string ToString() => $"s3:{Endpoint.GetLeftPart(UriPartial.Authority)}/{Bucket}{(Prefix.Length == 0 ? "" : "/" + Prefix)}";
     }
 
+    /// <summary>A directory on an SFTP server.</summary>
+    /// <param name="Text">The location as it was written.</param>
+    public sealed record Sftp(SftpAddress Address, string Text) : VaultUrl
+    {
+        /// <inheritdoc/>
+        public override string ToString() => Text;
+    }
+
+    /// <summary>A path on an rclone remote.</summary>
+    public sealed record Rclone(RcloneAddress Address) : VaultUrl
+    {
+        /// <inheritdoc/>
+        public override string ToString() => Address.ToString();
+    }
+
     /// <summary>Reads a location.</summary>
     /// <exception cref="HoldfastException"><c>vault.url-invalid</c>. The message never repeats what may hold a password.</exception>
     public static VaultUrl Parse(string text)
@@ -51,8 +66,22 @@ public abstract record VaultUrl
             "local" => rest.Length == 0 ? throw Invalid("local: must be followed by a directory.") : new Directory(rest),
             "rest" => ParseRest(rest),
             "s3" => ParseS3(rest),
+            "sftp" => new Sftp(ParseAddress(SftpAddress.Parse, text), text),
+            "rclone" => new Rclone(ParseAddress(RcloneAddress.Parse, text)),
             var scheme => throw Invalid($"'{scheme}' is not a supported storage type."),
         };
+    }
+
+    private static T ParseAddress<T>(Func<string, T> parse, string text)
+    {
+        try
+        {
+            return parse(text);
+        }
+        catch (FormatException error)
+        {
+            throw Invalid($"The vault location {error.Message}");
+        }
     }
 
     private static Rest ParseRest(string text)
@@ -84,5 +113,5 @@ public abstract record VaultUrl
     }
 
     private static HoldfastException Invalid(string message, string? hint = null) =>
-        new(ErrorKind.Invalid, "vault.url-invalid", message, hint ?? "Use a directory, rest:https://host:8000/path/ or s3:https://host/bucket/prefix.");
+        new(ErrorKind.Invalid, "vault.url-invalid", message, hint ?? "Use a directory, rest:https://host:8000/path/, s3:https://host/bucket/prefix, sftp:user@host:/path or rclone:remote:path.");
 }

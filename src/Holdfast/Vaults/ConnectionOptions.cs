@@ -20,13 +20,14 @@ internal sealed class ConnectionOptions
     private readonly DurationOption _giveUpAfter = new("--give-up-after", "How long to retry an unreachable vault server.", new RetryOptions().GiveUpAfter);
     private readonly Option<string?> _cacheFolder = Arguments.Text("--cache-dir", "Metadata cache for remote vaults. Default: $XDG_CACHE_HOME/holdfast or ~/.cache/holdfast.", "DIR");
     private readonly Option<bool> _noCache = new("--no-cache") { Description = "Disable the metadata cache and the key cache in the kernel keyring." };
+    private readonly ExtendedOptions _extended = new();
 
     /// <summary>Occurs before each retry of an unreachable vault, with the error and the length of the pause.</summary>
     public event Action<HoldfastException, TimeSpan>? Waiting;
 
     public void AddTo(Command command)
     {
-        foreach (var option in (ReadOnlySpan<Option>)[_authority, _upload, _download, _giveUpAfter, _cacheFolder, _noCache]) command.Add(option);
+        foreach (var option in (ReadOnlySpan<Option>)[_authority, _upload, _download, _giveUpAfter, _cacheFolder, _noCache, _extended.Option]) command.Add(option);
     }
 
     /// <summary>Where a vault is; nothing is read there.</summary>
@@ -44,6 +45,7 @@ internal sealed class ConnectionOptions
             CertificateAuthorityFile = run.Get(_authority),
             UploadBytesPerSecond = run.Get(_upload),
             DownloadBytesPerSecond = run.Get(_download),
+            Programs = _extended.Read(run),
             Time = run.Surroundings.Time,
             Environment = VaultLogin.EnvironmentOf(logins, url, run.Surroundings.Environment),
             Retry = new() { GiveUpAfter = run.Get(_giveUpAfter) },

@@ -64,6 +64,9 @@ internal abstract class Worker<TOptions>(JobKind<TOptions> kind) : IWorker
                     "contains a password, which any user who can view the job would see. Remove it and store the login with 'holdfast vault set', which encrypts it."
                 );
                 break;
+            case VaultUrl.Rclone when VaultPlace.ProblemOf(vault.Location) is { } problem:
+                reader.Report(vault.Key, problem);
+                break;
             case VaultUrl.Directory directory:
                 reader.CheckAbsolute(vault.Key, [directory.Path]);
                 break;

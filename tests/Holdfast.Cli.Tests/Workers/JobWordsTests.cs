@@ -22,6 +22,7 @@ public sealed class JobWordsTests
 
     [Theory]
     [InlineData("vault: ftp:/x, password-file: /p, run: check", "vault", "is not a supported storage type")]
+    [InlineData("vault: 'rclone::sftp,ssh=true:x', password-file: /p, run: check", "vault", "must name a remote")]
     [InlineData("vault: srv/vault, password-file: /p, run: check", "vault", "must be an absolute path")]
     [InlineData("vault: 'rest:https://anna:secret@host/a/', password-file: /p, run: check", "vault", "contains a password")]
     [InlineData("vault: /v, password-file: key, run: check", "password-file", "must be an absolute path")]

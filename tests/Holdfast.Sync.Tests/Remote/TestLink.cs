@@ -1,4 +1,5 @@
 using System.IO.Pipes;
+using Holdfast.Linux.Processes;
 using Holdfast.Sync.Remote;
 
 namespace Holdfast.Sync.Tests.Remote;

@@ -38,7 +38,7 @@ public sealed class VaultUrlTests
     [InlineData("s3:")]
     [InlineData("s3:https://host/")]
     [InlineData("s3:https://key:secret@host/bucket")]
-    [InlineData("sftp:user@host:/srv")]
+    [InlineData("azure:container:/")]
     public void What_is_none_is_refused_without_repeating_a_password(string text)
     {
         var error = Assert.Throws<HoldfastException>(() => VaultUrl.Parse(text));

@@ -1,4 +1,5 @@
 using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Resources.Recoveries;
 
@@ -15,7 +16,7 @@ internal static class RecoveryKeys
         };
 
     public static RecoveryKey Vault { get; } =
-        new("vault", "The vault: an absolute path, rest:URL or s3:URL. A server's login is the one saved for it.");
+        new("vault", $"The vault: {VaultPlace.Forms}. A server's login is the one saved for it.");
 
     public static RecoveryKey PasswordFile { get; } =
         RecoveryKey.File(

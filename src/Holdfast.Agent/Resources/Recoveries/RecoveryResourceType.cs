@@ -165,8 +165,8 @@ internal abstract class RecoveryResourceType : IResourceType
             yield break;
         if (VaultPlace.Split(vault).Login is not null)
             yield return ("vault", "must not contain credentials; save them with 'holdfast vault set'.");
-        else if (!vault.StartsWith('/') && !VaultPlace.IsOnServer(vault))
-            yield return ("vault", "must be an absolute path, rest:URL or s3:URL.");
+        else if (VaultPlace.ProblemOf(vault) is { } problem)
+            yield return ("vault", problem);
     }
 
     private IEnumerable<(string Key, string Message)> CheckChange(

@@ -62,8 +62,7 @@ public static partial class RestoreSource
         {
             Vault when VaultPlace.Split(value).Login is not null =>
                 "without credentials; save them with 'holdfast vault set'",
-            Vault when !value.StartsWith('/') && !VaultPlace.IsOnServer(value) =>
-                "an absolute path, rest:URL or s3:URL",
+            Vault when VaultPlace.ProblemOf(value) is not null => VaultPlace.Forms,
             PasswordFile when !value.StartsWith('/') && !SealedPassword.IsReference(value) =>
                 "an absolute path or sealed:ID",
             TargetTime when !IsAbsoluteTime(value) =>

@@ -1,7 +1,7 @@
-namespace Holdfast.Sync.Remote;
+namespace Holdfast.Linux.Processes;
 
 /// <summary>An asynchronous stream that reads one stream and writes another, such as two pipes. It owns both.</summary>
-internal class DuplexStream(Stream input, Stream output) : Stream
+public class DuplexStream(Stream input, Stream output) : Stream
 {
     public override bool CanRead => true;
 

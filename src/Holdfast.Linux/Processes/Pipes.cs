@@ -2,10 +2,10 @@ using System.IO.Pipes;
 using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
-namespace Holdfast.Sync.Remote;
+namespace Holdfast.Linux.Processes;
 
-/// <summary>The pipes between Holdfast and ssh or sshd.</summary>
-internal static class Pipes
+/// <summary>The pipes between Holdfast and a program that carries a protocol, such as ssh.</summary>
+public static class Pipes
 {
     private const int DuplicateCloseOnExec = 1030; // F_DUPFD_CLOEXEC
     private const int SetPipeSize = 1031; // F_SETPIPE_SZ

@@ -1,0 +1,66 @@
+using Holdfast.Vault.Backends;
+
+namespace Holdfast.Vault.Tests.Backends;
+
+public sealed class RcloneBackendTests : BackendContract, IDisposable
+{
+    private readonly ProgramVault _vault = new("rclone");
+
+    public void Dispose() => _vault.Dispose();
+
+    [Fact]
+    public async Task What_an_interrupted_upload_left_is_replaced()
+    {
+        foreach (var length in (int[])[10, 1000])
+        {
+            var (file, content) = Make(VaultFileKind.Index, 1000);
+            await File.WriteAllBytesAsync(_vault[file], new byte[length]);
+
+            await Backend.SaveAsync(file, content, Never);
+
+            Assert.Equal(content, await File.ReadAllBytesAsync(_vault[file]));
+        }
+    }
+
+    [Fact]
+    public async Task An_upload_that_is_cancelled_halfway_is_removed()
+    {
+        var (file, content) = Make(VaultFileKind.Index, 8 << 20);
+        await using var slow = _vault.Open("exec $SERVER --bwlimit 100k");
+        using var cancel = new CancellationTokenSource();
+        var save = slow.SaveAsync(file, content, cancel.Token);
+        await ProgramVault.WaitAsync(() => File.Exists(_vault[file]));
+
+        await cancel.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => save);
+        Assert.False(File.Exists(_vault[file]));
+    }
+
+    [Fact]
+    public async Task A_file_that_is_listed_but_answered_with_404_is_not_missing()
+    {
+        var (file, content) = Make(VaultFileKind.Pack, 100);
+        await Backend.SaveAsync(file, content, Never);
+        File.SetUnixFileMode(_vault[file], UnixFileMode.None);
+        await using var backend = _vault.Open(ProgramVault.Unprivileged);
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => backend.LoadAsync(file, Never));
+
+        Assert.Equal("vault.unreachable", error.Code);
+    }
+
+    [Fact]
+    public async Task An_unknown_remote_is_final_and_quotes_rclone()
+    {
+        var options = new VaultConnectOptions { Programs = new() { RcloneProgram = ["rclone", "--config=/dev/null"] } };
+        await using var backend = VaultBackends.Open(VaultUrl.Parse("rclone:typo:vault"), options);
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => backend.LoadAsync(VaultFile.Config, Never));
+
+        Assert.Equal("vault.program-failed", error.Code);
+        Assert.Contains("didn't find section in config file", error.Message, StringComparison.Ordinal);
+    }
+
+    protected override Task<IVaultBackend> OpenAsync() => Task.FromResult(_vault.Open());
+}

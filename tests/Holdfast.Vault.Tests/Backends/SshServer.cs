@@ -1,0 +1,65 @@
+using System.Net;
+using System.Net.Sockets;
+using Holdfast.Linux.Processes;
+
+namespace Holdfast.Vault.Tests.Backends;
+
+/// <summary>OpenSSH's sshd on loopback. Neither it nor its clients use any key or setting of the account.</summary>
+public sealed class SshServer : IAsyncLifetime
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-sshd-").FullName;
+    private ChildProcess? _sshd;
+
+    public int Port { get; private set; }
+
+    /// <summary>Gets the path of a file: the keys <c>host</c>, <c>user</c> and <c>stranger</c>, or <c>config</c>.</summary>
+    public string this[string name] => Path.Join(_folder, name);
+
+    public string Location(string path) => $"sftp://{Environment.UserName}@127.0.0.1:{Port}/{path}";
+
+    public async Task InitializeAsync()
+    {
+        using (var probe = new TcpListener(IPAddress.Loopback, 0))
+        {
+            probe.Start();
+            Port = ((IPEndPoint)probe.LocalEndpoint).Port;
+        }
+
+        var script = $"""
+            for key in host user stranger; do ssh-keygen -q -t ed25519 -N '' -f $key; done
+            for key in host stranger; do echo "[127.0.0.1]:{Port} $(cat $key.pub)" >$key.known; done
+            cat >config <<END
+            UserKnownHostsFile $PWD/host.known
+            GlobalKnownHostsFile /dev/null
+            IdentityFile $PWD/user
+            IdentityAgent none
+            KexAlgorithms curve25519-sha256
+            RequestTTY force
+            RemoteCommand tmux
+            END
+            sed 's,/user$,/stranger,' config >stranger.config
+            cat >sshd_config <<END
+            ListenAddress 127.0.0.1:{Port}
+            HostKey $PWD/host
+            AuthorizedKeysFile $PWD/user.pub
+            PidFile none
+            StrictModes no
+            UsePAM {(Environment.IsPrivilegedProcess ? "yes" : "no")}
+            PermitUserRC no
+            Subsystem sftp internal-sftp
+            END
+            test $(id -u) != 0 || mkdir -p /run/sshd
+            exec /usr/sbin/sshd -D -e -f sshd_config
+            """;
+        _sshd = ChildProcess.StartTethered(new("sh", ["-ec", script]) { WorkingDirectory = _folder });
+        Assert.StartsWith("Server listening", await _sshd.StandardError.ReadLineAsync(), StringComparison.Ordinal);
+        _ = _sshd.ReadLinesAsync(_ => { });
+    }
+
+    public Task DisposeAsync()
+    {
+        _sshd?.Dispose();
+        Directory.Delete(_folder, recursive: true);
+        return Task.CompletedTask;
+    }
+}
