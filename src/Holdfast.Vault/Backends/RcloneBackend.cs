@@ -96,8 +96,16 @@ public sealed class RcloneBackend : IVaultBackend
         return await HeadAsync(file, cancellationToken);
     }
 
-    public Task RemoveAsync(VaultFile file, CancellationToken cancellationToken) =>
-        ChangeAsync(file, session => session.Rest.RemoveAsync(file, cancellationToken), cancellationToken);
+    public async Task RemoveAsync(VaultFile file, CancellationToken cancellationToken)
+    {
+        // A failed lookup must not pass for a removal: an index that stays would refer to pruned packs.
+        var isGone =
+            file.Kind is not (VaultFileKind.Pack or VaultFileKind.Lock)
+            && await HeadAsync(file, cancellationToken) is null
+            && await ListedLengthAsync(file, cancellationToken) is null;
+        if (!isGone)
+            await ChangeAsync(file, session => session.Rest.RemoveAsync(file, cancellationToken), cancellationToken);
+    }
 
     public ValueTask DisposeAsync() => _sessions.DisposeAsync();
 

@@ -7,6 +7,7 @@ internal static class RcloneErrors
     private static readonly string[] FullPhrases =
     [
         "no space left",
+        "too big for remaining disk space",
         "disk quota exceeded",
         "storageQuotaExceeded",
         "insufficient storage",

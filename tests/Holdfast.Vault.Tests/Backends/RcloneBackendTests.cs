@@ -51,6 +51,21 @@ public sealed class RcloneBackendTests : BackendContract, IDisposable
     }
 
     [Fact]
+    public async Task A_removal_that_is_answered_with_404_must_be_confirmed()
+    {
+        var (file, content) = Make(VaultFileKind.Index, 100);
+        await Backend.SaveAsync(file, content, Never);
+        var mode = File.GetUnixFileMode(_vault["vault/index"]);
+        File.SetUnixFileMode(_vault["vault/index"], UnixFileMode.None);
+        await using var backend = _vault.Open(ProgramVault.Unprivileged);
+
+        var error = await Record.ExceptionAsync(() => backend.RemoveAsync(file, Never));
+
+        File.SetUnixFileMode(_vault["vault/index"], mode);
+        Assert.IsType<HoldfastException>(error);
+    }
+
+    [Fact]
     public async Task An_unknown_remote_is_final_and_quotes_rclone()
     {
         var options = new VaultConnectOptions { Programs = new() { RcloneProgram = ["rclone", "--config=/dev/null"] } };
