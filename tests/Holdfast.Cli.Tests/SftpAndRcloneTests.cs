@@ -78,6 +78,47 @@ public sealed class SftpAndRcloneTests
             """
         );
 
+    [RootFact]
+    [Trait(Tier.Name, Tier.Long)]
+    public Task Registered_vaults_are_created_backed_up_to_and_copied_by_the_cluster() =>
+        RunAsync(
+            """
+            export HOLDFAST_RUN=$PWD/state
+            unset HOLDFAST_PASSWORD RESTIC_PASSWORD
+            echo secret >password
+            holdfast dev --state $PWD/state >dev.log 2>&1 &
+            await holdfast vault list
+
+            if holdfast vault set bad location=rclone::local:$PWD/bad passwordFile=$PWD/password 2>error; then false; fi
+            grep 'must name a remote' error
+            holdfast vault create near location=sftp:nas:$PWD/near passwordFile=$PWD/password
+            holdfast vault create far location=rclone:disk:$PWD/far passwordFile=$PWD/password
+
+            cat >jobs.yaml <<END
+            kind: Job
+            name: save
+            run: backup
+            user: root
+            paths: [$PWD/data]
+            vault: sftp:nas:$PWD/near
+            password-file: $PWD/password
+            ---
+            kind: Job
+            name: offsite
+            run: copy
+            user: root
+            from-vault: sftp:nas:$PWD/near
+            from-password-file: $PWD/password
+            vault: rclone:disk:$PWD/far
+            password-file: $PWD/password
+            END
+            holdfast apply -f jobs.yaml
+            holdfast job run save --wait
+            holdfast job run offsite --wait
+            holdfast dump --vault far latest $PWD/data/numbers | cmp - data/numbers
+            """
+        );
+
     [Theory]
     [InlineData("sftp.connections=0")]
     [InlineData("sftp.command")]

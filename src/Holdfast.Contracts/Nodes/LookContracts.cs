@@ -46,7 +46,7 @@ public enum LookKind
 /// POST /v1/nodes/{node}/look: looks at something on a node, with the product's own commands there; answered with what they print, JSON lines. Changes nothing. For
 /// administrators, because vault and password file are whatever is named.
 /// </summary>
-/// <param name="Vault">The vault: a folder, <c>rest:URL</c> or <c>s3:URL</c>; for all but volumes.</param>
+/// <param name="Vault">The vault: a folder, or a <c>rest:</c>, <c>s3:</c>, <c>sftp:</c> or <c>rclone:</c> location; for all but volumes.</param>
 /// <param name="PasswordFile">The file on that node with its password.</param>
 /// <param name="Snapshot">The snapshot's id.</param>
 /// <param name="Path">The folder to list, or the pattern to find: names with <c>*</c> and <c>?</c>, or whole paths with a slash.</param>

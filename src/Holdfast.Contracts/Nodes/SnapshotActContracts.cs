@@ -17,7 +17,7 @@ public enum SnapshotAct
 /// POST /v1/nodes/{node}/snapshots/{snapshot}: changes a snapshot, with the product's own commands on that node; answered with what they print. For administrators, because vault and password file
 /// are whatever is named.
 /// </summary>
-/// <param name="Vault">The vault: a folder, <c>rest:URL</c> or <c>s3:URL</c>.</param>
+/// <param name="Vault">The vault: a folder, or a <c>rest:</c>, <c>s3:</c>, <c>sftp:</c> or <c>rclone:</c> location.</param>
 /// <param name="PasswordFile">The file on that node with its password.</param>
 /// <param name="Add">Tags to add; for <see cref="SnapshotAct.Tag"/>.</param>
 /// <param name="Remove">Tags to take off; for <see cref="SnapshotAct.Tag"/>.</param>

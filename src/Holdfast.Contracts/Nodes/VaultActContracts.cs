@@ -19,7 +19,7 @@ public enum VaultAct
 }
 
 /// <summary>POST /v1/nodes/{node}/vault: changes a vault, with the product's own commands on that node; answered with what they print. For administrators, because vault and password file are whatever is named.</summary>
-/// <param name="Vault">The vault: a folder, <c>rest:URL</c> or <c>s3:URL</c>.</param>
+/// <param name="Vault">The vault: a folder, or a <c>rest:</c>, <c>s3:</c>, <c>sftp:</c> or <c>rclone:</c> location.</param>
 /// <param name="PasswordFile">The file on that node with its password.</param>
 /// <param name="Password">The new password itself; for <see cref="VaultAct.AddKey"/>. It reaches the command on its standard input, and no record.</param>
 /// <param name="NewPasswordFile">Or the file on that node which has it.</param>
@@ -31,7 +31,7 @@ public sealed record VaultActRequest(
     VaultAct Act, string Vault, string PasswordFile, string? Password = null, string? NewPasswordFile = null, string? Key = null, bool All = false, string? Like = null, string? LikePasswordFile = null);
 
 /// <summary>POST /v1/nodes/{node}/dump: a file of a snapshot, or a folder as a tar archive, as it comes. For administrators, because vault and password file are whatever is named; and recorded, because it hands out what was protected.</summary>
-/// <param name="Vault">The vault: a folder, <c>rest:URL</c> or <c>s3:URL</c>.</param>
+/// <param name="Vault">The vault: a folder, or a <c>rest:</c>, <c>s3:</c>, <c>sftp:</c> or <c>rclone:</c> location.</param>
 /// <param name="PasswordFile">The file on that node with its password.</param>
 /// <param name="Snapshot">The snapshot's id.</param>
 /// <param name="Path">The file or folder.</param>

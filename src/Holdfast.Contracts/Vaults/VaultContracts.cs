@@ -4,7 +4,7 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.Contracts.Vaults;
 
 /// <summary>GET /api/v1/vaults: one vault.</summary>
-/// <param name="Location">A folder, <c>rest:URL</c> or <c>s3:URL</c>.</param>
+/// <param name="Location">A folder, or a <c>rest:</c>, <c>s3:</c>, <c>sftp:</c> or <c>rclone:</c> location.</param>
 /// <param name="PasswordFile">An absolute path, or <c>sealed:ID</c> for a password that is sealed in the cluster.</param>
 /// <param name="Node">The node that is asked about it; null for any.</param>
 /// <param name="Snapshots">How many of its snapshots the catalogue has; null while the database is away.</param>

@@ -68,6 +68,7 @@ public abstract record VaultUrl
             "s3" => ParseS3(rest),
             "sftp" => new Sftp(ParseAddress(SftpAddress.Parse, text), text),
             "rclone" => new Rclone(ParseAddress(RcloneAddress.Parse, text)),
+            "azure" or "b2" or "gs" or "swift" => throw Invalid($"'{text[..colon]}' is not a supported storage type.", "Use rclone:remote:path, or s3: if the service offers it."),
             var scheme => throw Invalid($"'{scheme}' is not a supported storage type."),
         };
     }

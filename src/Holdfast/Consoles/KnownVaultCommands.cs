@@ -55,7 +55,7 @@ internal static class KnownVaultCommands
 
     public static Argument<string[]> Settings() => new("NAME=VALUE")
     {
-        Description = "location: an absolute directory path, rest:URL or s3:URL. passwordFile: the vault's password file, at the same path on every node. "
+        Description = "location: an absolute path, rest:URL, s3:URL, sftp:HOST:PATH or rclone:REMOTE:PATH. passwordFile: the vault's password file, at the same path on every node. "
             + $"vaultPassword={KnownVaultEdit.Asked}: the vault's password, to be sealed in the cluster instead. node: the node to access it from, if not all nodes can. "
             + $"user, password={KnownVaultEdit.Asked}, region: credentials for its server. Passwords are prompted for or read from standard input, the server's first. '{SettingsEdit.Nothing}' clears a value.",
         Arity = ArgumentArity.OneOrMore,

@@ -38,6 +38,11 @@ internal sealed class ExtendedOptions
                 "rclone.connections" => options with { RcloneConnections = Connections(key, value) },
                 "rclone.timeout" => options with { RcloneTimeout = Duration(key, value) },
                 "local.connections" or "rest.connections" or "s3.connections" => Ignored(key),
+                "s3.region" => throw new UsageException(
+                    "option",
+                    $"-o {key} is not supported.",
+                    "Set AWS_DEFAULT_REGION."
+                ),
                 _ => throw Invalid($"-o {key} is not supported."),
             };
         }
