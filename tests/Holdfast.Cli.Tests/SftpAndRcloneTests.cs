@@ -3,7 +3,7 @@ using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Tests;
 
-/// <summary>Runs the real commands against sshd and rclone, in namespaces with only loopback and a private ~/.ssh.</summary>
+/// <summary>Runs commands against sshd and rclone, in namespaces with only loopback and a private ~/.ssh.</summary>
 public sealed class SftpAndRcloneTests
 {
     private const string Setup = """
@@ -115,7 +115,7 @@ public sealed class SftpAndRcloneTests
             holdfast apply -f jobs.yaml
             holdfast job run save --wait
             holdfast job run offsite --wait
-            holdfast dump --vault far latest $PWD/data/numbers | cmp - data/numbers
+            holdfast dump --vault rclone:disk:$PWD/far -p password latest $PWD/data/numbers | cmp - data/numbers
             """
         );
 

@@ -179,7 +179,7 @@ public sealed class RcloneBackend : IVaultBackend
         }
         catch (HoldfastException missing) when (missing.Kind == ErrorKind.NotFound)
         {
-            // Repair discards what is missing, so a listing must confirm it. For the config, one shows a failing remote.
+            // Repair discards what is missing, so a listing confirms it, or shows that the remote is failing.
             if (file.Kind == VaultFileKind.Config)
                 await ListAllAsync(VaultFileKind.Key, cancellationToken);
             else if (await ListedLengthAsync(file, cancellationToken) is not null)

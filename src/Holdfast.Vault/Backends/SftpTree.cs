@@ -1,6 +1,6 @@
 namespace Holdfast.Vault.Backends;
 
-/// <summary>The directories of a vault on an SFTP server. The rules are those of <see cref="DirectoryBackend"/>.</summary>
+/// <summary>The directories of a vault on an SFTP server, under the rules of <see cref="DirectoryBackend"/>.</summary>
 internal sealed class SftpTree(IVaultBackend backend, string root)
 {
     private const int ConcurrentDirectories = 32;

@@ -24,7 +24,7 @@ internal sealed class SftpUpload(IVaultBackend backend, SftpTree tree, VaultFile
         await client.SyncDirectoryAsync(Folder);
     }
 
-    /// <summary>Removes the temporary file, if there is one. Prune removes those that a lost connection leaves.</summary>
+    /// <summary>Removes the temporary file, if any. After a lost connection, prune removes it.</summary>
     public async Task CleanUpAsync(SftpClient client)
     {
         try

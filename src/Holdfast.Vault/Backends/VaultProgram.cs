@@ -4,7 +4,7 @@ using Holdfast.Linux.Processes;
 
 namespace Holdfast.Vault.Backends;
 
-/// <summary>A running ssh or rclone. It survives Ctrl-C, so that locks can be released, and dies with Holdfast.</summary>
+/// <summary>A running ssh or rclone. It survives Ctrl-C to release locks, and dies with Holdfast.</summary>
 internal sealed class VaultProgram : IAsyncDisposable
 {
     /// <summary>The time for a login with prompts: longer than the two minutes that sshd allows.</summary>

@@ -12,7 +12,7 @@ public sealed class SshServer : IAsyncLifetime
 
     public int Port { get; private set; }
 
-    /// <summary>Gets the path of a file: the keys <c>host</c>, <c>user</c> and <c>stranger</c>, or <c>config</c>.</summary>
+    /// <summary>Gets the path of a key or configuration file, such as <c>config</c>.</summary>
     public string this[string name] => Path.Join(_folder, name);
 
     public string Location(string path) => $"sftp://{Environment.UserName}@127.0.0.1:{Port}/{path}";
