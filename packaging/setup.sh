@@ -47,6 +47,8 @@ recovery_needs=(qemu-storage-daemon qemu-img qemu-system-x86_64 /usr/share/OVMF/
 package_needs=(zsh fish mandoc mmdebstrap systemd-nspawn)
 # What the tests of file sync run: ssh, and a file system that ignores case.
 sync_needs=(ssh sshd setfattr mkfs.exfat mount.exfat-fuse)
+# What the tests of node deployment run.
+deploy_needs=(ssh sshd sudo)
 # What the tests of the management service run: a mail server.
 management_needs=(/usr/lib/python3/dist-packages/aiosmtpd/smtp.py)
 # What the tests run that need a kernel of their own: a virtual machine, and LVM in it.

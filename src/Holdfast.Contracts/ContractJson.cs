@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Databases;
+using Holdfast.Contracts.Deployment;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
@@ -25,6 +26,7 @@ public static class ContractJson
             yield return AlertApiJson.Default;
             yield return SettingsJson.Default;
             yield return RecoveryJson.Default;
+            yield return DeploymentJson.Default;
             yield return SyncJson.Default;
             yield return DatabaseJson.Default;
         }

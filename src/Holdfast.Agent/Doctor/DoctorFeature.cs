@@ -42,11 +42,12 @@ internal sealed class DoctorFeature(
             node.Time
         );
 
+    public NodeTest NodeTest => field ??= new(node.Local, operations.Cluster, peers.Client, Examination, node.Time);
+
     public void MapEndpoints(NodeRoutes routes)
     {
-        var test = new NodeTest(node.Local, operations.Cluster, peers.Client, Examination, node.Time);
         routes.Map(ClusterApi.Doctor, http => Examination.OfClusterAsync(http.RequestAborted));
-        routes.Map(NodesApi.Test, http => test.TestAsync(http.Node(), http.RequestAborted));
+        routes.Map(NodesApi.Test, http => NodeTest.TestAsync(http.Node(), http.RequestAborted));
         routes.MapPeer(
             "GET /v1/peer/pulse",
             () => PeerJson.Default.Pulse,

@@ -1,6 +1,7 @@
 using Holdfast.Agent.Access;
 using Holdfast.Agent.Backups;
 using Holdfast.Agent.Databases;
+using Holdfast.Agent.Deployment;
 using Holdfast.Agent.Doctor;
 using Holdfast.Agent.Doors;
 using Holdfast.Agent.Etcd;
@@ -67,6 +68,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, fencing, status, doctor, _recovery,
             new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases), new BackupFeature(node, operations), new AccessFeature(node, operations), management,
             new HistoryFeature(node, operations, _roles, peers),
+            new DeploymentFeature(node, operations, membership, doctor),
             new RecoveriesFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),
             new DatabaseFeature(node, operations, _roles, status),
         ];

@@ -22,7 +22,7 @@ namespace Holdfast.Agent.Membership;
 internal sealed class Admission(LocalNode local, LocalMember etcdMember, ClusterOperations operations, ClusterKeyKeeper clusterKeys, EventJournal journal, TimeProvider time)
 {
     /// <summary>How many members vote; witnesses always do.</summary>
-    private const int Voters = 3;
+    public const int Voters = 3;
 
     /// <summary>Makes a token that one node can join with, once.</summary>
     public async Task<TokenResponse> IssueTokenAsync(TimeSpan lifetime, CancellationToken cancellationToken)
@@ -233,7 +233,8 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
         return (await etcd.MembersAsync(cancellationToken)).FirstOrDefault(member => member.PeerAddresses.Contains(url));
     }
 
-    private NodeKeys RequireKeys() => local.Keys
+    /// <exception cref="HoldfastException">Code <c>cluster.single-node</c>.</exception>
+    public NodeKeys RequireKeys() => local.Keys
         ?? throw new HoldfastException(ErrorKind.Conflict, "cluster.single-node", "Nodes cannot join a single-node cluster with an embedded store.", "Migrate the store with 'holdfast cluster move-store', or create a cluster with 'holdfast cluster create --address …'.");
 
     private async Task<(StoreCondition[] Unchanged, StoreWrite[] Writes)> RevokeAsync(NodeRecord node, CancellationToken cancellationToken)

@@ -11,6 +11,7 @@ internal static class NodeCommands
 {
     public static VerbGroup Create() => new("node", "Add, list, configure, drain and remove nodes.", "holdfast node list", "holdfast node drain b")
     {
+        DeployCommand.Create(),
         JoinCommand.Create(),
         List(),
         NodeSettingsCommands.Show(),

@@ -47,7 +47,7 @@ public sealed class TokenAreasTests
     [Fact]
     public void What_makes_somebody_whom_no_area_limits_is_in_all_of_them()
     {
-        foreach (var contract in (Contract[])[UserApi.SignIn, UserApi.Put, AccessApi.Grant, ClusterApi.CreateJoinToken, ClusterApi.Restore])
+        foreach (var contract in (Contract[])[UserApi.SignIn, UserApi.Put, AccessApi.Grant, ClusterApi.CreateJoinToken, ClusterApi.Restore, Contracts.Deployment.DeploymentApi.Deploy])
             Assert.Equal(ApiArea.Names.Order(StringComparer.Ordinal), contract.Areas.Order(StringComparer.Ordinal));
     }
 }

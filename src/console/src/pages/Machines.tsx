@@ -2,6 +2,7 @@ import { useList } from '../api/hooks';
 import type { MachineRow } from '../api/management';
 import { State } from '../parts/Badge';
 import { DataTable } from '../parts/DataTable';
+import { AddMachine } from '../parts/deploy/AddMachine';
 import { PageFrame } from '../parts/PageFrame';
 import { Link } from '../parts/router';
 
@@ -9,7 +10,7 @@ import { Link } from '../parts/router';
 export function Machines() {
   const machines = useList('/machines');
   return (
-    <PageFrame title="Machines" lead="Cluster members and backup clients.">
+    <PageFrame title="Machines" lead="Cluster members and backup clients." actions={<AddMachine />}>
       <div className="panel">
         <DataTable<MachineRow> label="Machines" rows={machines.items} error={machines.error} pending={machines.pending} find={row => `${row.name} ${row.kind} ${row.state} ${row.address ?? ''}`} rowKey={row => row.name}
           choices={[{ name: 'state', label: 'State', of: row => row.state }, { name: 'kind', label: 'Kind', of: row => row.kind }]} columns={[

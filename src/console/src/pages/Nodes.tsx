@@ -3,6 +3,7 @@ import type { NodeStatus } from '../api/cluster';
 import { State } from '../parts/Badge';
 import { NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
+import { AddMachine } from '../parts/deploy/AddMachine';
 import { milliseconds, some } from '../parts/format';
 import { NodeActions } from '../parts/NodeActions';
 import { PageFrame } from '../parts/PageFrame';
@@ -12,7 +13,7 @@ import { useCluster } from '../parts/useCluster';
 export function Nodes() {
   const { data, error, isPending } = useCluster();
   return (
-    <PageFrame title="Nodes">
+    <PageFrame title="Nodes" actions={<AddMachine />}>
       <div className="panel">
         <DataTable<NodeStatus> label="Nodes" rows={data?.nodes ?? []} find={node => `${node.name} ${node.description ?? ''} ${node.address} ${node.state} ${node.kind}`} error={error} pending={isPending} rowKey={node => node.name}
           choices={[{ name: 'state', label: 'State', of: node => node.state }, { name: 'kind', label: 'Kind', of: node => node.kind }]} columns={[

@@ -1,0 +1,13 @@
+using Holdfast.Agent.Deployment;
+using Holdfast.Cli.Machine;
+
+namespace Holdfast.Cli.Tests;
+
+public sealed class DeployPrerequisitesTests
+{
+    [Fact]
+    public void A_deployment_checks_everything_that_a_node_requires() =>
+        Assert.All(Prerequisite.All.Where(item => item.Need is Need.Always or Need.OnHosts), item =>
+            Assert.Equal(item.Package, HostChecks.Prerequisites.GetValueOrDefault(item.Name))
+        );
+}
