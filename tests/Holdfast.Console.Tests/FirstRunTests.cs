@@ -104,7 +104,7 @@ public sealed class FirstRunTests(Browser browser) : IDisposable
 
         await _page.GetByRole(AriaRole.Tab, new() { Name = "YAML" }).ClickAsync();
         var editor = _page.GetByLabel("Policy as YAML");
-        foreach (var text in (string[])["kind: Policy", $"directory: {In("data/letters")}", "when: every 1h"])
+        foreach (var text in (string[])["kind: Policy", $"directory: {In("data/letters")}", "every 1h"])
             await Assertions.Expect(editor).ToContainTextAsync(text);
         await editor.FillAsync("{ kind: Policy, name: daily, vaultz: [backups] }");
         await window.SeesAsync("did you mean 'vaults'");

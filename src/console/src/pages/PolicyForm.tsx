@@ -1,4 +1,4 @@
-import { Button, Fieldset, Group, MultiSelect, NumberInput, Select, SimpleGrid, Stack, Switch, TagsInput, TextInput } from '@mantine/core';
+import { Button, Fieldset, Grid, Group, MultiSelect, NumberInput, Select, SimpleGrid, Stack, Switch, TagsInput, TextInput } from '@mantine/core';
 import { useCan } from '../api/features';
 import { useGet, useList } from '../api/hooks';
 import type { Policy, PolicyProblem, PolicyThing } from '../api/management';
@@ -118,12 +118,12 @@ function ThingFields({ at, thing, user, problem, onChange, onRemove }: ThingProp
   const label = kinds.find(kind => kind.value === thing.kind)?.label ?? thing.kind;
   return (
     <Stack gap={4} role="group" aria-label={`Item ${at + 1}`}>
-      <SimpleGrid cols={{ base: 1, sm: 4 }} style={{ alignItems: 'end' }}>
-        <Select label="Kind" data={kinds} value={thing.kind} onChange={value => onChange({ ...thing, kind: (value ?? 'tree') as PolicyThing['kind'], server: undefined, node: value === 'tree' || value === 'image' || value === 'volume' ? thing.node : undefined })} />
-        <PolicyItemName thing={thing} user={user} label={label} error={problem} onChange={onChange} />
-        <Select label="Node or role" data={[...nodes, ...(onRole ? roles.map(role => `role ${role}`) : []), ...(where && !nodes.includes(where) && !roles.some(role => `role ${role}` === where) ? [where] : [])]} value={where} onChange={choose} clearable allowDeselect placeholder="any" clearButtonProps={{ 'aria-label': 'Any node' }} />
-        <Button variant="default" onClick={onRemove} aria-label={`Remove item ${at + 1}`}>Remove</Button>
-      </SimpleGrid>
+      <Grid align="flex-end">
+        <Grid.Col span={{ base: 12, sm: 2.5 }}><Select label="Kind" data={kinds} value={thing.kind} onChange={value => onChange({ ...thing, kind: (value ?? 'tree') as PolicyThing['kind'], server: undefined, node: value === 'tree' || value === 'image' || value === 'volume' ? thing.node : undefined })} /></Grid.Col>
+        <Grid.Col span={{ base: 12, sm: 5 }}><PolicyItemName thing={thing} user={user} label={label} error={problem} onChange={onChange} /></Grid.Col>
+        <Grid.Col span={{ base: 12, sm: 3 }}><Select label="Node or role" data={[...nodes, ...(onRole ? roles.map(role => `role ${role}`) : []), ...(where && !nodes.includes(where) && !roles.some(role => `role ${role}` === where) ? [where] : [])]} value={where} onChange={choose} clearable allowDeselect placeholder="any" clearButtonProps={{ 'aria-label': 'Any node' }} /></Grid.Col>
+        <Grid.Col span={{ base: 12, sm: 'content' }}><Button variant="default" onClick={onRemove} aria-label={`Remove item ${at + 1}`}>Remove</Button></Grid.Col>
+      </Grid>
       {thing.kind === 'database' && <DatabaseServerFields thing={thing} user={user} onChange={onChange} />}
       {thing.kind !== 'database' && thing.kind !== 'image' && <TagsInput label="Exclude" placeholder={thing.exclude?.length ? undefined : '*.tmp'} value={thing.exclude ?? []} onChange={value => onChange({ ...thing, exclude: value })} />}
       {((thing.kind !== 'database' && thing.kind !== 'image') || thing.allowEmpty) && (

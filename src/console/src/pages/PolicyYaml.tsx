@@ -1,5 +1,5 @@
 import { Loader, Stack, Text } from '@mantine/core';
-import { useEffect, useEffectEvent, useState } from 'react';
+import { useEffect, useState } from 'react';
 import type { Policy } from '../api/management';
 import { call } from '../api/world';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -7,7 +7,7 @@ import { YamlEditor } from '../parts/YamlEditor';
 
 interface Props {
   policy: Policy;
-  onChange: (policy: Policy) => void;
+  onChange: (change: (before: Policy) => Policy) => void;
   /** Tells whether the text has changes that the policy does not have, so that it must not be applied. */
   onPending: (pending: boolean) => void;
 }
@@ -22,7 +22,6 @@ export function PolicyYaml({ policy, onChange, onPending }: Props) {
     call('POST /policy-yaml/format', { body: initial }).then(({ yaml }) => setWritten(yaml), setError);
   }, [initial]);
 
-  const accept = useEffectEvent((read: Policy) => onChange({ ...read, revision: policy.revision }));
   useEffect(() => {
     if (typed === null) return;
     const stop = new AbortController();
@@ -30,7 +29,7 @@ export function PolicyYaml({ policy, onChange, onPending }: Props) {
       const read = await call('POST /policy-yaml/parse', { body: typed, signal: stop.signal });
       if (stop.signal.aborted) return;
       setError(null);
-      accept(read);
+      onChange(({ revision }) => ({ ...read, revision }));
       onPending(false);
     };
     const timer = setTimeout(() => parse().catch((thrown: unknown) => stop.signal.aborted || setError(thrown)), 300);
@@ -40,7 +39,7 @@ export function PolicyYaml({ policy, onChange, onPending }: Props) {
       stop.abort();
       onPending(false);
     };
-  }, [typed, onPending]);
+  }, [typed, onChange, onPending]);
 
   if (written === null)
     return error ? <ProblemNote error={error} /> : <Loader size="sm" role="status" aria-label="Loading the YAML" />;

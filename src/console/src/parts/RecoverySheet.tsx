@@ -5,7 +5,6 @@ import { useChange } from '../api/hooks';
 import type { RecoverySheet, Vault } from '../api/management';
 import { call } from '../api/world';
 import { ProblemNote } from './ProblemNote';
-import { told } from './told';
 
 export const isSealed = (vault: Pick<Vault, 'passwordFile'>) => vault.passwordFile.startsWith('sealed:');
 
@@ -19,10 +18,7 @@ export function RecoverySheetDialog({ vault, onClose }: { vault: string; onClose
   }, [vault]);
   const confirm = useChange('POST /vaults/{name}/sheet/confirm', ['/vaults', '/alerts', '/overview']);
   const submit = (revision: string) =>
-    confirm.mutate(
-      { params: { name: vault }, body: { revision } },
-      { onSuccess: (answer) => told(answer, 'Saved.') && onClose() },
-    );
+    confirm.mutate({ params: { name: vault }, body: { revision } }, { onSuccess: onClose });
   return (
     <Modal
       opened

@@ -27,8 +27,8 @@ export function ScheduleInput({ value, zone, onChange, error, ...input }: Props)
   const [when] = useDebouncedValue(value, 250);
   const [inZone] = useDebouncedValue(zone || null, 250);
   const asks = when.trim() !== '' && can('GET /schedule-runs');
-  const { data } = useGet(asks ? '/schedule-runs' : null, { when, zone: inZone }, 60_000);
-  const preview = asks ? data : undefined;
+  const { data, isPlaceholderData } = useGet(asks ? '/schedule-runs' : null, { when, zone: inZone }, 60_000);
+  const preview = asks && when === value && !isPlaceholderData ? data : undefined;
   const runs = preview?.runs.map((run) => moment(run)).join(', ');
   return (
     <TextInput
@@ -41,7 +41,7 @@ export function ScheduleInput({ value, zone, onChange, error, ...input }: Props)
         !preview || preview.problem
           ? 'A cron expression, or an interval such as every 6h.'
           : runs
-            ? `Next runs, in your time zone: ${runs}`
+            ? `Next runs: ${runs}`
             : 'No scheduled runs.'
       }
       rightSectionWidth={84}
