@@ -35,7 +35,7 @@ public sealed class DatabaseRestoreTests(DevService dev)
         Assert.StartsWith("Database postgres of shop is dumped from", (await dev.Admin.PostAsync("restores", Asked(node, dump, only, dryRun: true))).GetProperty("reason").GetString(), StringComparison.Ordinal);
         Assert.False(File.Exists(dump));
         await CompletedAsync(await dev.Admin.PostAsync("restores", Asked(node, dump, only)));
-        Assert.Contains("\tkept\n", await File.ReadAllTextAsync(dump), StringComparison.Ordinal);
+        Assert.Contains("\nkept\n", await File.ReadAllTextAsync(dump), StringComparison.Ordinal);
     }
 
     [Fact]
