@@ -109,6 +109,21 @@ public sealed class RcloneBackend : IVaultBackend
 
     public ValueTask DisposeAsync() => _sessions.DisposeAsync();
 
+    /// <summary>Refuses to conclude that a vault on rclone has no snapshots: the directory may be lost.</summary>
+    /// <param name="backend">Any back end, or a wrapper of one.</param>
+    internal static void RequireReliableEmptyListing(IVaultBackend backend)
+    {
+        if (!backend.Location.StartsWith("rclone:", StringComparison.Ordinal))
+            return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "prune.no-snapshots",
+            $"The vault {backend.Location} has data but lists no snapshots, which rclone also does if it cannot find "
+                + "the snapshots directory. Nothing was removed.",
+            "Check the remote. If you removed all snapshots on purpose, run a backup and then prune."
+        );
+    }
+
     private Task<long?> HeadAsync(VaultFile file, CancellationToken cancellationToken) =>
         RunAsync(
             file,

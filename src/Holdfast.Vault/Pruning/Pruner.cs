@@ -30,9 +30,11 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
         var glance = await VaultGlance.TakeAsync(vault, cancellationToken);
         await vault.LoadIndexAsync(cancellationToken);
         var without = gone.Select(snapshot => snapshot.Id).ToHashSet();
-        var roots = (await SnapshotFiles.ListAsync(vault, unreadable: null, cancellationToken)).Where(snapshot => !without.Contains(snapshot.Id)).Select(snapshot => snapshot.Tree);
+        var snapshots = await SnapshotFiles.ListAsync(vault, unreadable: null, cancellationToken);
+        var roots = snapshots.Where(snapshot => !without.Contains(snapshot.Id)).Select(snapshot => snapshot.Tree);
         var used = await TreeWalker.FindUsedAsync(vault, roots, cancellationToken);
         var packs = await ListPacksAsync(vault, cancellationToken);
+        if (snapshots.Count == 0 && packs.Count > 0) RcloneBackend.RequireReliableEmptyListing(vault.Backend);
         var plan = PrunePlanner.Plan(new() { Used = used, Index = IndexEntries.Once(vault.Index), Packs = packs, Version = vault.Config.Version }, options);
         return new(plan, packs, glance);
     }

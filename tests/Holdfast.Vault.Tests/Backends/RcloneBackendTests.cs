@@ -1,4 +1,6 @@
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Pruning;
+using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Backends;
 
@@ -20,6 +22,20 @@ public sealed class RcloneBackendTests : BackendContract, IDisposable
 
             Assert.Equal(content, await File.ReadAllBytesAsync(_vault[file]));
         }
+    }
+
+    [Fact]
+    public async Task Prune_refuses_a_vault_whose_snapshots_directory_is_lost()
+    {
+        await using var vault = await TestVault.InitAsync(Backend);
+        await TestVault.BackUpAsync(vault, DateTimeOffset.UnixEpoch, TestVault.Piece(1));
+        Directory.Move(_vault["vault/snapshots"], _vault["elsewhere"]);
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() =>
+            new Pruner(vault, TimeProvider.System).PlanAsync(new(), [], Never)
+        );
+
+        Assert.Equal("prune.no-snapshots", error.Code);
     }
 
     [Fact]
