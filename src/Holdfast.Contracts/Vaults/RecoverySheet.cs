@@ -9,7 +9,7 @@ public sealed record RecoverySheet(string Vault, string Text, string Revision)
 }
 
 /// <summary>Confirms that a recovery sheet is stored outside the cluster.</summary>
-/// <param name="Revision">The sheet's revision. An outdated sheet is refused. Null confirms the current one.</param>
+/// <param name="Revision">The sheet's revision. An outdated sheet is refused. Null confirms the one that was shown last.</param>
 public sealed record SheetConfirmation(string? Revision = null);
 
 /// <summary>The part of the management service's list of vaults that the agent reads.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
@@ -14,6 +15,7 @@ namespace Holdfast.Management.Vaults;
 internal sealed partial class VaultDesk
 {
     private readonly SealedPasswordClient _passwords = new(agent);
+    private readonly ConcurrentDictionary<string, string> _shownSheets = new(StringComparer.Ordinal);
 
     private ImmutableArray<RetiredPassword> Retired =>
         documents.Find(VaultsRecord.Document, MachineJson.Default.VaultsRecord)?.Retired ?? [];
@@ -26,6 +28,7 @@ internal sealed partial class VaultDesk
     {
         var vault = RequireSealed(name);
         var access = await _passwords.RevealAsync(vault, "show the recovery sheet", by, cancellationToken);
+        _shownSheets[vault.Name] = RevisionOf(vault);
         return new(vault.Name, RecoverySheetText.Write(vault, access, time.GetUtcNow()), RevisionOf(vault));
     }
 
@@ -33,7 +36,7 @@ internal sealed partial class VaultDesk
     public Task ConfirmSheetAsync(string name, string? revision, Person by, CancellationToken cancellationToken)
     {
         var vault = RequireSealed(name);
-        revision ??= RevisionOf(vault);
+        revision ??= _shownSheets.GetValueOrDefault(vault.Name);
         return ChangeAsync(
             vaults =>
                 vaults.FirstOrDefault(known => known.Name == vault.Name) is { } current
@@ -42,8 +45,8 @@ internal sealed partial class VaultDesk
                     : throw new HoldfastException(
                         ErrorKind.Conflict,
                         "vault.sheet-outdated",
-                        $"Vault {vault.Name} has changed since this recovery sheet was shown.",
-                        "Show the sheet again and save the new one."
+                        $"This is not the current recovery sheet of vault {vault.Name}, or none was shown yet.",
+                        $"Show it in the console or with 'holdfast vault sheet {vault.Name}', save it, and confirm again."
                     ),
             $"confirmed saving the recovery sheet of vault {vault.Name}",
             by,
@@ -122,11 +125,28 @@ internal sealed partial class VaultDesk
 
             return vault.PasswordFile;
         }
-        catch (HoldfastException) when (password is not null)
+        catch (HoldfastException failure) when (password is not null)
         {
+            // Only the answer may have been lost, and nothing else could open a vault that was created.
+            if (put.Create && failure.Kind == ErrorKind.Unavailable && await OpensAsync(vault, cancellationToken))
+                return vault.PasswordFile;
+
             // Either the caller knows this password, or it belongs to a vault that has no data yet.
             await _passwords.DeleteAsync(vault.PasswordFile, cancellationToken);
             throw;
+        }
+    }
+
+    private async Task<bool> OpensAsync(VaultRecord vault, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await LookAsync(vault, null, new LookRequest(LookKind.Keys), cancellationToken);
+            return true;
+        }
+        catch (HoldfastException)
+        {
+            return false;
         }
     }
 }

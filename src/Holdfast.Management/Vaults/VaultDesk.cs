@@ -169,11 +169,11 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
         ?? follower.Status?.Nodes.FirstOrDefault(node => node.State == "up" && node.Kind == NodeKind.Member)?.Name
         ?? throw new HoldfastException(ErrorKind.Unavailable, "vault.no-node", $"No node with access to vault {vault.Name} is up.", "Start one and retry.");
 
-    // A new sealed password is tried on the vault before it replaces the old one. A file can change at any time.
+    // A new sealed password is tried on the vault before it replaces the old one. A file can change at any time, and another node may have another vault at that path.
     private static void RequirePasswordKept(VaultRecord? present, VaultPut put)
     {
         if (put.Location != present?.Location) PasswordRules.RequireSavedSheet(present, "change the location of");
-        else if (put.VaultPassword is null && put.PasswordFile != present.PasswordFile) PasswordRules.RequireSavedSheet(present, "replace the password of");
+        else if (put.VaultPassword is null ? put.PasswordFile != present.PasswordFile : put.Node != present.Node) PasswordRules.RequireSavedSheet(present, "replace the password of");
     }
 
     private static void RequireUnchanged(string name, VaultPut put, ImmutableArray<VaultRecord> vaults) =>

@@ -93,7 +93,10 @@ public sealed class RcloneBackend : IVaultBackend
         // Only a listing refreshes rclone's cache, and the owner of a lock must notice that it was removed.
         if (file.Kind == VaultFileKind.Lock)
             return await ListedLengthAsync(file, cancellationToken);
-        return await HeadAsync(file, cancellationToken);
+
+        // A failed lookup must not pass for a missing file: repair would discard it.
+        var length = await HeadAsync(file, cancellationToken);
+        return file.Kind == VaultFileKind.Config ? length : length ?? await ListedLengthAsync(file, cancellationToken);
     }
 
     public async Task RemoveAsync(VaultFile file, CancellationToken cancellationToken)

@@ -125,7 +125,9 @@ internal static class DatabaseSeedCommand
                 $"The account '{user}' does not exist.",
                 "Install PostgreSQL, or set 'user'."
             );
-        if (Environment.IsPrivilegedProcess)
-            RootDrop.To(account);
+        if (!Environment.IsPrivilegedProcess)
+            return;
+        RootDrop.To(account);
+        Environment.SetEnvironmentVariable("HOME", account.Home); // For an rclone that has to be restarted.
     }
 }

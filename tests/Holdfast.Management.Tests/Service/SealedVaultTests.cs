@@ -44,6 +44,7 @@ public sealed class SealedVaultTests(DevService dev) : IClassFixture<DevService>
     private async Task RefusesToLoseThePasswordAsync(byte[] backup)
     {
         var location = In("vault");
+        var node = (await Api.GetAsync("nodes"))[0].Text("name");
         var config = await File.ReadAllBytesAsync(In("vault/config"));
         (string Code, HttpMethod Method, string Path, object? Body)[] refusals =
         [
@@ -55,6 +56,17 @@ public sealed class SealedVaultTests(DevService dev) : IClassFixture<DevService>
                 HttpMethod.Post,
                 "vaults/office/keys",
                 new { passwordFile = "/etc/other", use = true }
+            ),
+            (
+                "vault.sheet-unsaved",
+                HttpMethod.Put,
+                "vaults/office",
+                new
+                {
+                    location,
+                    node,
+                    vaultPassword = "other",
+                }
             ),
             ("vault.wrong-password", HttpMethod.Put, "vaults/office", new { location, vaultPassword = "wrong" }),
             ("vault.invalid", HttpMethod.Put, "vaults/office", new { location = In("new"), create = true }),
@@ -113,6 +125,9 @@ public sealed class SealedVaultTests(DevService dev) : IClassFixture<DevService>
         await HoldfastAsync("vault", "rotate", "office");
 
         Assert.Equal("vault.sheet-unsaved", (await Api.RefusedAsync(HttpMethod.Delete, oldKey)).Code);
+        var unseen = await Api.RefusedAsync(HttpMethod.Post, "vaults/office/sheet/confirm", new { });
+        Assert.Equal("vault.sheet-outdated", unseen.Code);
+        await Api.PostAsync("vaults/office/sheet");
         await Api.PostAsync("vaults/office/sheet/confirm", new { });
         Assert.Equal("vault.password-in-use", (await Api.RefusedAsync(HttpMethod.Delete, oldKey)).Code);
         await ApplyPolicyAsync();

@@ -64,6 +64,7 @@ public sealed class RcloneBackendTests : BackendContract, IDisposable
         var error = await Assert.ThrowsAsync<HoldfastException>(() => backend.LoadAsync(file, Never));
 
         Assert.Equal("vault.unreachable", error.Code);
+        Assert.Equal(100, await backend.LengthAsync(file, Never));
     }
 
     [Fact]
