@@ -32,6 +32,7 @@ public sealed class KnownVault : IAsyncDisposable
     public async Task SealAsync()
     {
         await _dev.Admin.PutAsync($"vaults/{Name}", new { location = Location, vaultPassword = await File.ReadAllTextAsync(Key) });
+        await _dev.Admin.PostAsync($"vaults/{Name}/sheet");
         await _dev.Admin.PostAsync($"vaults/{Name}/sheet/confirm", new { });
     }
 
