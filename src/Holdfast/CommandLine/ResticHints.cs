@@ -59,6 +59,9 @@ internal static class ResticHints
             ("find", "--newest" or "-N" or "--oldest" or "-O" or "--reverse" or "-R") =>
                 "Process the output of --json or --long instead.",
             ("find", "--blob" or "--tree" or "--pack" or "--show-pack-id") => UseRestic,
+            ("mount", "--owner-root" or "--no-default-permissions" or "--path-template" or "--time-template") =>
+                UseRestic,
+            ("add" or "passwd", "--host" or "--user") => "Remove it: a key records the current user and host.",
             ("dump", "--archive" or "-a") => "Remove it: a directory is always written as a tar archive.",
             _ => null,
         };

@@ -5,6 +5,7 @@ using Holdfast.Cli.InstantRestores;
 using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cli.Workers;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Backends;
@@ -112,9 +113,9 @@ internal static class DatabaseRestoreCommand
             throw new UsageException("password-in-url", "--on-demand would write the vault server's password into the settings of the database.", "Remove it from --vault, and set RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD here and in the server's environment.");
         }
 
-        var file = vault.Password?.File
-            ?? throw new UsageException("password-missing", "--on-demand needs the password in a file that the server can read.", "Set it with --password-file.");
-        return $"--vault {Quote(url.Contains(':', StringComparison.Ordinal) ? url : Path.GetFullPath(url))} --password-file {Quote(Path.GetFullPath(file))}";
+        var file = vault.Password?.Reference is { } reference && !SealedPassword.IsReference(reference) ? reference
+            : throw new UsageException("password-missing", "--on-demand needs the password in a file that the server can read.", "Set it with --password-file.");
+        return $"--vault {Quote(url.Contains(':', StringComparison.Ordinal) ? url : Path.GetFullPath(url))} --password-file {Quote(file)}";
     }
 
     private static string Quote(string text) => RecoverySettings.Quote(text);

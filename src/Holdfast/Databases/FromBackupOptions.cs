@@ -47,7 +47,7 @@ internal sealed class FromBackupOptions
         }
 
         var selected = await _access.SelectAsync(run, cancellationToken);
-        var file = selected.Password?.File
+        var file = selected.Password?.Reference
             ?? throw new UsageException(
                 "password-missing",
                 "--from-backup needs the vault's password in a file that exists on every member.",
@@ -70,7 +70,7 @@ internal sealed class FromBackupOptions
         (string Key, string? Value)[] entries =
         [
             (RestoreSource.Vault, VaultPlace.IsOnServer(url) ? url : Path.GetFullPath(url)),
-            (RestoreSource.PasswordFile, Path.GetFullPath(file)),
+            (RestoreSource.PasswordFile, file),
             (RestoreSource.Database, name),
             (RestoreSource.Id, chain[0].Facts.Id),
             (

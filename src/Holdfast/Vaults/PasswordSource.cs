@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Crypto;
 
 namespace Holdfast.Cli.Vaults;
@@ -9,11 +10,16 @@ internal sealed class PasswordSource(string origin, Func<CancellationToken, Task
 {
     public string Origin => origin;
 
-    /// <summary>Gets the file, if the password is in one.</summary>
-    public string? File { get; private init; }
+    /// <summary>Gets the value for a role's <c>password-file</c>: an absolute path or a sealed password's reference.</summary>
+    public string? Reference => File is null || SealedPassword.IsReference(File) ? File : Path.GetFullPath(File);
+
+    private string? File { get; init; }
 
     public static PasswordSource OfFile(Invocation run, string origin, string file) =>
         new(origin, _ => Task.FromResult(PasswordFiles.Read(file, run.Surroundings.Logins))) { File = file };
+
+    public static PasswordSource OfSealed(string origin, string reference, string password) =>
+        new(origin, _ => Task.FromResult(new VaultPassword(password))) { File = reference };
 
     public static PasswordSource OfCommand(string origin, string command) =>
         new(origin, cancellationToken => PasswordCommand.RunAsync(origin, command, cancellationToken));

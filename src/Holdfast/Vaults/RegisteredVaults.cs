@@ -1,13 +1,154 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cluster.Naming;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
+using Holdfast.Vault.Backends;
+using Registration = Holdfast.Contracts.Vaults.VaultInfo;
 
 namespace Holdfast.Cli.Vaults;
 
+/// <summary>Resolves the name of a registered vault. A vault in a directory of that name takes precedence.</summary>
 internal static class RegisteredVaults
 {
-    public static Task<SelectedVault> ResolveAsync(
+    // The lookup for a warning must not hold up a command that needs no agent.
+    private static readonly TimeSpan WarningLookupLimit = TimeSpan.FromSeconds(2);
+
+    /// <summary>Completes a vault as it was written with its password source and, for a name, its registration.</summary>
+    public static async Task<SelectedVault> ResolveAsync(
         Invocation run,
         VaultSelector selector,
-        SelectedVault vault,
+        SelectedVault written,
         CancellationToken cancellationToken
-    ) => Task.FromResult(vault with { Password = selector.FindPassword(run) });
+    )
+    {
+        var name = written.Location;
+        if (CanBeRegistered(run, name))
+        {
+            if (File.Exists(Path.Join(name, "config")))
+                await WarnIfHiddenAsync(run, name, cancellationToken);
+            else if (await TryFindAsync(run, name, cancellationToken) is { } registration)
+                return await SelectAsync(run, selector, written, registration, cancellationToken);
+        }
+
+        return written with
+        {
+            Password = selector.FindPassword(run),
+        };
+    }
+
+    /// <summary>Warns if a word that is used as a directory is also the name of another vault.</summary>
+    public static async Task WarnIfHiddenAsync(Invocation run, string name, CancellationToken cancellationToken)
+    {
+        if (!CanBeRegistered(run, name))
+            return;
+        using var limit = new CancellationTokenSource(WarningLookupLimit, run.Surroundings.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            if (
+                await FindAsync(run, name, either.Token) is { } other
+                && other.Location.TrimEnd('/') != Path.GetFullPath(name)
+            )
+            {
+                run.Report.Warn(
+                    $"Using the directory ./{name}, not the registered vault {name} at {other.Location}. "
+                        + $"Write ./{name} or that location to choose one."
+                );
+            }
+        }
+        catch (Exception error)
+            when (error is HoldfastException or OperationCanceledException && !cancellationToken.IsCancellationRequested
+            )
+        {
+            // The directory is used whatever the answer would have been.
+        }
+    }
+
+    private static bool CanBeRegistered(Invocation run, string name) => EntityName.IsValid(name) && HasAgent(run);
+
+    private static bool HasAgent(Invocation run)
+    {
+        try
+        {
+            return File.Exists(run.Socket.Path);
+        }
+        catch (UsageException)
+        {
+            return false; // No socket can have that path.
+        }
+    }
+
+    private static async Task<Registration?> FindAsync(
+        Invocation run,
+        string name,
+        CancellationToken cancellationToken
+    ) => (await run.Agent.CallAsync(VaultApi.List, cancellationToken)).FirstOrDefault(vault => vault.Name == name);
+
+    // The word may be meant as a directory, and then the command must fail as it does without an agent.
+    private static async Task<Registration?> TryFindAsync(
+        Invocation run,
+        string name,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await FindAsync(run, name, cancellationToken);
+        }
+        catch (HoldfastException error)
+        {
+            run.Report.Warn($"Cannot look up the vault name {name}, so it is taken as a directory. {error.Message}");
+            return null;
+        }
+    }
+
+    private static async Task<SelectedVault> SelectAsync(
+        Invocation run,
+        VaultSelector selector,
+        SelectedVault written,
+        Registration vault,
+        CancellationToken cancellationToken
+    )
+    {
+        await RequireLocalAsync(run, vault, cancellationToken);
+        if (Directory.Exists(vault.Name) && vault.Location.TrimEnd('/') != Path.GetFullPath(vault.Name))
+            run.Report.Warn(
+                $"./{vault.Name} is not a vault. Using the registered vault {vault.Name} at {vault.Location}."
+            );
+
+        // A request for secrets is audited, so it is made only if there are any.
+        var isSealed = SealedPassword.IsReference(vault.PasswordFile);
+        var access =
+            isSealed || vault.HasLogin
+                ? await run.Agent.CallAsync(VaultApi.GetAccess.At(vault.Name), cancellationToken)
+                : new VaultAccessInfo(vault.Location, vault.PasswordFile, null, null);
+        var origin = $"the registration of {vault.Name}";
+        return new(access.Location, written.Origin)
+        {
+            Login = access.Login,
+            SealedAs = isSealed ? vault.Name : null,
+            Password = selector.FindTypedPassword(run)
+                ?? (
+                    access.Password is { } password
+                        ? PasswordSource.OfSealed(origin, access.PasswordFile, password)
+                        : PasswordSource.OfFile(run, origin, access.PasswordFile)
+                ),
+        };
+    }
+
+    // The same path on this node could be a different vault.
+    private static async Task RequireLocalAsync(Invocation run, Registration vault, CancellationToken cancellationToken)
+    {
+        if (vault.Node is not { } node || VaultUrl.Parse(vault.Location) is not VaultUrl.Directory)
+            return;
+        if ((await run.Agent.CallAsync(AgentApi.Get, cancellationToken)).Node == node)
+            return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "vault.other-node",
+            $"The vault {vault.Name} is the directory {vault.Location} on node {node}.",
+            $"Run the command on {node}. If this node has the same directory mounted, name it by its path."
+        );
+    }
 }

@@ -27,6 +27,7 @@ internal static class VaultInitCommand
             {
                 var polynomial = run.Get(copyParameters) || other.Selector.IsTyped(run) ? await PolynomialOfAsync(run, other, access, cancellationToken) : (ulong?)null;
                 var selected = access.Location(run) with { Password = access.Selector.FindPassword(run) };
+                await RegisteredVaults.WarnIfHiddenAsync(run, selected.Location, cancellationToken);
                 access.LogSelection(run, selected);
                 await using var backend = access.Connection.Open(run, selected);
                 using var password = await access.FirstPasswordAsync(run, selected, cancellationToken);

@@ -51,6 +51,7 @@ internal static class VaultKeyCommands
         return access.AddTo(new Verb("remove", "Remove a key and revoke its password. The key in use cannot be removed.", "holdfast vault key remove 5c657874 --vault /srv/vault") { key })
             .Does(async (run, cancellationToken) =>
             {
+                RefuseSealed(await access.SelectAsync(run, cancellationToken));
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 Show(run, "removed", await vault.Repository.Keys.RemoveAsync(run.Get(key), cancellationToken), id => $"Removed key {id}. Its password no longer opens the vault.");
             });
@@ -62,10 +63,18 @@ internal static class VaultKeyCommands
         return access.AddTo(new Verb("passwd", "Change the current password.", "holdfast vault key passwd --vault /srv/vault --new-password-file /etc/new.password") { file })
             .Does(async (run, cancellationToken) =>
             {
+                RefuseSealed(await access.SelectAsync(run, cancellationToken));
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 using var password = await access.NewPasswordAsync(run, run.Get(file), cancellationToken);
                 Show(run, "replaced", await vault.Repository.Keys.ChangePasswordAsync(password, parameters: null, cancellationToken), id => $"Changed the password. The new key is {id}.");
             });
+    }
+
+    private static void RefuseSealed(SelectedVault vault)
+    {
+        if (vault.SealedAs is not { } name) return;
+        throw new HoldfastException(ErrorKind.Conflict, "vault.password-sealed", $"The cluster holds the password of vault {name}. Removing a key here could lock it out or void the recovery sheet.",
+            $"Change the password with 'holdfast vault rotate {name}', or remove the key in the console.");
     }
 
     private static Option<string?> NewPasswordFile() => new("--new-password-file") { Description = "File with the new password. Default: prompt.", HelpName = "FILE" };

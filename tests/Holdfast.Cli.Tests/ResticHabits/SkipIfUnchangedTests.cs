@@ -28,6 +28,10 @@ public sealed class SkipIfUnchangedTests : ResticHabitTest
             """
         );
 
+        // The last three were saved although their trees are the same.
+        var snapshots = JsonElement.Parse((await SucceedsAsync("snapshots", "--json")).Out).EnumerateArray();
+        Assert.Single(snapshots.TakeLast(3).Select(snapshot => snapshot.GetProperty("tree").GetString()).Distinct());
+
         var summary = JsonElement.Parse((await File.ReadAllLinesAsync(Scratch["summary"]))[^1]);
         Assert.True(summary.GetProperty("skipped").GetBoolean());
         Assert.False(summary.TryGetProperty("snapshot_id", out _));

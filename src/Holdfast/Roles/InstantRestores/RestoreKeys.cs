@@ -36,7 +36,7 @@ internal sealed class RestoreKeys
             );
         }
 
-        var passwordFile = selected.Password?.File
+        var passwordFile = selected.Password?.Reference
             ?? throw new UsageException(
                 "password-missing",
                 "--role needs the vault's password in a file that has the same path on every node.",
@@ -44,7 +44,7 @@ internal sealed class RestoreKeys
             );
         var authority = run.Parsed.GetValue<string?>("--cacert") ?? run.Variable("HOLDFAST_CACERT");
         Set("vault", VaultPlace.IsOnServer(vault) ? vault : FullPath(vault));
-        Set("password-file", FullPath(passwordFile));
+        Set("password-file", passwordFile);
         Set("cacert", authority is null ? null : FullPath(authority));
         Set("target", _target);
         Set("hydration-rate", run.Get(instant.HydrationRate));
