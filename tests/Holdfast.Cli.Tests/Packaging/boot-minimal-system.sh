@@ -47,6 +47,7 @@ suite=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
 }
 
 echo a >"$root/etc/hostname"
+echo 127.0.0.1 localhost a >"$root/etc/hosts"
 cat >"$root/etc/systemd/system/lifecycle.service" <<END
 [Unit]
 Requires=multi-user.target
