@@ -4,15 +4,16 @@ using System.Globalization;
 namespace Holdfast.Bench.Vault;
 
 /// <summary>Every program in turn does the same, several times; medians and ratios to the first peer are printed.</summary>
-internal sealed class Comparison(string root, string folder, int runs, double scale)
+internal sealed partial class Comparison(string root, string folder, string restic, string realTree, int runs, double scale)
 {
     private readonly Dictionary<(string Step, string Tool), List<Cost>> _costs = [];
     private readonly Dictionary<(string Step, string Tool), List<double>> _megabytes = [];
     private readonly List<string> _steps = [];
 
-    /// <summary>Runs the parts named: <c>tree</c>, <c>image</c>, <c>growth</c>, <c>index</c>, <c>sparse</c>.</summary>
+    /// <summary>Runs the parts named: <c>local</c>, <c>rest</c>, <c>tree</c>, <c>image</c>, <c>growth</c>, <c>index</c>, <c>sparse</c>.</summary>
     public void Run(IReadOnlyCollection<string> parts)
     {
+        if (parts.Contains("local") || parts.Contains("rest")) MeasureRealTree(parts);
         if (parts.Contains("tree")) MeasureTree();
         if (parts.Contains("image")) MeasureImage();
         if (parts.Contains("growth")) MeasureGrowth();
@@ -157,7 +158,7 @@ internal sealed class Comparison(string root, string folder, int runs, double sc
     {
         var password = Path.Combine(folder, "password");
         File.WriteAllText(password, "correct horse battery staple\n");
-        Tool[] all = [new Restic(Path.Combine(folder, "restic"), password), new Borg(Path.Combine(folder, "borg"), password), new Ours(Path.Combine(root, "dist", "holdfast"), Path.Combine(folder, "holdfast"), password)];
+        Tool[] all = [new Restic(restic, Path.Combine(folder, "restic"), password), new Borg(Path.Combine(folder, "borg"), password), new Ours(Path.Combine(root, "dist", "holdfast"), Path.Combine(folder, "holdfast"), password)];
         return all.Where(tool => names.Contains(tool.Name));
     }
 
@@ -212,10 +213,12 @@ internal sealed class Comparison(string root, string folder, int runs, double sc
         if (Directory.Exists(path)) Directory.Delete(path, recursive: true);
     }
 
-    private static void Shell(string script)
+    private static void Shell(string script) => Execute("sh", "-ec", script);
+
+    private static void Execute(string program, params string[] arguments)
     {
-        using var process = Process.Start("sh", ["-ec", script]);
+        using var process = Process.Start(program, arguments);
         process.WaitForExit();
-        if (process.ExitCode != 0) throw new InvalidOperationException($"'{script}' ended with {process.ExitCode}.");
+        if (process.ExitCode != 0) throw new InvalidOperationException($"'{program} {string.Join(' ', arguments)}' ended with {process.ExitCode}.");
     }
 }

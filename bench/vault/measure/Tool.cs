@@ -3,7 +3,11 @@ namespace Holdfast.Bench.Vault;
 /// <summary>A backup program and how it is asked for each step.</summary>
 internal abstract record Tool(string Name, string Vault, string PasswordFile)
 {
-    public virtual IReadOnlyDictionary<string, string> Environment => new Dictionary<string, string>();
+    /// <summary>Gets what the program is given as its vault: the directory, or the URL under which it is served.</summary>
+    public string Url { get; init; } = Vault;
+
+    /// <summary>Gets an environment with a metadata cache of its own, and without a cached key.</summary>
+    public virtual IReadOnlyDictionary<string, string> Environment => new Dictionary<string, string> { ["XDG_CACHE_HOME"] = Vault + ".base", ["HOLDFAST_KEY_CACHE"] = "off" };
 
     public abstract string[] Init { get; }
 
@@ -20,9 +24,9 @@ internal abstract record Tool(string Name, string Vault, string PasswordFile)
     public long Length => new DirectoryInfo(Vault).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
 }
 
-internal sealed record Restic(string Vault, string PasswordFile) : Tool("restic", Vault, PasswordFile)
+internal sealed record Restic(string Program, string Vault, string PasswordFile) : Tool("restic", Vault, PasswordFile)
 {
-    private string[] Common => ["restic", "-q", "--no-cache", "-r", Vault, "--password-file", PasswordFile];
+    private string[] Common => [Program, "-q", "-r", Url, "--password-file", PasswordFile];
 
     public override string[] Init => [.. Common, "init"];
 
@@ -50,7 +54,7 @@ internal sealed record Borg(string Vault, string PasswordFile) : Tool("borg", Va
 
 internal sealed record Ours(string Program, string Vault, string PasswordFile) : Tool("holdfast", Vault, PasswordFile)
 {
-    private string[] Common => ["--vault", Vault, "--password-file", PasswordFile];
+    private string[] Common => ["--vault", Url, "--password-file", PasswordFile];
 
     public override string[] Init => [Program, "vault", "init", .. Common];
 

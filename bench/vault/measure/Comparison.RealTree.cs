@@ -1,0 +1,107 @@
+using System.Globalization;
+using System.Text.Json;
+
+namespace Holdfast.Bench.Vault;
+
+/// <content>The headline: restic and Holdfast on a real tree, with a local vault and over REST.</content>
+internal sealed partial class Comparison
+{
+    private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(30);
+
+    private void MeasureRealTree(IReadOnlyCollection<string> parts)
+    {
+        var vaults = Directory.CreateDirectory(Path.Combine(folder, "vaults")).FullName;
+        var tools = Tools(["restic", "holdfast"])
+            .Select(tool =>
+                tool with
+                {
+                    Vault = Path.Combine(vaults, tool.Name),
+                    Url = Path.Combine(vaults, tool.Name),
+                }
+            )
+            .ToList();
+
+        // Each program would calibrate its own scrypt cost and choose its own chunker. So both start from one vault.
+        var empty = tools[0] with { Url = Path.Combine(folder, "empty") };
+        Cost.Of(empty.Init, empty.Environment);
+
+        var firstStep = _steps.Count;
+        if (parts.Contains("local"))
+            MeasureRealTree("", tools, empty.Url);
+
+        if (parts.Contains("rest"))
+        {
+            using var server = new RestServer(tools.OfType<Ours>().Single().Program, vaults, RoundTrip);
+            MeasureRealTree(
+                "REST: ",
+                [.. tools.Select(tool => tool with { Url = server.UrlOf(tool.Name) })],
+                empty.Url
+            );
+        }
+
+        PrintHeadline(_steps[firstStep..], empty.Url);
+    }
+
+    private void MeasureRealTree(string prefix, List<Tool> tools, string emptyVault)
+    {
+        for (var run = 1; run <= runs; run++)
+        {
+            foreach (var tool in tools)
+            {
+                // Kept until the end, because ext4 allocates slowly around recently freed inodes.
+                var target = Directory.CreateDirectory(Path.Combine(folder, "real", Path.GetRandomFileName())).FullName;
+                Execute("cp", "-a", emptyVault, tool.Vault);
+                ReadIntoPageCache(realTree);
+                Step(prefix + "first backup", tool, tool.Backup(realTree));
+                Step(prefix + "unchanged backup", tool, tool.Backup(realTree));
+                ReadIntoPageCache(tool.Vault);
+                Step(prefix + "check, all data read", tool, tool.Check);
+                Step(prefix + "restore", tool, tool.Restore(target));
+                if (tool is Ours)
+                    Execute("diff", "-rq", "--no-dereference", realTree, target + realTree);
+
+                Clean(tool);
+            }
+        }
+    }
+
+    private void PrintHeadline(List<string> steps, string emptyVault)
+    {
+        using var key = JsonDocument.Parse(File.ReadAllBytes(Directory.GetFiles(Path.Combine(emptyVault, "keys"))[0]));
+        var (n, r, p) = (Parameter("N"), Parameter("r"), Parameter("p"));
+        var size = Median(_megabytes[(steps[0], "holdfast")]);
+        var peerSize = Median(_megabytes[(steps[0], "restic")]);
+        Print($"Runs: {runs}. scrypt: N={n}, r={r}, p={p}. Vault: {size:0} MB, {size / peerSize:0.000} × restic's.");
+        Console.WriteLine();
+        Console.WriteLine("| Step | restic, s | Holdfast, s | Time ratio | CPU ratio | Peak MB | Memory ratio |");
+        Console.WriteLine("| --- | --: | --: | --: | --: | --: | --: |");
+        foreach (var step in steps)
+        {
+            var (peer, ours) = (MedianCost(step, "restic"), MedianCost(step, "holdfast"));
+            var (wall, cpu, peak) = (ours.Wall / peer.Wall, ours.Cpu / peer.Cpu, ours.PeakMegabytes);
+            var memory = peak / peer.PeakMegabytes;
+            Print(
+                $"| {step} | {peer.Wall:0.0} | {ours.Wall:0.0} | {wall:0.00} | {cpu:0.00} | {peak:0} | {memory:0.00} |"
+            );
+        }
+
+        Console.WriteLine();
+
+        int Parameter(string name) => key.RootElement.GetProperty(name).GetInt32();
+
+        static void Print(FormattableString line) => Console.WriteLine(line.ToString(CultureInfo.InvariantCulture));
+    }
+
+    private Cost MedianCost(string step, string tool)
+    {
+        var costs = _costs[(step, tool)];
+        return new(
+            Median(costs.Select(cost => cost.Wall)),
+            Median(costs.Select(cost => cost.Cpu)),
+            Median(costs.Select(cost => cost.PeakMegabytes))
+        );
+    }
+
+    private static void ReadIntoPageCache(string directory) =>
+        Execute("find", directory, "-type", "f", "-exec", "sh", "-c", "cat \"$@\" >/dev/null", "sh", "{}", "+");
+}
