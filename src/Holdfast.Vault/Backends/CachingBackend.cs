@@ -61,7 +61,9 @@ public sealed class CachingBackend(IVaultBackend inner, string folder, long budg
             return;
         }
 
-        if (await Task.Run(() => cache.TryRead(file, offset, buffer.Span), cancellationToken)) return;
+        // On the caller's thread: a backup reads one tree for each directory, and a hand-over takes longer than the read.
+        cancellationToken.ThrowIfCancellationRequested();
+        if (cache.TryRead(file, offset, buffer.Span)) return;
         // Trees of one pack are read one after the other: the first reader fetches all of it, the others wait for that.
         var gate = _fetching.GetOrAdd(file, _ => new(1, 1));
         await gate.WaitAsync(cancellationToken);

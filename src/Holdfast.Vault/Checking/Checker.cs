@@ -13,6 +13,7 @@ namespace Holdfast.Vault.Checking;
 public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<CheckProgress>? progress = null)
 {
     private const int SaveHistoryEvery = 64;
+    private const int BlobsBetweenCollections = 16 * 1024;
 
     private readonly ConcurrentQueue<VaultProblem> _problems = [];
     private readonly HashSet<BlobHandle> _used = [];
@@ -30,6 +31,10 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
         await CheckTreesAsync(snapshots, cancellationToken);
         foreach (var pack in _unlisted) Add(Problems.PackUnlisted(pack, isMissed: !_badTrees.IsEmpty));
         var (unusedBlobs, unusedBytes) = CountUnused();
+        _used.Clear();
+        _used.TrimExcess();
+        // The garbage of the index and the trees would otherwise stay resident beside the buffers for packs.
+        if (options.Read is not null) GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         var (read, bytes, trusted) = options.Read is { } subset ? await ReadAsync(packs, subset, options, cancellationToken) : default;
         return new([.. _problems.OrderByDescending(problem => problem.Kind)], snapshots.Count, packs.Count, read, bytes, trusted, unusedBlobs, unusedBytes);
     }
@@ -77,7 +82,11 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
         {
             try
             {
-                vault.Index.Add(entry.File.Name, await vault.LoadIndexFileAsync(entry.File, token));
+                // Nothing of a damaged file counts, so its packs are added only after all of it is read.
+                List<PackedBlob[]> packs = [];
+                var contents = await vault.LoadIndexFileAsync(entry.File, token, blobs => packs.Add(blobs.ToArray()));
+                foreach (var blobs in packs) vault.Index.Add(blobs);
+                vault.Index.Add(entry.File.Name, contents);
             }
             catch (HoldfastException error) when (VaultErrors.IsLoss(error))
             {
@@ -116,6 +125,7 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
     private async Task CheckTreesAsync(IReadOnlyList<Snapshot> snapshots, CancellationToken cancellationToken)
     {
         var done = 0L;
+        _used.EnsureCapacity(vault.Index.Count);
         var trees = await TreeWalker.WalkAsync(vault, snapshots.Select(snapshot => snapshot.Tree), Visit, (tree, error) =>
         {
             Add(Problems.TreeUnreadable(tree, error, _unlisted.Count > 0));
@@ -171,21 +181,25 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
 
     private async Task<(int Packs, long Bytes, int Trusted)> ReadAsync(IReadOnlyDictionary<BlobId, long> packs, ReadSubset subset, CheckOptions options, CancellationToken cancellationToken)
     {
-        var blobs = IndexEntries.Once(vault.Index).ToLookup(blob => blob.Pack);
+        var counts = IndexEntries.Once(vault.Index).CountBy(blob => blob.Pack).ToDictionary();
         // A pack that no index lists has nothing that anybody would miss.
-        var listed = packs.Where(pack => blobs.Contains(pack.Key)).ToDictionary();
+        var listed = packs.Where(pack => counts.ContainsKey(pack.Key)).ToDictionary();
         var chosen = subset.Choose(listed, pack => options.History?.LastRead(pack), options.Random);
         var due = chosen.Where(pack => !IsTrusted(pack)).ToList();
-        var (total, doneBytes, donePacks) = (due.Sum(pack => packs[pack]), 0L, 0);
+        var blobs = due.ToDictionary(pack => pack, pack => new List<PackedBlob>(counts[pack]));
+        foreach (var blob in IndexEntries.Once(vault.Index)) blobs.GetValueOrDefault(blob.Pack)?.Add(blob);
+        var (total, doneBytes, donePacks, doneBlobs) = (due.Sum(pack => packs[pack]), 0L, 0, 0L);
         try
         {
             await Parallel.ForEachAsync(due, new ParallelOptions { MaxDegreeOfParallelism = options.PacksAtOnce, CancellationToken = cancellationToken }, async (pack, token) =>
             {
-                var problems = await PackVerifier.VerifyAsync(vault, pack, packs[pack], [.. blobs[pack]], token);
+                var problems = await PackVerifier.VerifyAsync(vault, pack, packs[pack], blobs[pack], token);
                 foreach (var problem in problems) Add(problem);
                 options.History?.Note(pack, whole: problems.Count == 0, time.GetUtcNow());
                 progress?.Report(new("data", Interlocked.Add(ref doneBytes, packs[pack]), total));
                 if (Interlocked.Increment(ref donePacks) % SaveHistoryEvery == 0) options.History?.Save(packs);
+                // A pack of small blobs leaves large arrays behind, which the runtime collects late.
+                if (Interlocked.Add(ref doneBlobs, counts[pack]) % BlobsBetweenCollections < counts[pack]) GC.Collect();
             });
         }
         finally

@@ -80,7 +80,8 @@ internal static class PackVerifier
     {
         try
         {
-            return (await reading).ToHashSet().SetEquals(listed) ? [] : [Problems.PackDamaged(pack, "its header and the index list different blobs")];
+            var header = await reading;
+            return header.SequenceEqual(listed) || header.ToHashSet().SetEquals(listed) ? [] : [Problems.PackDamaged(pack, "its header and the index list different blobs")];
         }
         catch (HoldfastException error) when (error.Kind == ErrorKind.Conflict)
         {

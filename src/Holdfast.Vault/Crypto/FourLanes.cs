@@ -6,8 +6,8 @@ namespace Holdfast.Vault.Crypto;
 
 /// <summary>scrypt's ROMix (RFC 7914, section 5) of four lanes at once, one in each quarter of a vector of 512 bits; see <see cref="TwoLanes"/>.</summary>
 /// <remarks>
-/// Four tables would be twice the memory, so of three or four lanes only every second row is kept, and the other half is made anew from the row before when it is looked up: a third more work, on four lanes in the
-/// time of one.
+/// All lanes share the memory of one table. Two lanes keep every second row, and three or four every fourth. A row that was not kept is recomputed from the
+/// last one that was, which a little more than doubles the work of four lanes.
 /// </remarks>
 internal static unsafe class FourLanes
 {
@@ -19,9 +19,6 @@ internal static unsafe class FourLanes
 
     /// <summary>Whether this machine can, with blocks of a size that fits on the stack.</summary>
     public static bool Takes(int r) => Avx512F.IsSupported && r <= MaxBlockSize;
-
-    /// <summary>How much memory it works in.</summary>
-    public static long TableBytes(int lanes, long n, int r) => lanes * (n >> Skips(lanes)) * 128 * r;
 
     /// <summary>Mixes one to four lanes in place.</summary>
     /// <param name="data">The lanes, 128·r bytes each, one after the other.</param>
@@ -38,19 +35,20 @@ internal static unsafe class FourLanes
         var y = stackalloc Vector512<uint>[vectors];
         var row = stackalloc Vector512<uint>[vectors];
         var words = blocks * WordsPerBlock;
-        var skips = Skips(lanes);
+        var shift = Shift(lanes, n);
+        var skips = (1 << shift) - 1;
         var tables = stackalloc Vector128<uint>*[Lanes];
         for (var lane = 0; lane < Lanes; lane++)
         {
             // Who has no lane does the first one's work once more, in its table.
             var own = lane < lanes ? lane : 0;
-            tables[lane] = (Vector128<uint>*)table + ((nuint)own * ((nuint)n >> skips) * (nuint)vectors);
+            tables[lane] = (Vector128<uint>*)table + ((nuint)own * ((nuint)n >> shift) * (nuint)vectors);
             for (var word = 0; word < words; word++) ((uint*)x)[PlaceOf(word, lane)] = data[(own * words) + SourceOf(word)];
         }
 
         for (var i = 0; i < n; i++)
         {
-            if ((i & skips) == 0) Keep(x, tables, (nuint)(i >> skips) * (nuint)vectors, vectors);
+            if ((i & skips) == 0) Keep(x, tables, (nuint)(i >> shift) * (nuint)vectors, vectors);
             MixBlocks(x, y, blocks);
             var before = x;
             x = y;
@@ -59,11 +57,12 @@ internal static unsafe class FourLanes
 
         for (var i = 0; i < n; i++)
         {
-            var skipped = LookUp(x, row, tables, (uint)n - 1, skips, vectors);
-            if (skipped != Vector512<uint>.Zero)
+            var skipped = LookUp(x, row, tables, (uint)n - 1, shift, vectors);
+            for (var step = Vector512<uint>.Zero; Vector512.GreaterThanAny(skipped, step); step += Vector512<uint>.One)
             {
+                var behind = Vector512.GreaterThan(skipped, step);
                 MixBlocks(row, y, blocks);
-                for (var at = 0; at < vectors; at++) row[at] = Vector512.ConditionalSelect(skipped, y[at], row[at]);
+                for (var at = 0; at < vectors; at++) row[at] = Vector512.ConditionalSelect(behind, y[at], row[at]);
             }
 
             for (var at = 0; at < vectors; at++) row[at] ^= x[at];
@@ -76,8 +75,8 @@ internal static unsafe class FourLanes
         }
     }
 
-    // A shift and a mask: one when every second row is left out.
-    private static int Skips(int lanes) => lanes > 2 ? 1 : 0;
+    // One row in 2^shift is kept.
+    private static int Shift(int lanes, int n) => lanes > 2 && n > 2 ? 2 : lanes > 1 ? 1 : 0;
 
     // Word j of diagonal d is word 5j + 4d of the block.
     private static int SourceOf(int word) => (word / WordsPerBlock * WordsPerBlock) + (((5 * (word % 4)) + word / 4 % Diagonals * 4) % WordsPerBlock);
@@ -95,19 +94,17 @@ internal static unsafe class FourLanes
         }
     }
 
-    /// <summary>Takes the rows that the last words of x name, or those before them; says of which lanes it is those before.</summary>
+    /// <summary>Takes the rows that the last words of x name, or the kept ones before them; returns how many rows each lane is behind.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector512<uint> LookUp(Vector512<uint>* x, Vector512<uint>* rows, Vector128<uint>** tables, uint mask, int skips, int vectors)
+    private static Vector512<uint> LookUp(Vector512<uint>* x, Vector512<uint>* rows, Vector128<uint>** tables, uint mask, int shift, int vectors)
     {
         var named = (uint*)(x + vectors - Diagonals);
         var (i, j, k, l) = (named[0] & mask, named[4] & mask, named[8] & mask, named[12] & mask);
         var length = (nuint)vectors;
-        Vector128<uint>* a = tables[0] + ((i >> skips) * length), b = tables[1] + ((j >> skips) * length), c = tables[2] + ((k >> skips) * length), d = tables[3] + ((l >> skips) * length);
+        Vector128<uint>* a = tables[0] + ((i >> shift) * length), b = tables[1] + ((j >> shift) * length), c = tables[2] + ((k >> shift) * length), d = tables[3] + ((l >> shift) * length);
         for (var at = 0; at < vectors; at++) rows[at] = Vector512.Create(Vector256.Create(a[at], b[at]), Vector256.Create(c[at], d[at]));
-        return Vector512.Create(Vector256.Create(All(i & (uint)skips), All(j & (uint)skips)), Vector256.Create(All(k & (uint)skips), All(l & (uint)skips)));
+        return Vector512.Create(i, i, i, i, j, j, j, j, k, k, k, k, l, l, l, l) & Vector512.Create((1u << shift) - 1);
     }
-
-    private static Vector128<uint> All(uint isSet) => Vector128.Create(0 - isSet);
 
     /// <summary>BlockMix.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

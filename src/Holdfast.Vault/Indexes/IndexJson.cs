@@ -11,9 +11,12 @@ internal static class IndexJson
 {
     private const int MaxDepth = 16;
 
-    public static byte[] Write(IEnumerable<IReadOnlyList<PackedBlob>> packs, IReadOnlyList<string> supersedes)
+    // Enough for most entries, so that the buffer of several megabytes need not grow.
+    private const int EntryBytes = 160;
+
+    public static ReadOnlyMemory<byte> Write(IReadOnlyList<IReadOnlyList<PackedBlob>> packs, IReadOnlyList<string> supersedes)
     {
-        var output = new ArrayBufferWriter<byte>(64 * 1024);
+        var output = new ArrayBufferWriter<byte>(4096 + (EntryBytes * packs.Sum(pack => 1 + pack.Count)));
         using (var json = new Utf8JsonWriter(output, new JsonWriterOptions { SkipValidation = true }))
         {
             json.WriteStartObject();
@@ -30,7 +33,7 @@ internal static class IndexJson
             json.WriteEndObject();
         }
 
-        return output.WrittenSpan.ToArray();
+        return output.WrittenMemory;
     }
 
     /// <summary>Reads an index file; also the array of packs that restic wrote before 2015.</summary>

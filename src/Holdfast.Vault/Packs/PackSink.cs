@@ -11,6 +11,8 @@ namespace Holdfast.Vault.Packs;
 /// <remarks>Once a write has failed nothing more is taken: a backup that lost a pack is lost, and must hear of it before it writes its snapshot.</remarks>
 internal sealed class PackSink : IAsyncDisposable
 {
+    private const int SmallBlobBytes = 64 * 1024;
+
     private readonly IVaultBackend _backend;
     private readonly MasterKey _key;
     private readonly BlobCodec _codec;
@@ -52,6 +54,9 @@ internal sealed class PackSink : IAsyncDisposable
 
         try
         {
+            // A small blob takes less time to seal than to wait for a turn, and little memory.
+            if (content.Length < SmallBlobBytes) return new(id, IsNew: true, await SealAsync(kind, id, content, cancellationToken));
+
             // No more at once than there are processors: each takes memory for a compressed blob, and more would be no faster.
             await _sealing.WaitAsync(cancellationToken);
             try

@@ -15,7 +15,7 @@ internal sealed class UnpackedCodec(MasterKey key, Zstd zstd, int version)
     {
         if (version < 2) return key.Seal(plain);
         // What cannot be compressed takes a few bytes more.
-        var buffer = new byte[1 + plain.Length + (plain.Length >> 7) + 512];
+        var buffer = GC.AllocateUninitializedArray<byte>(1 + plain.Length + (plain.Length >> 7) + 512);
         buffer[0] = ZstdFormat;
         var length = zstd.TryCompress(plain, buffer.AsSpan(1));
         return length == 0 ? throw new InvalidOperationException("libzstd needs more room than it says.") : key.Seal(buffer.AsSpan(0, 1 + length));

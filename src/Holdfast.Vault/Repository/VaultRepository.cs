@@ -142,7 +142,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
         var read = 0L;
         await Parallel.ForEachAsync(
             Backend.ListAsync(VaultFileKind.Index, cancellationToken),
-            new ParallelOptions { MaxDegreeOfParallelism = IndexesReadAtOnce, CancellationToken = cancellationToken },
+            new ParallelOptions { MaxDegreeOfParallelism = Backend.IsNear ? Math.Min(IndexesReadAtOnce, Environment.ProcessorCount) : IndexesReadAtOnce, CancellationToken = cancellationToken },
             async (entry, token) =>
             {
                 try

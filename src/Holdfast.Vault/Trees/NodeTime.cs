@@ -1,5 +1,3 @@
-using System.Buffers.Text;
-
 namespace Holdfast.Vault.Trees;
 
 /// <summary>A file's time to the nanosecond, with the zone's offset it is written with: a tree that is read and written again stays the same.</summary>
@@ -123,6 +121,15 @@ public readonly record struct NodeTime(long Seconds, int Nanoseconds, short Offs
         for (var i = at + count - 1; i >= at; i--, value /= 10) text[i] = (byte)('0' + (value % 10));
     }
 
-    private static bool Number(ReadOnlySpan<byte> text, out int value) =>
-        Utf8Parser.TryParse(text, out value, out var used) && used == text.Length && value >= 0 && text[0] is not ((byte)'+' or (byte)'-');
+    private static bool Number(ReadOnlySpan<byte> text, out int value)
+    {
+        value = 0;
+        foreach (var digit in text)
+        {
+            if (!char.IsAsciiDigit((char)digit)) return false;
+            value = (value * 10) + (digit - '0');
+        }
+
+        return true;
+    }
 }

@@ -39,11 +39,11 @@ public static partial class TreeJson
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
         {
             Expect(reader.TokenType == JsonTokenType.StartObject, "a node is not an object");
-            nodes.Add(ReadNode(ref reader));
+            nodes.Add(ReadNode(ref reader, nodes.Count > 0 ? nodes[^1] : null));
         }
     }
 
-    private static Node ReadNode(ref Utf8JsonReader reader)
+    private static Node ReadNode(ref Utf8JsonReader reader, Node? previous)
     {
         // A mutable copy would need a field for each of these; a record's initialiser takes them all at the end.
         string name = "", user = "", group = "", linkTarget = "", error = "";
@@ -58,7 +58,7 @@ public static partial class TreeJson
         byte[]? generic = null, unknown = null;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
-            var key = KeyOf(ref reader);
+            var key = KeyOf(reader.ValueSpan);
             var unknownKey = key == Key.Unknown ? reader.ValueSpan.ToArray() : [];
             reader.Read();
             if (reader.TokenType == JsonTokenType.Null && key != Key.Unknown) continue;
@@ -76,8 +76,8 @@ public static partial class TreeJson
                 case Key.Changed: changed = ReadTime(ref reader); break;
                 case Key.Uid: uid = reader.GetUInt32(); break;
                 case Key.Gid: gid = reader.GetUInt32(); break;
-                case Key.User: user = reader.GetString()!; break;
-                case Key.Group: group = reader.GetString()!; break;
+                case Key.User: user = ReadShared(ref reader, previous?.User); break;
+                case Key.Group: group = ReadShared(ref reader, previous?.Group); break;
                 case Key.Inode: inode = reader.GetUInt64(); break;
                 case Key.DeviceId: deviceId = reader.GetUInt64(); break;
                 case Key.Size: size = reader.GetUInt64(); break;

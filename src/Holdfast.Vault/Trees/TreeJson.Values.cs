@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using System.Text.Json;
 using Holdfast.Vault.Blobs;
 
@@ -14,21 +15,21 @@ public static partial class TreeJson
         Attributes, Generic, Device, Content, Subtree, Error,
     }
 
-    private static Key KeyOf(ref Utf8JsonReader reader) => reader.ValueIsEscaped ? Key.Unknown : reader.ValueSpan.Length switch
+    private static Key KeyOf(ReadOnlySpan<byte> key) => key.Length switch
     {
-        3 => reader.ValueTextEquals("uid"u8) ? Key.Uid : reader.ValueTextEquals("gid"u8) ? Key.Gid : Key.Unknown,
-        4 => reader.ValueTextEquals("name"u8) ? Key.Name : reader.ValueTextEquals("type"u8) ? Key.Type : reader.ValueTextEquals("mode"u8) ? Key.Mode
-            : reader.ValueTextEquals("user"u8) ? Key.User : reader.ValueTextEquals("size"u8) ? Key.Size : Key.Unknown,
-        5 => reader.ValueTextEquals("mtime"u8) ? Key.Modified : reader.ValueTextEquals("atime"u8) ? Key.Accessed : reader.ValueTextEquals("ctime"u8) ? Key.Changed
-            : reader.ValueTextEquals("group"u8) ? Key.Group : reader.ValueTextEquals("inode"u8) ? Key.Inode : reader.ValueTextEquals("links"u8) ? Key.Links
-            : reader.ValueTextEquals("error"u8) ? Key.Error : Key.Unknown,
-        6 => reader.ValueTextEquals("device"u8) ? Key.Device : Key.Unknown,
-        7 => reader.ValueTextEquals("content"u8) ? Key.Content : reader.ValueTextEquals("subtree"u8) ? Key.Subtree : Key.Unknown,
-        9 => reader.ValueTextEquals("device_id"u8) ? Key.DeviceId : Key.Unknown,
-        10 => reader.ValueTextEquals("linktarget"u8) ? Key.LinkTarget : Key.Unknown,
-        14 => reader.ValueTextEquals("linktarget_raw"u8) ? Key.RawLinkTarget : Key.Unknown,
-        18 => reader.ValueTextEquals("generic_attributes"u8) ? Key.Generic : Key.Unknown,
-        19 => reader.ValueTextEquals("extended_attributes"u8) ? Key.Attributes : Key.Unknown,
+        3 => key.SequenceEqual("uid"u8) ? Key.Uid : key.SequenceEqual("gid"u8) ? Key.Gid : Key.Unknown,
+        4 => key.SequenceEqual("name"u8) ? Key.Name : key.SequenceEqual("type"u8) ? Key.Type : key.SequenceEqual("mode"u8) ? Key.Mode
+            : key.SequenceEqual("user"u8) ? Key.User : key.SequenceEqual("size"u8) ? Key.Size : Key.Unknown,
+        5 => key.SequenceEqual("mtime"u8) ? Key.Modified : key.SequenceEqual("atime"u8) ? Key.Accessed : key.SequenceEqual("ctime"u8) ? Key.Changed
+            : key.SequenceEqual("group"u8) ? Key.Group : key.SequenceEqual("inode"u8) ? Key.Inode : key.SequenceEqual("links"u8) ? Key.Links
+            : key.SequenceEqual("error"u8) ? Key.Error : Key.Unknown,
+        6 => key.SequenceEqual("device"u8) ? Key.Device : Key.Unknown,
+        7 => key.SequenceEqual("content"u8) ? Key.Content : key.SequenceEqual("subtree"u8) ? Key.Subtree : Key.Unknown,
+        9 => key.SequenceEqual("device_id"u8) ? Key.DeviceId : Key.Unknown,
+        10 => key.SequenceEqual("linktarget"u8) ? Key.LinkTarget : Key.Unknown,
+        14 => key.SequenceEqual("linktarget_raw"u8) ? Key.RawLinkTarget : Key.Unknown,
+        18 => key.SequenceEqual("generic_attributes"u8) ? Key.Generic : Key.Unknown,
+        19 => key.SequenceEqual("extended_attributes"u8) ? Key.Attributes : Key.Unknown,
         _ => Key.Unknown,
     };
 
@@ -56,10 +57,14 @@ public static partial class TreeJson
 
     private static NodeTime ReadTime(ref Utf8JsonReader reader)
     {
-        Expect(reader.TokenType == JsonTokenType.String && NodeTime.TryParse(reader.ValueSpan, out _), "a timestamp is invalid");
-        NodeTime.TryParse(reader.ValueSpan, out var time);
+        NodeTime time = default;
+        Expect(reader.TokenType == JsonTokenType.String && NodeTime.TryParse(reader.ValueSpan, out time), "a timestamp is invalid");
         return time;
     }
+
+    // Neighbours nearly always have the same owner, and a restore keeps many nodes in memory.
+    private static string ReadShared(ref Utf8JsonReader reader, string? previous) =>
+        previous is not null && !reader.ValueIsEscaped && reader.TokenType == JsonTokenType.String && Ascii.Equals(reader.ValueSpan, previous) ? previous : reader.GetString()!;
 
     private static BlobId ReadId(ref Utf8JsonReader reader)
     {

@@ -8,7 +8,7 @@ namespace Holdfast.Vault.Walking;
 /// <summary>Goes through all trees below some roots, each once, level by level.</summary>
 public static class TreeWalker
 {
-    /// <summary>How many trees are read at a time. Reading waits for the back end more than it computes.</summary>
+    /// <summary>How many batches of trees are read at a time. Reading waits for the back end more than it computes.</summary>
     private static readonly int Readers = Math.Max(4, Environment.ProcessorCount * 2);
 
     /// <summary>Walks.</summary>
@@ -33,17 +33,21 @@ public static class TreeWalker
         while (level.Count > 0)
         {
             var found = new ConcurrentQueue<BlobId>();
-            await Parallel.ForEachAsync(level, new ParallelOptions { MaxDegreeOfParallelism = Readers, CancellationToken = cancellationToken }, async (id, token) =>
+            await Parallel.ForEachAsync(TreeBatch.Of(source, level), new ParallelOptions { MaxDegreeOfParallelism = Readers, CancellationToken = cancellationToken }, async (batch, token) =>
             {
-                try
+                var read = await batch.ReadAsync(token);
+                foreach (var id in batch.Trees)
                 {
-                    var tree = await ReadAsync(source, id, token);
-                    visit(id, tree);
-                    foreach (var subtree in tree.Subtrees) found.Enqueue(subtree);
-                }
-                catch (HoldfastException error) when (unreadable is not null && VaultErrors.IsLoss(error))
-                {
-                    unreadable(id, error);
+                    try
+                    {
+                        var tree = read.GetValueOrDefault(id) ?? await ReadAsync(source, id, token);
+                        visit(id, tree);
+                        foreach (var subtree in tree.Subtrees) found.Enqueue(subtree);
+                    }
+                    catch (HoldfastException error) when (unreadable is not null && VaultErrors.IsLoss(error))
+                    {
+                        unreadable(id, error);
+                    }
                 }
             });
             level = [.. found.Where(seen.Add)];

@@ -16,6 +16,8 @@ public sealed class ScryptTests
 
     [Theory]
     [InlineData(2, 1, 2)]
+    [InlineData(2, 1, 4)]
+    [InlineData(4, 1, 4)]
     [InlineData(1024, 8, 3)]
     [InlineData(64, 64, 7)]
     [InlineData(1024, 8, 4)]

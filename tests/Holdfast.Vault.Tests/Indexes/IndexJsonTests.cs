@@ -19,7 +19,7 @@ public sealed class IndexJsonTests
     [Fact]
     public void It_reads_as_it_was_written()
     {
-        var contents = IndexJson.Read(IndexJson.Write(Packs, [PackB.ToString()]));
+        var contents = IndexJson.Read(IndexJson.Write(Packs, [PackB.ToString()]).Span);
 
         Assert.Equal([PackA, PackB], contents.Packs);
         Assert.Equal(Packs.SelectMany(pack => pack), contents.Blobs);
@@ -29,7 +29,7 @@ public sealed class IndexJsonTests
     [Fact]
     public void It_is_the_json_that_restic_writes()
     {
-        var text = Encoding.UTF8.GetString(IndexJson.Write([Packs[0]], []));
+        var text = Encoding.UTF8.GetString(IndexJson.Write([Packs[0]], []).Span);
 
         Assert.Equal($$"""{"packs":[{"id":"{{PackA}}","blobs":[{"id":"{{BlobId.Of("1"u8)}}","type":"data","offset":0,"length":50},{"id":"{{BlobId.Of("2"u8)}}","type":"tree","offset":50,"length":60,"uncompressed_length":700}]}]}""", text);
     }
@@ -78,7 +78,7 @@ public sealed class IndexJsonTests
     [Fact]
     public void Noise_ends_in_an_answer()
     {
-        var json = IndexJson.Write(Packs, [PackA.ToString()]);
+        var json = IndexJson.Write(Packs, [PackA.ToString()]).ToArray();
         var random = new Random(7);
         var refused = 0;
         for (var turn = 0; turn < 20_000; turn++)
