@@ -15,7 +15,6 @@ internal sealed partial class PendingFile : IDisposable
     private const byte Dropped = 2; // Truncated or deleted, but not yet in the map.
     private const byte Saved = 3;
     private const int EarlyWriteBackBytes = 256 * 1024;
-    private const uint StartWriteBack = 2; // SYNC_FILE_RANGE_WRITE
 
     private readonly Lock _lock = new();
     private readonly PendingFiles _all;
@@ -71,7 +70,7 @@ internal sealed partial class PendingFile : IDisposable
                 RestoreBatch.WriteData(file, content, Entry.Offsets[chunk]);
                 SetState(chunk, Written);
                 if (content.Length >= EarlyWriteBackBytes)
-                    _ = LibC.sync_file_range(file.Number, Entry.Offsets[chunk], content.Length, StartWriteBack);
+                    _ = LibC.sync_file_range(file.Number, Entry.Offsets[chunk], content.Length, LibC.StartWriteBack);
             }
             finally
             {

@@ -27,6 +27,7 @@ public static unsafe partial class LibC
     public const int PathOnly = 0x200000;
     public const int SeekData = 3;
     public const int SeekHole = 4;
+    public const uint StartWriteBack = 2; // SYNC_FILE_RANGE_WRITE
     public const uint WriteAllDirty = 1 | 2; // SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE: also what was written to again while it was on its way.
     public const uint FICLONE = 0x40049409;
     public const uint FIEMAP = 0xC020660B;

@@ -36,8 +36,8 @@ public sealed record BackupRequest
     public bool IgnoreChangeTime { get; init; }
 
     /// <summary>Gets how many files are read at once; each takes 8 MiB.</summary>
-    /// <value>The default is the number of processors, at least 2; from 1 to 64.</value>
-    public int Readers { get; init => field = value is >= 1 and <= 64 ? value : throw new ArgumentOutOfRangeException(nameof(value), value, "from 1 to 64"); } = Math.Clamp(Environment.ProcessorCount, 2, 64);
+    /// <value>The default is two more than the number of processors, because readers wait for disks; from 1 to 64.</value>
+    public int Readers { get; init => field = value is >= 1 and <= 64 ? value : throw new ArgumentOutOfRangeException(nameof(value), value, "from 1 to 64"); } = Math.Min(Environment.ProcessorCount + 2, 64);
 
     /// <summary>Gets how many bytes at most are read again after a run was cut off.</summary>
     /// <value>The default is null: no checkpoints, which cost some small packs. At least 24 MiB, three chunks.</value>

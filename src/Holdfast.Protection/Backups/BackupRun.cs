@@ -9,11 +9,8 @@ namespace Holdfast.Protection.Backups;
 /// <summary>What the parts of one backup share.</summary>
 internal sealed class BackupRun
 {
-    private const int TreesAhead = 2;
-
     private readonly IBlobSource _source;
     private readonly IBlobSink _sink;
-    private readonly PreviousTrees _trees;
     private readonly BackupMeter _meter;
     private readonly QuietTimes? _quiet;
     private readonly Dictionary<string, FileCheckpoint> _resumedFiles;
@@ -23,7 +20,6 @@ internal sealed class BackupRun
     public BackupRun(IBlobSource source, IBlobSink sink, Chunker chunker, ChunkBuffers buffers, BackupMeter meter, BackupRequest request, DateTimeOffset begun)
     {
         (_source, _sink, _meter, Request) = (source, sink, meter, request);
-        _trees = new(source);
         Coverage = new(request.Filter);
         Gate = request.CheckpointBytes is { } limit ? new(limit) : null;
         Chunks = new(sink, chunker, buffers, Counts, meter);
@@ -126,12 +122,6 @@ internal sealed class BackupRun
         return here.In(tree);
     }
 
-    /// <summary>The walk is about to come to the directories after that name; to the first ones when there is none.</summary>
-    public void ExpectAfter(PreviousDirectory directory, string? name, CancellationToken cancellationToken)
-    {
-        foreach (var tree in directory.SubtreesAfter(name, TreesAhead)) _trees.Expect(tree, cancellationToken);
-    }
-
     /// <summary>An entry is saved, or cannot be; with the last one its directory is saved, and so on upwards.</summary>
     public async ValueTask CompleteAsync(OpenDirectory directory, int slot, Node? node, CancellationToken cancellationToken, long readBytes = 0)
     {
@@ -218,7 +208,7 @@ internal sealed class BackupRun
     {
         try
         {
-            return await _trees.LoadAsync(id, cancellationToken);
+            return await Tree.LoadAsync(_source, id, cancellationToken);
         }
         catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
         {

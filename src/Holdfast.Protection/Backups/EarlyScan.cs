@@ -15,7 +15,7 @@ namespace Holdfast.Protection.Backups;
 /// <param name="time">The clock.</param>
 public sealed class EarlyScan(BackupRequest request, TimeProvider time) : IDisposable
 {
-    private const int MaxEntriesAhead = 64 * 1024;
+    private const int MaxEntriesAhead = 32 * 1024;
     private static readonly TimeSpan BelievedFor = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, SeenDirectory> _seen = new(StringComparer.Ordinal);

@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
@@ -15,11 +14,11 @@ internal sealed class FileReader(BackupRun run)
     private readonly byte[] _small = GC.AllocateUninitializedArray<byte>(SmallBytes + 1);
     private int _readAtOnce;
 
-    public async Task RunAsync(ChannelReader<FileJob> jobs, CancellationToken cancellationToken)
+    public async Task RunAsync(FileQueue jobs, CancellationToken cancellationToken)
     {
-        while (await jobs.WaitToReadAsync(cancellationToken))
+        while (await jobs.WaitAsync(cancellationToken))
         {
-            while (jobs.TryRead(out var job))
+            while (jobs.TryTake(out var job))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 _readAtOnce = 0;

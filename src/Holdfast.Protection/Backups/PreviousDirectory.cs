@@ -25,10 +25,6 @@ internal sealed class PreviousDirectory(BlobId? id, Tree? parent, IReadOnlyDicti
     /// <summary>What the snapshot before has, whatever a run that is resumed had found.</summary>
     public Node? FindInParent(string name) => parent?.Find(name);
 
-    /// <summary>The trees of the next directories after that name, in the order in which the walk comes to them; from the first on when there is none.</summary>
-    public IEnumerable<BlobId> SubtreesAfter(string? name, int count) => parent is null ? []
-        : parent.Nodes.Skip(name is null ? 0 : parent.IndexAfter(name)).Select(node => node.Subtree).OfType<BlobId>().Take(count);
-
     /// <summary>The tree of the snapshot before, if it has just these entries and all that is known of them.</summary>
     public BlobId? SameTree(List<Node> entries) => parent is not null && parent.Nodes.Count == entries.Count && !entries.Where((entry, at) => !entry.IsSame(parent.Nodes[at])).Any() ? id : null;
 }

@@ -1,11 +1,10 @@
-using System.Threading.Channels;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Backups;
 
-/// <summary>Saves trees of files: one walks the directories in order, several read files, whoever completes a directory saves it.</summary>
+/// <summary>Saves trees of files: some walk the directories, others read files, whoever completes a directory saves it.</summary>
 /// <remarks>
 /// Memory is bounded by the chunk buffers, the queue of files, and the nodes of directories that are not finished. An error of one file is reported and the
 /// backup goes on; an error of the vault ends it. What was saved by then harms nothing and is found again by the next.
@@ -16,9 +15,6 @@ namespace Holdfast.Protection.Backups;
 /// <param name="time">The clock of the progress.</param>
 public sealed class TreeBackup(IBlobSource source, IBlobSink sink, Chunker chunker, TimeProvider time)
 {
-    // As many jobs wait as the walk may be ahead of the readers.
-    private const int QueuedFiles = 512;
-
     /// <summary>Gets how far it is.</summary>
     public BackupMeter Meter { get; } = new(time);
 
@@ -27,14 +23,14 @@ public sealed class TreeBackup(IBlobSource source, IBlobSink sink, Chunker chunk
     public async Task<BackupResult> RunAsync(BackupRequest request, CancellationToken cancellationToken)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var jobs = Channel.CreateBounded<FileJob>(new BoundedChannelOptions(QueuedFiles) { SingleWriter = true });
-        using var buffers = new ChunkBuffers(request.Readers + 2);
+        var jobs = new FileQueue();
+        using var buffers = new ChunkBuffers(Math.Max(request.Readers + 1, 3));
         var run = new BackupRun(source, sink, chunker, buffers, Meter, request, time.GetUtcNow());
         var root = new OpenDirectory(null, 0, "/", null, null);
-        var walk = new TreeWalk(run, jobs.Writer);
+        var walk = new TreeWalk(run, jobs);
 
         List<Task> parts = [Guard(() => walk.RunAsync(root, ending.Token))];
-        for (var reader = 0; reader < request.Readers; reader++) parts.Add(Guard(() => new FileReader(run).RunAsync(jobs.Reader, ending.Token)));
+        for (var reader = 0; reader < request.Readers; reader++) parts.Add(Guard(() => new FileReader(run).RunAsync(jobs, ending.Token)));
         using var working = CancellationTokenSource.CreateLinkedTokenSource(ending.Token);
         List<Task> beside = [];
         if (run.Gate is { } gate) beside.Add(Guard(() => run.CheckpointAsync(gate, working.Token)));

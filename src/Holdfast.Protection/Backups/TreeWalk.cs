@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Restores;
@@ -8,9 +7,13 @@ using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Backups;
 
-/// <summary>Goes through the directories in order and hands out the files that must be read.</summary>
-internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
+/// <summary>Goes through the directories and hands out the files that must be read.</summary>
+/// <remarks>Directories that the parent snapshot has are walked in parallel. In new ones, reading is the limit.</remarks>
+internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
 {
+    private static readonly int MaxWalkers = Math.Min(Environment.ProcessorCount + 1, 8);
+
+    private readonly Walkers _walkers = new(Math.Min(run.Request.Readers, MaxWalkers));
     private readonly SourceFilter _filter = run.Request.Filter;
     private readonly Dictionary<string, ulong> _devices = new(StringComparer.Ordinal);
     private readonly Dictionary<string, NodeType> _sourceTypes = new(StringComparer.Ordinal);
@@ -26,7 +29,7 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
                 foreach (var item in run.Request.Sources.Where(source => _sourceTypes.ContainsKey(source.Path))) _devices[AbsoluteOf(item.Path)] = FileStat.Of(LinuxPath.Of(item.ReadFrom)).Device;
             }
 
-            await WalkTopAsync(sources, root, run.Request.Parent, isFinished: false, cancellationToken);
+            await _walkers.RunAsync(token => WalkTopAsync(sources, root, run.Request.Parent, isFinished: false, token), cancellationToken);
         }
         finally
         {
@@ -94,7 +97,8 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
     }
 
     private async ValueTask VisitAsync(
-        OpenDirectory directory, int slot, string name, LinuxPath path, string recorded, ulong? device, bool parentIsOnSource, PreviousDirectory previous, SeenEntry? seen, CancellationToken cancellationToken)
+        OpenDirectory directory, int slot, string name, LinuxPath path, string recorded, ulong? device, bool parentIsOnSource, PreviousDirectory previous, SeenEntry? seen, CancellationToken cancellationToken,
+        bool isHandedOver = false)
     {
         cancellationToken.ThrowIfCancellationRequested();
         Node? node = null;
@@ -109,6 +113,7 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
                 {
                     if (stat.Type == NodeType.Directory)
                     {
+                        if (!isHandedOver && TryHandOver(directory, slot, name, path, recorded, device, parentIsOnSource, previous, seen)) return;
                         await WalkAsync(directory, slot, name, path, recorded, stat, _filter.SourceDeviceIn(stat, device), previous, cancellationToken);
                         return;
                     }
@@ -118,7 +123,7 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
                         node = Unchanged(path, name, stat, seen?.Attributes, previous);
                         if (node is null)
                         {
-                            await jobs.WriteAsync(new(directory, slot, name, path, previous.FindInParent(name)), cancellationToken);
+                            await jobs.AddAsync(new(directory, slot, name, path, previous.FindInParent(name)), cancellationToken);
                             return;
                         }
                     }
@@ -140,6 +145,11 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
         await run.CompleteAsync(directory, slot, node, cancellationToken);
     }
 
+    private bool TryHandOver(
+        OpenDirectory directory, int slot, string name, LinuxPath path, string recorded, ulong? device, bool parentIsOnSource, PreviousDirectory previous, SeenEntry? seen) =>
+        previous.Find(name)?.Subtree is not null
+        && _walkers.TryHandOver(token => VisitAsync(directory, slot, name, path, recorded, device, parentIsOnSource, previous, seen, token, isHandedOver: true));
+
     private async ValueTask WalkAsync(
         OpenDirectory parent, int slot, string name, LinuxPath path, string recorded, FileStat stat, ulong? device, PreviousDirectory above, CancellationToken cancellationToken)
     {
@@ -150,9 +160,7 @@ internal sealed class TreeWalk(BackupRun run, ChannelWriter<FileJob> jobs)
         var names = seen?.Names ?? DirectoryListing.Read(path);
         var directory = new OpenDirectory(parent, slot, SnapshotPaths.Join(parent.Path, name), node, above.FindInParent(name));
         run.State.Open(directory);
-        run.ExpectAfter(above, name, cancellationToken);
         var previous = directory.Previous = await run.PreviousAsync(directory.Path, above.Find(name)?.Subtree, above.IsResumed(name), cancellationToken);
-        run.ExpectAfter(previous, null, cancellationToken);
         var tags = TagsOf(path);
         if (tags.Count > 0) run.Coverage.Excluded(parent, name);
         for (var at = 0; at < names.Count; at++)

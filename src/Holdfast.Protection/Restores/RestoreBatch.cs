@@ -13,11 +13,12 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
     /// <summary>So many pieces are planned at once: that bounds the memory.</summary>
     public const int MaxPieces = 400_000;
 
+    private const int EarlyWriteBackBytes = 256 * 1024;
     private const int HoleBytes = 4096;
     private const int MaxWorkers = 64;
 
     private readonly List<RestoredFile> _files = [];
-    private readonly Dictionary<BlobId, PackWork> _packs = [];
+    private readonly Dictionary<BlobId, List<Place>> _packs = [];
 
     /// <summary>Gets how many pieces the files have.</summary>
     public int Pieces { get; private set; }
@@ -33,22 +34,16 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
     {
         var workers = request.Workers ?? Math.Min(vault.IsNear ? Environment.ProcessorCount + 1 : 2 * Environment.ProcessorCount, MaxWorkers);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = workers, CancellationToken = cancellationToken };
-        var wanted = new List<Place>?[_files.Count];
         // What is there already is read and compared, which is work for all processors; for new files there is nothing to read.
         await Parallel.ForAsync(0, _files.Count, parallel, (at, token) =>
         {
-            wanted[at] = Plan(_files[at], token);
+            if (Plan(_files[at], token) is { } places) AddToPacks(places);
             return ValueTask.CompletedTask;
         });
         if (isLast) log.KnowTotals();
         if (request.DryRun) return;
 
-        foreach (var places in wanted)
-        {
-            foreach (var place in places ?? []) AddToPack(place);
-        }
-
-        await Parallel.ForEachAsync(_packs, parallel, async (pack, token) => await WriteAsync(pack.Key, pack.Value, token));
+        await Parallel.ForEachAsync(_packs, parallel, async (pack, token) => await WriteAsync(pack.Key, new(pack.Value), token));
     }
 
     private List<Place>? Plan(RestoredFile file, CancellationToken cancellationToken)
@@ -165,11 +160,12 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         return false;
     }
 
-    private void AddToPack(Place place)
+    private void AddToPacks(List<Place> places)
     {
-        ref var work = ref CollectionsMarshal.GetValueRefOrAddDefault(_packs, place.Blob.Pack, out _);
-        work ??= new();
-        work.Add(place);
+        lock (_packs)
+        {
+            foreach (var place in places) (CollectionsMarshal.GetValueRefOrAddDefault(_packs, place.Blob.Pack, out _) ??= []).Add(place);
+        }
     }
 
     private async ValueTask WriteAsync(BlobId pack, PackWork work, CancellationToken cancellationToken)
@@ -212,6 +208,8 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             using var open = target.Open(file.Path, isFirst ? LibC.WriteOnly | LibC.Create | LibC.Exclusive : LibC.ReadWrite, isFirst ? 0x180u : 0);
             log.AddWritten(!request.Sparse ? WriteAll(open, content, place.Offset) : file.Existed ? Overwrite(open, content, place.Offset) : WriteData(open, content, place.Offset));
             if (isFirst && request.Sparse && content is [.., 0] && LibC.ftruncate(open.Number, content.Length) != 0) throw LinuxError.Last("truncate");
+            // Lets the disk work meanwhile. It waits for nothing, so the final sync still reports every error.
+            if (request.Sync && content.Length >= EarlyWriteBackBytes) _ = LibC.sync_file_range(open.Number, place.Offset, content.Length, LibC.StartWriteBack);
             log.AddProgress(content.Length);
             if (file.Written()) Finish(file, open);
         }

@@ -105,7 +105,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         }
 
         _batch ??= new(vault, target!, request, log);
-        _batch.Add(name.File = new(frame.Path, snapshotPath, node, found, getsAccessList));
+        _batch.Add(name.File = new(frame.Path, frame.SnapshotPath, node, found, getsAccessList));
         if (_batch.Pieces >= RestoreBatch.MaxPieces) await EndBatchAsync(isLast: false, cancellationToken);
     }
 

@@ -1,3 +1,4 @@
+using Holdfast.Protection.Backups;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Trees;
 
@@ -20,15 +21,16 @@ internal enum FoundFile
 }
 
 /// <summary>A file whose content is being restored.</summary>
-internal sealed class RestoredFile(LinuxPath directory, string snapshotPath, Node node, FoundFile found, bool getsAccessList)
+internal sealed class RestoredFile(LinuxPath directory, string snapshotDirectory, Node node, FoundFile found, bool getsAccessList)
 {
     private int _remaining;
 
     public LinuxPath Directory => directory;
 
-    public LinuxPath Path { get; } = directory.Child(node.Name);
+    // Both paths are built on demand: stored, they would be a third of a restore's memory.
+    public LinuxPath Path => directory.Child(node.Name);
 
-    public string SnapshotPath => snapshotPath;
+    public string SnapshotPath => SnapshotPaths.Join(snapshotDirectory, node.Name);
 
     public Node Node => node;
 

@@ -24,7 +24,7 @@ internal static unsafe class ExtendedAttributes
         fixed (byte* bytes = terminated) return Read(-1, bytes);
     }
 
-    private static List<ExtendedAttribute> Read(int fd, byte* path)
+    private static ExtendedAttribute[] Read(int fd, byte* path)
     {
         // Most things have none: asking for the length costs one call and no memory.
         var length = path == null ? LibC.flistxattr(fd, null, 0) : LibC.llistxattr(path, null, 0);
@@ -47,7 +47,7 @@ internal static unsafe class ExtendedAttributes
                     at += name.Length + 1;
                 }
 
-                return attributes;
+                return [.. attributes];
             }
         }
         finally

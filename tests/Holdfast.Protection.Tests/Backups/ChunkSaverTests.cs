@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Scanning;
 using Holdfast.Protection.Tests.Images;
@@ -37,11 +36,11 @@ public sealed class ChunkSaverTests
         var request = new BackupRequest { Sources = [new(Unreadable)], CheckpointBytes = Limit, OnIssue = issues.Add };
         var run = new BackupRun(_blobs, _blobs, new Chunker(Polynomial), buffers, new BackupMeter(TimeProvider.System), request, default);
         var root = new OpenDirectory(null, 0, "/", null, null);
-        var jobs = Channel.CreateUnbounded<FileJob>();
-        jobs.Writer.TryWrite(new(root, root.AddSlot(), "speed", LinuxPath.Of(Unreadable), null));
-        jobs.Writer.Complete();
+        var jobs = new FileQueue();
+        await jobs.AddAsync(new(root, root.AddSlot(), "speed", LinuxPath.Of(Unreadable), null), default);
+        jobs.Complete();
 
-        await new FileReader(run).RunAsync(jobs.Reader, default);
+        await new FileReader(run).RunAsync(jobs, default);
 
         Assert.Equal(FileIssueKind.Unreadable, Assert.Single(issues).Kind);
         Assert.True(run.Gate!.EnterAsync(Limit, default).IsCompletedSuccessfully);
