@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Holdfast.Cluster.Access;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.History;
@@ -12,7 +13,11 @@ namespace Holdfast.Contracts;
 /// <summary>The messages of the management service that use the default JSON options.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    Converters = [typeof(CamelCaseEnum<AccessLevel>), typeof(CamelCaseEnum<ApprovalState>)]
+    Converters = [
+        typeof(CamelCaseEnum<AccessLevel>),
+        typeof(CamelCaseEnum<ApprovalState>),
+        typeof(CamelCaseEnum<RunStatus>),
+    ]
 )]
 [JsonSerializable(typeof(Page<OperationRow>))]
 [JsonSerializable(typeof(Page<EventRow>))]

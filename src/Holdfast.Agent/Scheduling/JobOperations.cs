@@ -63,7 +63,7 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         if (end - begin > LongestCalendar) throw new HoldfastException(ErrorKind.Invalid, "request.invalid", $"The period from {begin:O} to {end:O} exceeds one year.", "Request a shorter period.");
         var ledger = view.Ledgers.TryGetValue(name, out var known) ? known.Value : JobLedger.New(name, now);
         var past = ledger.Runs.Where(run => run.Due >= begin && run.Due <= end)
-            .Select(run => new CalendarRun(run.Id, run.Due, run.Started, run.State, run.Reason, Past: true, run.Attempt?.Node.Value));
+            .Select(run => new CalendarRun(run.Id, run.Due, run.Started, run.State, run.Reason, Past: true, run.Attempt?.Node.Value, RunReport.Describe(run).Status));
         var coming = JobForecast.Between(job, ledger, begin, end, JobSurroundingsReading.Of(view, job, OwnerOf(view, name)))
             .Select(run => new CalendarRun(run.Run, run.Due, run.Begins, run.State, run.Reason, Past: false, null));
         return new JobCalendar(name.Value, begin, end, [.. past.Concat(coming).OrderBy(run => run.Due)]);
@@ -108,8 +108,9 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         var now = time.GetUtcNow();
         var ledger = view.Ledgers.TryGetValue(job.Name, out var known) ? known.Value : JobLedger.New(job.Name, now);
         var owner = OwnerOf(view, job.Name);
+        var around = JobSurroundingsReading.Of(view, job, owner);
         // What its owner would do now, by the function that it does it by.
-        var decision = JobPlanner.Decide(job, ledger, ledger.Open is { State: JobState.Running } running ? running.Id : null, now, JobSurroundingsReading.Of(view, job, owner));
+        var decision = JobPlanner.Decide(job, ledger, ledger.Open is { State: JobState.Running } running ? running.Id : null, now, around);
         var (state, reason, next) = decision switch
         {
             JobDecision.Wait wait => (wait.State, wait.Reason, wait.Until),
@@ -121,10 +122,11 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         if (view.ClientOf(view.Roles[job.Name].Value) is { } client && !view.IsThere(client.Name))
             (state, reason, owner) = (ledger.Open is null ? JobState.Waiting : JobState.Resuming, $"waiting to start: machine {client.Name} is offline; {reason}", null);
         else if (owner is null) (state, reason) = (ledger.Open?.State ?? JobState.Waiting, $"{WhyNowhere(view, job.Name)}; {reason}");
+        var status = owner is null ? JobStatusRules.WithoutOwner(ledger, view.Roles[job.Name].Value.Desired == DesiredState.Offline) : JobStatusRules.Of(job, ledger, around, decision);
         var last = ledger.Runs.FirstOrDefault(run => !run.IsOpen);
         return new JobInfo(
             job.Name.Value, job.Kind, resource.Text("schedule") ?? "on-demand", state, reason, owner?.Value, next,
-            last is null ? null : RunReport.Describe(last), ledger.Open is { } open ? RunReport.Describe(open) : null, ledger.Open is null ? last?.Ended + job.RemoveAfter : null);
+            last is null ? null : RunReport.Describe(last), ledger.Open is { } open ? RunReport.Describe(open) : null, ledger.Open is null ? last?.Ended + job.RemoveAfter : null, status);
     }
 
     private static NodeName? OwnerOf(ClusterView view, RoleName job) =>

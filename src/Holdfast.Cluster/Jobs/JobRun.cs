@@ -47,7 +47,7 @@ public sealed record JobRun
     /// <summary>Gets the snapshot that it made.</summary>
     public string? Snapshot { get; init; }
 
-    /// <summary>Gets what the worker counted, by name; at most 32.</summary>
+    /// <summary>Gets what the worker counted, by name (at most 32), and the <see cref="RunFigures"/>.</summary>
     public ImmutableSortedDictionary<string, long> Figures { get; init => field = value ?? ImmutableSortedDictionary<string, long>.Empty; } = ImmutableSortedDictionary<string, long>.Empty;
 
     /// <summary>Gets whether it is not over.</summary>

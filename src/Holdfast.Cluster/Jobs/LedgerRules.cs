@@ -23,7 +23,7 @@ public static class LedgerRules
             return Changed(ledger, row with
             {
                 State = JobState.Running, Reason = Short(reason), Attempt = attempt with { Number = (row.Attempt?.Number ?? 0) + 1 }, Started = row.Started ?? now, NotBefore = null,
-                Resumed = row.Resumed + (again || row.Attempt is null ? 0 : 1),
+                Resumed = row.Resumed + (again || row.Attempt is null ? 0 : 1), Figures = row.Figures.EndWait(now),
             });
         }
 
@@ -55,12 +55,12 @@ public static class LedgerRules
         if (ledger.Find(id) is { NotBefore: not null } told && told.Attempt == attempt) return new LedgerVerdict.Already(); // It failed, and that is settled.
         if (WhyNot(ledger, id, attempt, out var row) is { } refusal) return refusal;
         if (result.Snapshot is { } snapshot && row.Claimed != snapshot) return new LedgerVerdict.Refused($"Run {id} created snapshot {snapshot} without claiming it first.");
-        row = row with { Figures = result.Figures.Take(MostFigures).ToImmutableSortedDictionary(StringComparer.Ordinal), Reason = Short(result.Reason) };
+        row = row with { Figures = row.Figures.Replace(result.Figures.Take(MostFigures).ToImmutableSortedDictionary(StringComparer.Ordinal)), Reason = Short(result.Reason) };
         if (result.Completed) return Over(ledger, row with { State = JobState.Completed, Snapshot = result.Snapshot, Ended = now });
         if (retries.After(result.Error ?? ErrorClass.Transient, row.Retried) is { } wait && ledger.Cancelled != id)
         {
             // What it made is not all that the run should make: another try makes a snapshot of its own, and this one stays.
-            return Changed(ledger, row with { State = JobState.Waiting, Retried = row.Retried + 1, NotBefore = now + wait, Claimed = result.Snapshot is null ? row.Claimed : null });
+            return Changed(ledger, row with { State = JobState.Waiting, Retried = row.Retried + 1, NotBefore = now + wait, Figures = row.Figures.StartWait(now), Claimed = result.Snapshot is null ? row.Claimed : null });
         }
 
         return Over(ledger, row with { State = JobState.Failed, Snapshot = result.Snapshot, Ended = now });
@@ -68,10 +68,10 @@ public static class LedgerRules
 
     /// <summary>An attempt was stopped before its end; the run goes on later from its checkpoint.</summary>
     /// <param name="state"><see cref="JobState.Paused"/> or <see cref="JobState.Resuming"/>.</param>
-    public static LedgerVerdict Interrupt(this JobLedger ledger, string id, RunAttempt attempt, JobState state, string reason)
+    public static LedgerVerdict Interrupt(this JobLedger ledger, string id, RunAttempt attempt, JobState state, string reason, DateTimeOffset now)
     {
         if (WhyNot(ledger, id, attempt, out var row) is { } refusal) return refusal;
-        return row.State == state && row.Reason == Short(reason) ? new LedgerVerdict.Already() : Changed(ledger, row with { State = state, Reason = Short(reason) });
+        return row.State == state && row.Reason == Short(reason) ? new LedgerVerdict.Already() : Changed(ledger, row with { State = state, Reason = Short(reason), Figures = row.Figures.StartWait(now) });
     }
 
     /// <summary>Records runs that nobody works at: merged, missed, skipped. What has a row keeps it.</summary>
@@ -93,7 +93,7 @@ public static class LedgerRules
     public static LedgerVerdict EndCancelled(this JobLedger ledger, string id, DateTimeOffset now)
     {
         if (ledger.Find(id) is not { IsOpen: true } row) return ledger.Cancelled == id ? new LedgerVerdict.Changed(ledger with { Cancelled = null }) : new LedgerVerdict.Already();
-        return Over(ledger, row with { State = JobState.Skipped, Reason = "it was cancelled", Ended = now });
+        return Over(ledger, row with { State = JobState.Skipped, Reason = "it was cancelled", Ended = now, Figures = row.Figures.EndWait(now).SetItem(RunFigures.Cancelled, 1) });
     }
 
     /// <summary>Somebody wants a run now.</summary>

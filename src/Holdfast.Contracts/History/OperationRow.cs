@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Cluster.Jobs;
 
 namespace Holdfast.Contracts.History;
 
@@ -28,6 +29,12 @@ public sealed record OperationRow
 
     /// <summary>Gets its state: waiting, running, paused, resuming, completed, failed, missed, skipped.</summary>
     public required string State { get; init; }
+
+    /// <summary>Gets its progress or outcome, more precisely than <see cref="State"/>.</summary>
+    public RunStatus Status => RunFigures.StatusOf(Enum.Parse<JobState>(State, ignoreCase: true), Attempts, Figures);
+
+    /// <summary>Gets how long its attempts worked, without retry delays and pauses; null until it ends.</summary>
+    public double? DurationSeconds => RunFigures.DurationOf(Started, Ended, Retried, Figures)?.TotalSeconds;
 
     /// <summary>Gets why, one sentence.</summary>
     public required string Reason { get; init; }

@@ -13,7 +13,8 @@ namespace Holdfast.Contracts.Nodes;
 /// <param name="Last">The last run that is over.</param>
 /// <param name="Present">The run that is not over.</param>
 /// <param name="RemoveAt">When it is deleted, having been wanted once; null when it stays.</param>
-public sealed record JobInfo(string Name, string Kind, string Schedule, JobState State, string Reason, string? Owner, DateTimeOffset? Next, RunInfo? Last, RunInfo? Present, DateTimeOffset? RemoveAt = null);
+/// <param name="Status">What it is doing, more precisely than <paramref name="State"/>; null from a node of the first release.</param>
+public sealed record JobInfo(string Name, string Kind, string Schedule, JobState State, string Reason, string? Owner, DateTimeOffset? Next, RunInfo? Last, RunInfo? Present, DateTimeOffset? RemoveAt = null, JobStatus? Status = null);
 
 /// <summary>One run of a job.</summary>
 /// <param name="Node">Where it was at work last.</param>
@@ -21,7 +22,14 @@ public sealed record JobInfo(string Name, string Kind, string Schedule, JobState
 /// <param name="Resumed">How often it went on from a checkpoint of another.</param>
 /// <param name="Retried">How often it was tried again after a failure.</param>
 public sealed record RunInfo(
-    string Id, DateTimeOffset Due, JobState State, string Reason, string? Node, int Attempts, int Resumed, int Retried, DateTimeOffset? Started, DateTimeOffset? Ended, string? Snapshot, IReadOnlyDictionary<string, long> Figures);
+    string Id, DateTimeOffset Due, JobState State, string Reason, string? Node, int Attempts, int Resumed, int Retried, DateTimeOffset? Started, DateTimeOffset? Ended, string? Snapshot, IReadOnlyDictionary<string, long> Figures)
+{
+    /// <summary>Gets its progress or outcome, more precisely than <see cref="State"/>.</summary>
+    public RunStatus Status => RunFigures.StatusOf(State, Attempts, Figures);
+
+    /// <summary>Gets how long its attempts worked, without retry delays and pauses; null until it ends.</summary>
+    public double? DurationSeconds => RunFigures.DurationOf(Started, Ended, Retried, Figures)?.TotalSeconds;
+}
 
 /// <summary>GET /v1/jobs/{job}: a job with its runs, newest first.</summary>
 /// <param name="Job">The job.</param>
@@ -55,7 +63,8 @@ public sealed record JobCalendar(string Job, DateTimeOffset From, DateTimeOffset
 /// <param name="Reason">Why, one sentence.</param>
 /// <param name="Past">Whether it is from the ledger.</param>
 /// <param name="Node">Where it was at work last.</param>
-public sealed record CalendarRun(string Run, DateTimeOffset Due, DateTimeOffset? Begins, JobState State, string Reason, bool Past, string? Node);
+/// <param name="Status">The progress or outcome of a run from the ledger.</param>
+public sealed record CalendarRun(string Run, DateTimeOffset Due, DateTimeOffset? Begins, JobState State, string Reason, bool Past, string? Node, RunStatus? Status = null);
 
 /// <summary>GET /v1/schedulers: the jobs that a node decides about.</summary>
 /// <param name="Node">The node; null for jobs that no node has now.</param>

@@ -6,7 +6,7 @@ namespace Holdfast.Contracts.Syncs;
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    Converters = [typeof(CamelCaseEnum<JobState>)]
+    Converters = [typeof(CamelCaseEnum<JobState>), typeof(CamelCaseEnum<RunStatus>)]
 )]
 [JsonSerializable(typeof(SyncList))]
 [JsonSerializable(typeof(SyncDetail))]

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Holdfast.Cluster.Access;
-using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Nodes;
@@ -36,20 +35,21 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
         var waiting = approvals.Waiting.ToList();
         var forMe = person.Level == AccessLevel.Admin && person.HasEyes ? waiting.Where(approval => approval.Principal != person.Principal).ToList() : [];
         var stored = history.Report(cluster);
-        var dayAgo = time.GetUtcNow() - TimeSpan.FromDays(1);
         return new Overview(
             new ClusterLight(cluster.Name, cluster.Store, redundancy),
             await standing.LookAsync(cancellationToken),
             standing.Database with { Redundant = stored.Redundant, Complete = stored.Complete },
             Enum.GetValues<ComplianceState>().ToDictionary(state => state.ToString().ToLowerInvariant(), state => compliance.Things.Count(thing => thing.State == state)),
-            new Dictionary<string, int> { ["open"] = Open.Count(), ["critical"] = Open.Count(alert => alert.Severity == AlertSeverity.Critical) },
-            new Dictionary<string, int> { ["running"] = jobs.Count(job => job.State is JobState.Running), ["failed24h"] = jobs.Count(job => job.Last is { State: JobState.Failed } last && last.Ended >= dayAgo) },
-            [.. Open.OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, "/alerts")), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} requests approval: {approval.What}.", "Review the request, then approve or reject it.", "/approvals")), .. NeedsOf(cluster), .. DeliveryProblems(), .. stored.Available ? stored.Warnings : []],
+            new Dictionary<string, int> { ["open"] = Open.Count(), ["critical"] = Open.Count(alert => alert.Severity == AlertSeverity.Critical), ["acknowledged"] = alerts.State.Alerts.Values.Count(alert => alert.Status == AlertStatus.Acknowledged) },
+            JobAttention.Count(jobs, time.GetUtcNow()),
+            [.. Open.OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, PageOf(alert.Signal.Subject))), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} requests approval: {approval.What}.", "Review the request, then approve or reject it.", "/approvals")), .. NeedsOf(cluster), .. JobAttention.Needs(jobs), .. DeliveryProblems(), .. stored.Available ? stored.Warnings : []],
             new Dictionary<string, int> { ["waiting"] = waiting.Count, ["forMe"] = forMe.Count });
     }
 
+    internal static string PageOf(string subject) => subject.Split(':') is [("job" or "role" or "node") and var kind, var name] ? $"/{kind}s/{name}" : "/alerts";
+
     private Need[] DeliveryProblems() => alerts.Report().Warning is { } warning
-        ? [new Need("warning", warning, "Add or fix a channel under Alerts, then test it.", "/alerts?tab=rules")]
+        ? [new Need("warning", warning, "Add or fix a channel under Alerts, then test it.", "/alerts?tab=channels")]
         : [];
 
     // What somebody acknowledged needs nobody else.
@@ -58,6 +58,6 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
     // What the cluster says by itself and no alert is about: questions, maintenance, roles that wait; and what alerts have not looked at yet.
     private IEnumerable<Need> NeedsOf(ClusterStatus cluster) =>
         from warning in cluster.Warnings
-        where !alerts.State.Alerts.Values.Any(alert => alert.Status != AlertStatus.Closed && alert.Signal.Subject.Split(':') is [var kind, var name] && warning.StartsWith($"{kind} {name} ", StringComparison.OrdinalIgnoreCase))
-        select new Need("warning", warning, null, "/nodes");
+        where !alerts.State.Alerts.Values.Any(alert => alert.Status is AlertStatus.Open or AlertStatus.Acknowledged && alert.Signal.Subject.Split(':') is [var kind, var name] && warning.StartsWith($"{kind} {name} ", StringComparison.OrdinalIgnoreCase))
+        select new Need("warning", warning, null, "/cluster");
 }

@@ -93,7 +93,7 @@ public static class JournalReading
         {
             Id = snapshot, Taken = figures.TryGetValue("snapshotUnixSeconds", out var seconds) ? DateTimeOffset.FromUnixTimeSeconds(seconds) : row.Started ?? row.Due,
             Host = subject.Host ?? row.Job, Node = row.Node, Paths = [.. subject.Paths], Tags = [.. subject.Tags], SharedVolumes = subject.SharedVolumes is { } attached ? [.. attached] : null, Type = figures.TryGetValue("incremental", out var incremental) ? incremental == 0 ? "full" : "incremental" : null,
-            Status = row.State == "failed" || figures.GetValueOrDefault("issues") > 0 ? "partial" : "complete", DeltaBytes = Figure(figures, "bytesAdded"), UsedBytes = Figure(figures, "bytes"),
+            Status = row.State == "failed" || (Figure(figures, Cluster.Jobs.RunFigures.Incomplete) ?? Figure(figures, "issues")) > 0 ? "partial" : "complete", DeltaBytes = Figure(figures, "bytesAdded"), UsedBytes = Figure(figures, "bytes"),
         };
 
     private static IEnumerable<Sample> SamplesOf(OperationRow row, ImmutableSortedDictionary<string, long> figures)

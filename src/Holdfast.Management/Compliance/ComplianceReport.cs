@@ -42,15 +42,18 @@ public static class ComplianceReport
         var run = copy.Job is null ? null : $"See 'holdfast job show {copy.Job}'; to back up now: 'holdfast job run {copy.Job}'.";
         if (facts.Policy.Suspended) return new(ComplianceState.Unknown, null, null, null, null, $"Policy {facts.Policy.Name} is suspended: nothing is backed up.", "Resume the policy.");
         if (copy.Job is null) return new(ComplianceState.Broken, null, null, null, null, $"No backup job exists for vault {copy.Vault}.", $"Apply policy {facts.Policy.Name} again.");
-        if (copy.Snapshots is not { } snapshots) return new(ComplianceState.Unknown, null, null, null, null, $"The snapshots{where} could not be listed.", "Check that the vault and the history database are reachable.");
+        if (copy.Snapshots is not { } all) return new(ComplianceState.Unknown, null, null, null, null, $"The snapshots{where} could not be listed.", "Check that the vault and the history database are reachable.");
+        var snapshots = all.RemoveAll(snapshot => snapshot.IsIncomplete);
         if (snapshots.Any(snapshot => snapshot.Taken > now + ClockSlack)) return new(ComplianceState.Unknown, null, null, null, null, $"A snapshot{where} is dated {Words.Time(snapshots.Max(snapshot => snapshot.Taken))}, in the future: a clock is wrong.", "Check the node clocks with 'holdfast doctor'.");
 
+        var lacksFiles = !all.IsEmpty && all.MaxBy(snapshot => snapshot.Taken).IsIncomplete;
+        var (noun, caveat) = lacksFiles ? ("complete snapshot", " The last backup could not read some files, so it does not count.") : ("snapshot", "");
         var age = Exposure.At(snapshots, now);
         if (age is not { } old)
         {
             // Who does not know since when goes by whether it ever should have run.
             var isNew = rpo is not { } first || (facts.Since is { } since ? now - since <= first : copy.Runs.All(run => run.IsOpen || run.State == JobState.Skipped) && (copy.NextDue is null || now - copy.NextDue <= first));
-            return new(isNew ? ComplianceState.Unknown : ComplianceState.Broken, null, null, null, null, $"There is no snapshot{where} yet{Working(copy, now)}.", run);
+            return new(isNew ? ComplianceState.Unknown : ComplianceState.Broken, null, null, null, null, $"There is no {noun}{where} yet{Working(copy, now)}.{caveat}", run);
         }
 
         var newest = snapshots.Where(snapshot => snapshot.Completed <= now).Max(snapshot => snapshot.Taken);
@@ -58,10 +61,10 @@ public static class ComplianceReport
         var ahead = predicted is { } most ? $" If its node failed now, the age would reach {Words.Span(most)}." : $" The effect of a node failure is unknown: {unknown}.";
         var state = rpo is not { } allowed ? ComplianceState.Unknown : old <= allowed ? ComplianceState.Met : ComplianceState.Broken;
         var sentence = rpo is { } asked
-            ? state == ComplianceState.Met ? $"The latest snapshot{where} is {Words.Span(old)} old; the RPO is {Words.Span(asked)}.{ahead}" : $"The latest snapshot{where} is {Words.Span(old)} old, which exceeds the RPO of {Words.Span(asked)}{Working(copy, now)}."
-            : $"The latest snapshot{where} is {Words.Span(old)} old; no RPO is set.";
-        var hint = state == ComplianceState.Broken ? run : state == ComplianceState.Met && predicted > rpo ? "A node failure would violate the RPO. Back up more often, or allow the job on more nodes." : null;
-        return new(state, old, Exposure.Worst(snapshots, now - Looked, now), predicted, newest, sentence, hint);
+            ? state == ComplianceState.Met ? $"The latest {noun}{where} is {Words.Span(old)} old; the RPO is {Words.Span(asked)}.{ahead}" : $"The latest {noun}{where} is {Words.Span(old)} old, which exceeds the RPO of {Words.Span(asked)}{Working(copy, now)}."
+            : $"The latest {noun}{where} is {Words.Span(old)} old; no RPO is set.";
+        var hint = state == ComplianceState.Broken || lacksFiles ? run : state == ComplianceState.Met && predicted > rpo ? "A node failure would violate the RPO. Back up more often, or allow the job on more nodes." : null;
+        return new(state, old, Exposure.Worst(snapshots, now - Looked, now), predicted, newest, sentence + caveat, hint);
     }
 
     private static ComplianceState ProofStateOf(ThingFacts facts, MeasuredRestore? proof, DateTimeOffset now)
@@ -80,8 +83,8 @@ public static class ComplianceReport
 
     private static string Working(VaultCopy copy, DateTimeOffset now)
     {
-        if (copy.Runs.FirstOrDefault() is { IsOpen: true } open) return $"; a run is in progress{(open.Started is { } begun ? $" (started {Words.Span(now - begun)} ago)" : "")}";
         if (copy.Trouble is { } trouble) return $": {trouble.TrimEnd('.')}";
+        if (copy.Runs.FirstOrDefault() is { IsOpen: true } open) return $"; a run is in progress{(open.Started is { } begun ? $" (started {Words.Span(now - begun)} ago)" : "")}";
         if (copy.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed) is { State: JobState.Failed } failed) return $": the last run failed: {failed.Reason.TrimEnd('.')}";
         return copy.NextDue is { } due ? $"; the next run is due at {Words.Time(due)}" : "; no run is scheduled";
     }

@@ -102,17 +102,17 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         var progress = detail.Progress is { Total: > 0 } present ? Math.Clamp((double)present.Done / present.Total.Value, 0, 1) : (double?)null;
         return new VaultCopy(
             vault, job.Name, await SnapshotsAsync(job, detail, cancellationToken), [.. detail.Runs.Select(Describe)], info.Next,
-            Takeover(winner), winner is not null, progress, info.State is JobState.Failed or JobState.Missed ? info.Reason : null);
+            Takeover(winner), winner is not null, progress, info.Status is JobStatus.Retrying or JobStatus.Blocked or JobStatus.Paused or JobStatus.Disabled ? info.Reason : null);
     }
 
     // From the history while the database answers, else from the runs that the ledger keeps: protection is judged without the database too.
     private async Task<ImmutableArray<TakenSnapshot>?> SnapshotsAsync(PolicyJob job, JobDetail detail, CancellationToken cancellationToken)
     {
-        var runs = detail.Runs.Where(run => run is { State: JobState.Completed, Started: not null, Ended: not null }).Select(run => new TakenSnapshot(run.Started!.Value, run.Ended!.Value, Bytes(run.Figures))).ToList();
+        var runs = detail.Runs.Where(run => run is { State: JobState.Completed, Started: not null, Ended: not null }).Select(run => new TakenSnapshot(run.Started!.Value, run.Ended!.Value, Bytes(run.Figures), run.Status == RunStatus.Incomplete)).ToList();
         try
         {
             var page = await repository.Operations.ListAsync(new OperationsQuery(Job: job.Name, State: "completed") { From = time.GetUtcNow() - ComplianceReport.Looked - TimeSpan.FromDays(1), Limit = ListQuery.MostRows }, cancellationToken);
-            runs.AddRange(page.Items.Where(row => row is { Started: not null, Ended: not null }).Select(row => new TakenSnapshot(row.Started!.Value, row.Ended!.Value, Bytes(row.Figures))));
+            runs.AddRange(page.Items.Where(row => row is { Started: not null, Ended: not null }).Select(row => new TakenSnapshot(row.Started!.Value, row.Ended!.Value, Bytes(row.Figures), row.Status == RunStatus.Incomplete)));
         }
         catch (HoldfastException down) when (down.Code == "repository.down")
         {
@@ -162,9 +162,9 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     private static long? Bytes(IReadOnlyDictionary<string, long> figures) => figures.TryGetValue("bytes", out var bytes) ? bytes : null;
 
     // Without the wait for the vault's lock, which the worker does not count.
-    private static TimeSpan Took(OperationRow row) => row.Figures.TryGetValue("milliseconds", out var worked) ? TimeSpan.FromMilliseconds(worked) : row.Ended!.Value - row.Started!.Value;
+    private static TimeSpan Took(OperationRow row) => row.Figures.TryGetValue("milliseconds", out var worked) ? TimeSpan.FromMilliseconds(worked) : TimeSpan.FromSeconds(row.DurationSeconds ?? 0);
 
-    private static JobRun Describe(RunInfo run) => new() { Id = run.Id, Due = run.Due, State = run.State, Reason = run.Reason, Started = run.Started, Ended = run.Ended };
+    private static JobRun Describe(RunInfo run) => new() { Id = run.Id, Due = run.Due, State = run.State, Reason = run.Reason, Started = run.Started, Ended = run.Ended, Retried = run.Retried, Figures = run.Figures.ToImmutableSortedDictionary(StringComparer.Ordinal) };
 
     private static partial class Log // Event ids 6200-6299: compliance.
     {

@@ -27,7 +27,7 @@ internal static class Prediction
 
     /// <summary>How long a run usually takes: the median of the last ones; null before the first.</summary>
     public static TimeSpan? Usual(IEnumerable<JobRun> runs) => Median(
-        runs.Where(run => run is { State: JobState.Completed, Started: not null, Ended: not null }).Take(Recent).Select(run => Longer(run.Ended!.Value - run.Started!.Value, TimeSpan.Zero)));
+        runs.Where(run => run.State == JobState.Completed).Select(run => RunFigures.DurationOf(run.Started, run.Ended, run.Retried, run.Figures)).OfType<TimeSpan>().Take(Recent));
 
     /// <summary>How long it would take to restore so much, by the rate of the last proofs; null when none was measured.</summary>
     public static TimeSpan? OfRestore(IEnumerable<MeasuredRestore> proofs, long bytes)

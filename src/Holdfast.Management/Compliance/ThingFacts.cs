@@ -47,7 +47,8 @@ public sealed record VaultCopy(
 /// <param name="Taken">Of when its content is.</param>
 /// <param name="Completed">From when on it could be used.</param>
 /// <param name="Bytes">How large the thing was.</param>
-public readonly record struct TakenSnapshot(DateTimeOffset Taken, DateTimeOffset Completed, long? Bytes = null);
+/// <param name="IsIncomplete">Whether it lacks files, and so does not count towards the RPO.</param>
+public readonly record struct TakenSnapshot(DateTimeOffset Taken, DateTimeOffset Completed, long? Bytes = null, bool IsIncomplete = false);
 
 /// <summary>A restore whose time was measured.</summary>
 /// <param name="At">When it ended.</param>

@@ -54,7 +54,7 @@ public sealed class JobRegistry(ClusterRegistry registry)
 
     /// <summary>Records that an attempt was stopped before its end.</summary>
     public Task<JobOutcome> InterruptAsync(RoleName job, string run, RunAttempt attempt, JobState state, string reason, DateTimeOffset now, CancellationToken cancellationToken) =>
-        ChangeAsync(job, null, now, ledger => ledger.Interrupt(run, attempt, state, reason), null, cancellationToken);
+        ChangeAsync(job, null, now, ledger => ledger.Interrupt(run, attempt, state, reason, now), null, cancellationToken);
 
     /// <summary>Records runs that nobody works at.</summary>
     public Task<JobOutcome> PassAsync(RoleName job, JobOwner owner, JobDecision.Pass pass, DateTimeOffset now, CancellationToken cancellationToken) =>

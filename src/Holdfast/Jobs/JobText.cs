@@ -20,14 +20,14 @@ internal static class JobText
 
         var table = new TextTable("JOB", "KIND", "STATE", "NODE", "NEXT", "LAST", "REASON");
         foreach (var job in jobs)
-            table.Row(job.Name, job.Kind, Phrases.Word(job.State), Phrases.OrNothing(job.Owner), At(job.Next), job.Last is { } last ? Phrases.Word(last.State) : Phrases.Nothing, job.Reason);
+            table.Row(job.Name, job.Kind, StatusOf(job), Phrases.OrNothing(job.Owner), At(job.Next), job.Last is { } last ? Phrases.Word(last.Status) : Phrases.Nothing, job.Reason);
         table.Write(report.Out, report.Palette, report.Width);
     }
 
     public static void WriteDetail(JobDetail detail, Report report, DateTimeOffset now)
     {
         var job = detail.Job;
-        report.Line($"{report.Palette.Bold(job.Name)}  {report.Palette.State(Phrases.Word(job.State))}{(job.Owner is null ? "" : $" on {job.Owner}")}: {job.Reason}");
+        report.Line($"{report.Palette.Bold(job.Name)}  {report.Palette.State(StatusOf(job))}{(job.Owner is null ? "" : $" on {job.Owner}")}: {job.Reason}");
         report.Line($"Kind: {job.Kind}; schedule: {job.Schedule}; next run: {At(job.Next)}");
         if (job.Kind == "proof") report.Line(detail.Runs.FirstOrDefault(run => run.State == JobState.Completed) is { Ended: { } proved } proof ? $"Verified {Age(now - proved)} ago: {proof.Reason}" : report.Palette.Removed("No successful verification yet."));
         if (job.Present is { } present) report.Line($"Current run {present.Id}, attempt {present.Attempts}{(present.Resumed > 0 ? $", resumed {Phrases.Count(present.Resumed, "time", "times")}" : "")}");
@@ -52,8 +52,8 @@ internal static class JobText
         foreach (var run in runs)
         {
             table.Row(
-                run.Id, Phrases.Word(run.State), Phrases.OrNothing(run.Node), run.Attempts.ToString(CultureInfo.InvariantCulture), run.Resumed.ToString(CultureInfo.InvariantCulture),
-                run is { Started: { } started, Ended: { } ended } ? Phrases.Milliseconds((ended - started).TotalMilliseconds) : Phrases.Nothing, run.Reason);
+                run.Id, Phrases.Word(run.Status), Phrases.OrNothing(run.Node), run.Attempts.ToString(CultureInfo.InvariantCulture), run.Resumed.ToString(CultureInfo.InvariantCulture),
+                Phrases.Milliseconds(run.DurationSeconds * 1000), run.Reason);
         }
 
         table.Write(report.Out, report.Palette, report.Width);
@@ -68,7 +68,7 @@ internal static class JobText
         }
 
         var table = new TextTable("DUE", "STARTS", "STATE", "NODE", "REASON");
-        foreach (var run in calendar.Runs) table.Row(At(run.Due), At(run.Begins), Phrases.Word(run.State), Phrases.OrNothing(run.Node), run.Reason);
+        foreach (var run in calendar.Runs) table.Row(At(run.Due), At(run.Begins), StatusOf(run), Phrases.OrNothing(run.Node), run.Reason);
         table.Write(report.Out, report.Palette, report.Width);
     }
 
@@ -79,7 +79,7 @@ internal static class JobText
         {
             var state = scheduler.Reason is { } why ? $"{scheduler.State}: {why}" : scheduler.State;
             if (scheduler.Jobs.Count == 0) table.Row(Phrases.OrNothing(scheduler.Node), state, Phrases.Nothing, Phrases.Nothing, Phrases.Nothing, Phrases.Nothing);
-            foreach (var job in scheduler.Jobs) table.Row(Phrases.OrNothing(scheduler.Node), state, job.Name, Phrases.Word(job.State), At(job.Next), job.Reason);
+            foreach (var job in scheduler.Jobs) table.Row(Phrases.OrNothing(scheduler.Node), state, job.Name, StatusOf(job), At(job.Next), job.Reason);
         }
 
         table.Write(report.Out, report.Palette, report.Width);
@@ -97,6 +97,11 @@ internal static class JobText
         foreach (var calendar in calendars) table.Row(calendar.Name, Listed(calendar.Days), Listed(calendar.Except), Listed(calendar.Jobs));
         table.Write(report.Out, report.Palette, report.Width);
     }
+
+    public static string StatusOf(JobInfo job) => job.Status is { } status ? Phrases.Word(status) : Phrases.Word(job.State);
+
+    private static string StatusOf(CalendarRun run) =>
+        run.Status is { } status ? Phrases.Word(status) : run is { Past: false, State: JobState.Waiting } ? Phrases.Word(JobStatus.Scheduled) : Phrases.Word(run.State);
 
     private static string Listed(IReadOnlyList<string> items) => items.Count == 0 ? Phrases.Nothing : string.Join(", ", items);
 

@@ -34,7 +34,7 @@ public sealed class LateWorkerTests
 
         Assert.IsType<LedgerVerdict.Refused>(world.Ledger.Claim(Run, world.Workers[0].Attempt!, "s1"));
         Assert.IsType<LedgerVerdict.Refused>(world.Ledger.Finish(Run, world.Workers[0].Attempt!, new JobResult { Completed = true, Reason = "done" }, RetryPolicy.Usual, Now));
-        Assert.IsType<LedgerVerdict.Refused>(world.Ledger.Interrupt(Run, world.Workers[0].Attempt!, JobState.Paused, "paused"));
+        Assert.IsType<LedgerVerdict.Refused>(world.Ledger.Interrupt(Run, world.Workers[0].Attempt!, JobState.Paused, "paused", DateTimeOffset.UnixEpoch));
         Assert.IsType<LedgerVerdict.Refused>(world.Ledger.Begin(Run, Now, new RunAttempt(new Epoch(1, 1), 0, new NodeName("a"), "again"), Now, "late"));
     }
 

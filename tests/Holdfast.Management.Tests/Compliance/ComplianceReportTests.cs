@@ -121,6 +121,20 @@ public sealed class ComplianceReportTests
         Assert.Equal(ComplianceState.Broken, ComplianceReport.Of(old with { Proofs = [], Since = Now.AddDays(-20) }, Now).ProofState);
     }
 
+    [Theory]
+    [InlineData(60, ComplianceState.Met)]
+    [InlineData(300, ComplianceState.Broken)]
+    public void An_incomplete_snapshot_does_not_count(int minutes, ComplianceState expected)
+    {
+        var copy = Copy(minutes);
+        var incomplete = new TakenSnapshot(Now.AddMinutes(-5), Now.AddMinutes(-4), IsIncomplete: true);
+
+        var standing = ComplianceReport.Of(Facts(copy with { Snapshots = copy.Snapshots!.Value.Add(incomplete) }), Now);
+
+        Assert.Equal((expected, (double?)minutes * 60), (standing.State, standing.AgeSeconds));
+        Assert.Contains("could not read some files", standing.Sentence, StringComparison.Ordinal);
+    }
+
     private static ThingFacts Facts(params VaultCopy[] copies) => new() { Policy = PolicySamples.Gold, Thing = Data, Copies = [.. copies], Node = "a" };
 
     private static VaultCopy Copy(int minutesOld) => new(

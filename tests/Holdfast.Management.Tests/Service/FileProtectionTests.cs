@@ -136,6 +136,31 @@ public sealed class FileProtectionTests(DevService dev)
         }
     }
 
+    [Fact]
+    public async Task A_run_that_could_not_read_a_file_is_incomplete_and_does_not_satisfy_the_RPO()
+    {
+        await using var vault = await KnownVault.CreateAsync(dev, "unread");
+        var data = Directory.CreateDirectory($"{vault.Folder}/data").FullName;
+        await File.WriteAllTextAsync($"{data}/readable", "saved");
+        await File.WriteAllTextAsync($"{data}/closed", "lost");
+        File.SetUnixFileMode($"{data}/closed", UnixFileMode.None);
+        if (Environment.IsPrivilegedProcess) // The trial cluster's root cannot read the files of other users.
+            await RecoverySteps.RunAsync("chown", "12345", $"{data}/closed");
+        try
+        {
+            var run = await RunPolicyAsync("unread", data, "");
+            var item = await ComplianceAfterRunAsync("unread");
+
+            Assert.Equal(("completed", "incomplete"), (Text(run, "state"), Text(run, "status")));
+            Assert.Equal("broken", Text(item, "state"));
+            Assert.Contains("job.incomplete", await dev.RunAsync(4, ["job", "run", Text(run, "job")!, "--wait"]));
+        }
+        finally
+        {
+            (await dev.Admin.SendAsync(HttpMethod.Delete, "policies/unread")).Dispose();
+        }
+    }
+
     private static string? Text(JsonElement element, string name) => element.GetProperty(name).GetString();
 
     private static string? StatusOf(JsonElement run, IEnumerable<JsonElement> snapshots) =>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
 using Holdfast.Management.Tests.Service;
@@ -122,23 +121,5 @@ public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
 
     private Task<string> SyncAsync(params string[] arguments) => RunAsync(0, ["sync", .. arguments]);
 
-    /// <summary>Runs the program and returns its output and errors.</summary>
-    private async Task<string> RunAsync(int exitCode, params string[] arguments)
-    {
-        var program = Path.Join(DevService.Root(), "dist", "holdfast");
-        var start = new ProcessStartInfo(program, [.. arguments, "--run-dir", dev.State])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var process = Process.Start(start)!;
-        var streams = await Task.WhenAll(
-            process.StandardOutput.ReadToEndAsync(),
-            process.StandardError.ReadToEndAsync()
-        );
-        await process.WaitForExitAsync();
-        var text = string.Concat(streams);
-        Assert.True(process.ExitCode == exitCode, $"{string.Join(' ', arguments)} exited {process.ExitCode}: {text}");
-        return text;
-    }
+    private Task<string> RunAsync(int exitCode, params string[] arguments) => dev.RunAsync(exitCode, arguments);
 }

@@ -34,6 +34,12 @@ public static class JobSignals
                     $"Check archive_command and the PostgreSQL log, then run 'holdfast job run {job.Name}'."));
             }
 
+            if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed) is { Status: RunStatus.Incomplete } incomplete)
+            {
+                signals.Add(Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} saved an incomplete snapshot.", incomplete.Reason,
+                    $"The job's log names the files. Make them readable or exclude them, then run 'holdfast job run {job.Name}'."));
+            }
+
             // A run that somebody did later makes up for one that nobody could start.
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed or JobState.Missed) is { State: JobState.Missed } missed)
             {

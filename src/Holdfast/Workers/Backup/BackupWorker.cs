@@ -97,7 +97,7 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
         return new WorkerMessage.Result(
             Completed: !isMissed, ReasonOf(snapshot, missing, audited), isMissed ? ErrorClass.Permanent : null, Snapshot: snapshot.Id,
             Figures: ImmutableSortedDictionary<string, long>.Empty.Add("files", counts.Files).Add("bytes", counts.ProcessedBytes).Add("bytesRead", counts.ReadBytes).Add("bytesAdded", counts.AddedPackedBytes)
-                .Add("issues", issues).Add("incremental", before is null ? 0 : 1).Add("snapshotUnixSeconds", begun.ToUnixTimeSeconds()).Add("milliseconds", (long)(time.GetUtcNow() - begun).TotalMilliseconds));
+                .Add("issues", issues).Add(RunFigures.Incomplete, snapshot.Facts.IsIncomplete ? 1 : 0).Add("incremental", before is null ? 0 : 1).Add("snapshotUnixSeconds", begun.ToUnixTimeSeconds()).Add("milliseconds", (long)(time.GetUtcNow() - begun).TotalMilliseconds));
     }
 
     private static string ReasonOf(Snapshot snapshot, List<string> missing, IReadOnlyList<SourceFinding> findings)
