@@ -1,6 +1,8 @@
 using Holdfast.Agent.Access;
 using Holdfast.Agent.Features;
+using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Access;
+using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
@@ -10,7 +12,7 @@ using static Holdfast.Contracts.Http.NodeApi;
 namespace Holdfast.Agent.Doors;
 
 /// <summary>Stores the management service's documents, and forwards requests to the node that runs it.</summary>
-internal sealed class ManagementFeature(NodeContext node) : IAgentFeature, IDisposable
+internal sealed class ManagementFeature(NodeContext node, SealedSecrets secrets) : IAgentFeature, IDisposable
 {
     private readonly DocumentStore _documents = new(node.Local.RetryingRegistry);
     private readonly Lazy<Forwarder> _forwarder = new(() => new Forwarder(node.Local.Keys, node.Options));
@@ -19,6 +21,8 @@ internal sealed class ManagementFeature(NodeContext node) : IAgentFeature, IDisp
     {
         routes.Map(DocumentApi.List, http => _documents.ListAsync(http.RequestAborted));
         routes.Map(DocumentApi.Put, PutAsync);
+        routes.Map(DocumentApi.GetSecret, GetSecretAsync);
+        routes.Map(DocumentApi.PutSecret, PutSecretAsync);
         routes.MapManagementProxy(ForwardAsync);
         routes.MapPeer(Forwarder.PeerPrefix + "/{**path}", http =>
             _forwarder.Value.FromPeerAsync(http, "/" + Part(http, "path"))
@@ -66,6 +70,23 @@ internal sealed class ManagementFeature(NodeContext node) : IAgentFeature, IDisp
         }
 
         return revision;
+    }
+
+    private async Task<ManagementSecret> GetSecretAsync(HttpContext http) =>
+        new(await secrets.FindAsync(SecretName(http), http.RequestAborted));
+
+    private async Task<string> PutSecretAsync(HttpContext http, ManagementSecret secret)
+    {
+        await secrets.SetAsync(SecretName(http), secret.Value, http.RequestAborted);
+        return secret.Value is null ? "The secret was deleted." : "The secret was encrypted and saved.";
+    }
+
+    // The prefix keeps the cluster's other secrets out of reach.
+    private static string SecretName(HttpContext http)
+    {
+        var name = Part(http, "name");
+        EntityName.Require(name, "secret");
+        return "management." + name;
     }
 
     private Task ForwardAsync(HttpContext http)

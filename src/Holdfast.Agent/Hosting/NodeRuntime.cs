@@ -58,7 +58,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         _roles = new RoleFeature(node, leases, planning, operations, membership, jobs, rehearsals, vaults, peers);
         var fencing = new FencingFeature(node, leases, planning, operations, membership);
         var status = new StatusFeature(node, etcd, leases, failsafe, planning, operations, peers);
-        var management = new ManagementFeature(node);
+        var management = new ManagementFeature(node, membership.Secrets);
         var doctor = new DoctorFeature(node, leases, failsafe, planning, operations, membership, fencing, status, management, peers);
         _recovery = new RecoveryFeature(node, etcd, leases, membership, endAgent);
 

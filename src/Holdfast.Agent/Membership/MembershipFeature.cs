@@ -4,6 +4,7 @@ using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
+using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Nodes;
 
 namespace Holdfast.Agent.Membership;
@@ -27,6 +28,9 @@ internal sealed class MembershipFeature : IAgentFeature
     {
         (_node, _member, _keeper, _operations, _peers) = (node, etcd.Member, leases.Keeper, operations.Cluster, peers);
         ClusterKeys = new ClusterKeyKeeper(node.Local, _operations, node.Time);
+        Secrets = new SealedSecrets(node.Local.RetryingRegistry, stop =>
+            node.Local.Keys is null ? Task.FromResult((node.Local.SealingKey, 0L)) : ClusterKeys.CurrentAsync(stop)
+        );
         Admission = new Admission(node.Local, _member, _operations, ClusterKeys, node.Journal, node.Time);
         Certificates = new CertificateKeeper(node.Local, _keeper, Admission, node.Journal, node.Time);
         MemberTrust = new MemberTrust(node.Local, _member, _operations);
@@ -39,6 +43,8 @@ internal sealed class MembershipFeature : IAgentFeature
     }
 
     public ClusterKeyKeeper ClusterKeys { get; }
+
+    public SealedSecrets Secrets { get; }
 
     public Admission Admission { get; }
 

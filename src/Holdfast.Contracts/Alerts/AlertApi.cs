@@ -23,6 +23,8 @@ public static class AlertApi
             ],
         };
 
+    public static Contract<AlertRow> Get => new(Group, "/alerts/{id}", "Gets an active or closed alert.");
+
     public static Contract<AlertComment, Done> Acknowledge =>
         new(Group, "POST /alerts/{id}/acknowledge", Operator, [], "Acknowledges an alert and stops its escalation.")
         {

@@ -21,6 +21,9 @@ public sealed record AlertChannel
     /// not be there yet.</summary>
     public string? Revision { get; init; }
 
+    /// <summary>Gets the ID of its stored password or signing secret. Send it back to keep the secret; omit it to remove the secret.</summary>
+    public string? SecretId { get; init; }
+
     /// <summary>Gets whether it receives the alerts of the default rules. Only in responses; never stored.</summary>
     public bool? IsDefault { get; init; }
 
@@ -49,6 +52,9 @@ public sealed record MailChannel
     /// <summary>Gets the file with its password, at the same absolute path on every node, so that no document of the cluster holds it.</summary>
     public string? PasswordFile { get; init; }
 
+    /// <summary>Gets a new password, instead of <see cref="PasswordFile"/>. Only in requests; it is stored encrypted and never returned.</summary>
+    public string? Password { get; init; }
+
     /// <summary>Gets the sender's address.</summary>
     public required string From { get; init; }
 
@@ -64,6 +70,9 @@ public sealed record WebhookChannel
 
     /// <summary>Gets the file with the secret that messages are signed with, at the same absolute path on every node; null signs nothing.</summary>
     public string? SecretFile { get; init; }
+
+    /// <summary>Gets a new signing secret, instead of <see cref="SecretFile"/>. Only in requests; it is stored encrypted and never returned.</summary>
+    public string? Secret { get; init; }
 
     /// <summary>Gets how long an answer may take, in seconds. The default is 10; 1 to 60.</summary>
     public int TimeoutSeconds { get; init => field = value == 0 ? 10 : value; } = 10;

@@ -58,6 +58,7 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(IReadOnlyList<DocumentInfo>))]
 [JsonSerializable(typeof(DocumentPut))]
 [JsonSerializable(typeof(DocumentRevision))]
+[JsonSerializable(typeof(ManagementSecret))]
 [JsonSerializable(typeof(IReadOnlyList<SharedVolumeInfo>))]
 [JsonSerializable(typeof(LookRequest))]
 [JsonSerializable(typeof(SnapshotActRequest))]

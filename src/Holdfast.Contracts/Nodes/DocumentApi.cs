@@ -21,4 +21,14 @@ public static class DocumentApi
         {
             IsAudited = false,
         };
+
+    public static Contract<ManagementSecret> GetSecret =>
+        new(Group, "/management/secrets/{name}", "Decrypts a secret of the service.", Admin) { IsAudited = false };
+
+    public static Contract<ManagementSecret, Done> PutSecret =>
+        new(Group, "PUT /management/secrets/{name}", Admin, [], "Encrypts and saves a secret, or deletes it.")
+        {
+            IsAudited = false,
+            HidesBody = true,
+        };
 }

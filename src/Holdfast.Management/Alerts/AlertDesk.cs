@@ -12,7 +12,7 @@ using Holdfast.Management.People;
 namespace Holdfast.Management.Alerts;
 
 /// <summary>Rules, channels and mutes: what people set, kept in the cluster's store.</summary>
-internal sealed class AlertDesk(Documents documents, ClusterFollower follower, TimeProvider time)
+internal sealed class AlertDesk(Documents documents, ChannelSecrets secrets, ClusterFollower follower, TimeProvider time)
 {
     private const string RulesDocument = "alert-rules";
     private const string ChannelsDocument = "alert-channels";
@@ -66,25 +66,41 @@ internal sealed class AlertDesk(Documents documents, ClusterFollower follower, T
 
     /// <summary>Sets a channel.</summary>
     /// <exception cref="HoldfastException">Codes <c>channel.invalid</c>, <c>channel.changed</c>.</exception>
-    public Task PutChannelAsync(string name, AlertChannel channel, Person by, CancellationToken cancellationToken)
+    public async Task PutChannelAsync(string name, AlertChannel channel, Person by, CancellationToken cancellationToken)
     {
         RequireName(name, channel.Name);
         Require(AlertValidator.Validate(channel), "channel.invalid");
-        var next = channel with { Revision = null, IsDefault = null, Problem = null };
-        return ChangeChannelsAsync(channels =>
+        var next = await secrets.SealAsync(channel with { Revision = null, IsDefault = null, Problem = null }, cancellationToken);
+        var created = next.SecretId == channel.SecretId ? null : next.SecretId;
+        AlertChannel? present = null;
+        try
         {
-            Revisions.Require(channel.Revision, channels.FirstOrDefault(other => other.Name == name), next, AlertApiJson.Default.AlertChannel, "channel.changed", $"channel {name}");
-            // An edited channel keeps its position, because the first one is the default.
-            return channels.Any(other => other.Name == name)
-                ? [.. channels.Select(other => other.Name == name ? next : other)]
-                : channels.Add(next);
-        }, by.Did($"set channel {name}"), cancellationToken);
+            await ChangeChannelsAsync(channels =>
+            {
+                present = channels.FirstOrDefault(other => other.Name == name);
+                Revisions.Require(channel.Revision, present, next, AlertApiJson.Default.AlertChannel, "channel.changed", $"channel {name}");
+                if (created is null) ChannelSecrets.RequireReusable(present, next);
+                // An edited channel keeps its position, because the first one is the default.
+                return present is null ? channels.Add(next) : [.. channels.Select(other => other.Name == name ? next : other)];
+            }, by.Did($"set channel {name}"), cancellationToken);
+        }
+        catch (HoldfastException refused) when (refused.Code == "channel.changed")
+        {
+            await secrets.DeleteAsync(created, cancellationToken); // After any other error, the channel may have been saved.
+            throw;
+        }
+
+        if (present?.SecretId != next.SecretId) await secrets.DeleteAsync(present?.SecretId, cancellationToken);
     }
 
-    /// <summary>Removes a channel.</summary>
+    /// <summary>Removes a channel and its secret.</summary>
     /// <exception cref="HoldfastException">Code <c>channel.not-found</c>.</exception>
-    public Task RemoveChannelAsync(string name, Person by, CancellationToken cancellationToken) =>
-        ChangeChannelsAsync(channels => channels.Any(channel => channel.Name == name) ? channels.RemoveAll(channel => channel.Name == name) : throw Missing("channel", name), by.Did($"removed channel {name}"), cancellationToken);
+    public async Task RemoveChannelAsync(string name, Person by, CancellationToken cancellationToken)
+    {
+        AlertChannel? present = null;
+        await ChangeChannelsAsync(channels => channels.Remove(present = channels.FirstOrDefault(channel => channel.Name == name) ?? throw Missing("channel", name)), by.Did($"removed channel {name}"), cancellationToken);
+        await secrets.DeleteAsync(present?.SecretId, cancellationToken);
+    }
 
     /// <summary>Mutes something for a time.</summary>
     /// <exception cref="HoldfastException">Code <c>mute.invalid</c>.</exception>
@@ -112,7 +128,7 @@ internal sealed class AlertDesk(Documents documents, ClusterFollower follower, T
         if (!problems.IsEmpty) throw new HoldfastException(ErrorKind.Invalid, code, string.Join('\n', problems.Select(problem => problem.ToString())), "Nothing was changed.");
     }
 
-    internal static HoldfastException Missing(string kind, string name) => new(ErrorKind.NotFound, $"{kind}.not-found", $"The {kind.Replace('-', ' ')} {name} does not exist.", "Reload the list; another user may have deleted it.");
+    internal static HoldfastException Missing(string kind, string name) => new(ErrorKind.NotFound, $"{kind}.not-found", $"The {kind.Replace('-', ' ')} {name} does not exist.", "Check the name against the current list; another user may have deleted it.");
 
     private Task ChangeRulesAsync(Func<ImmutableArray<AlertRule>, ImmutableArray<AlertRule>> change, DocumentAudit audit, CancellationToken cancellationToken) =>
         documents.ChangeAsync(RulesDocument, AlertJson.Default.AlertRules, record => new AlertRules(change(record?.Rules ?? [])), audit, cancellationToken);

@@ -14,6 +14,7 @@ public static class AlertValidator
     private const int MostPatterns = 50;
     private const int LongestPattern = 300;
     private const int MostAddresses = 50;
+    private const int LongestSecret = 4096;
 
     /// <summary>Returns all mistakes of a rule.</summary>
     /// <param name="channels">The channels that there are; <see cref="DefaultAlertRules.Channel"/> may be named before it exists.</param>
@@ -64,8 +65,8 @@ public static class AlertValidator
         void Wrong(string field, string message) => problems.Add(new(field, message));
         CheckName(channel.Name, Wrong);
         if (new object?[] { channel.Mail, channel.Webhook, channel.Command }.Count(way => way is not null) != 1) Wrong("", "Specify exactly one of mail, webhook and command.");
-        if (channel.Mail is { } mail) Check(mail, Wrong);
-        if (channel.Webhook is { } webhook) Check(webhook, Wrong);
+        if (channel.Mail is { } mail) Check(mail, channel.SecretId is not null, Wrong);
+        if (channel.Webhook is { } webhook) Check(webhook, channel.SecretId is not null, Wrong);
         if (channel.Command is { } command) Check(command, Wrong);
         return problems.ToImmutable();
     }
@@ -81,7 +82,7 @@ public static class AlertValidator
         return problems.ToImmutable();
     }
 
-    private static void Check(MailChannel mail, Action<string, string> wrong)
+    private static void Check(MailChannel mail, bool keepsSecret, Action<string, string> wrong)
     {
         if (Uri.CheckHostName(mail.Host ?? "") == UriHostNameType.Unknown) wrong("mail.host", $"is '{mail.Host}'; it must be the name or address of the mail server.");
         CheckPort(mail.Port, "mail.port", wrong);
@@ -89,7 +90,10 @@ public static class AlertValidator
         if (mail is { Security: MailSecurity.None, User: not null }) wrong("mail.security", "is none, which would send the password unencrypted. Use starttls or tls.");
         if (mail is { Security: MailSecurity.None, CaFile: not null }) wrong("mail.caFile", "requires an encrypted connection.");
         CheckFile(mail.CaFile, "mail.caFile", wrong);
-        if (mail.User is null != mail.PasswordFile is null) wrong(mail.User is null ? "mail.user" : "mail.passwordFile", "is missing; user and passwordFile must be set together.");
+        var hasPassword = keepsSecret || mail.Password is not null || mail.PasswordFile is not null;
+        if (mail.User is null && hasPassword) wrong("mail.user", "is missing; a password needs a user.");
+        if (mail.User is not null && !hasPassword) wrong("mail.passwordFile", "is missing; a user needs a password or a passwordFile.");
+        CheckSecret(mail.Password, keepsSecret, mail.PasswordFile, "mail.password", wrong);
         CheckFile(mail.PasswordFile, "mail.passwordFile", wrong);
         if (!IsAddress(mail.From)) wrong("mail.from", $"is '{mail.From}'; it must be an address such as holdfast@example.org.");
         if (mail.To.Length is 0 or > MostAddresses) wrong("mail.to", $"must have 1 to {MostAddresses} addresses.");
@@ -99,10 +103,11 @@ public static class AlertValidator
         }
     }
 
-    private static void Check(WebhookChannel webhook, Action<string, string> wrong)
+    private static void Check(WebhookChannel webhook, bool keepsSecret, Action<string, string> wrong)
     {
         if (!Uri.TryCreate(webhook.Url, UriKind.Absolute, out var url) || url.Scheme is not ("https" or "http") || url.Host.Length == 0) wrong("webhook.url", $"is '{webhook.Url}'; it must be an https or http URL.");
-        else if (url.UserInfo.Length > 0) wrong("webhook.url", "must not contain credentials, because operators can read it. Use secretFile to sign requests.");
+        else if (url.UserInfo.Length > 0) wrong("webhook.url", "must not contain credentials, because operators can read it. Use a secret to sign requests.");
+        CheckSecret(webhook.Secret, keepsSecret, webhook.SecretFile, "webhook.secret", wrong);
         CheckFile(webhook.SecretFile, "webhook.secretFile", wrong);
         if (webhook.TimeoutSeconds is < 1 or > 60) wrong("webhook.timeoutSeconds", $"is {webhook.TimeoutSeconds}; it must be from 1 to 60.");
     }
@@ -128,6 +133,12 @@ public static class AlertValidator
     private static void CheckFile(string? path, string field, Action<string, string> wrong)
     {
         if (path is not null && !IsPath(path)) wrong(field, "must be an absolute path.");
+    }
+
+    private static void CheckSecret(string? secret, bool keepsSecret, string? file, string field, Action<string, string> wrong)
+    {
+        if (secret is { Length: 0 or > LongestSecret } || secret?.Any(char.IsControl) == true) wrong(field, $"must be one line of 1 to {LongestSecret} characters.");
+        if (file is not null && (secret is not null || keepsSecret)) wrong(field + "File", $"cannot be combined with {field} or secretId.");
     }
 
     private static void CheckSpan(TimeSpan span, string field, TimeSpan least, TimeSpan most, Action<string, string> wrong)

@@ -47,8 +47,11 @@ public sealed class MailSender(string cluster, TimeProvider time)
         };
         using var client = new AlertSmtpClient(channel.CaFile is { } caFile ? LoadAuthorities(caFile) : null);
         await client.ConnectAsync(channel.Host, channel.Port, security, cancellationToken);
-        if (channel is { User: { } user, PasswordFile: { } file })
-            await client.AuthenticateAsync(user, await SecretFile.ReadAsync(file, cancellationToken), cancellationToken);
+        var password = channel.PasswordFile is { } file
+            ? await SecretFile.ReadAsync(file, cancellationToken)
+            : channel.Password;
+        if (channel.User is { } user && password is not null)
+            await client.AuthenticateAsync(user, password, cancellationToken);
         await client.SendAsync(message, cancellationToken);
         await client.DisconnectAsync(quit: true, cancellationToken);
         client.ThrowIfAnyRecipientRejected();

@@ -34,7 +34,8 @@ public sealed class WebhookSender(string cluster, TimeProvider time) : IDisposab
         request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json", "utf-8");
         request.Headers.UserAgent.Add(new ProductInfoHeaderValue("holdfast", null));
         request.Headers.Add("Holdfast-Delivery", delivery.Id);
-        if (channel.SecretFile is { } file) request.Headers.Add("Holdfast-Signature", Sign(await SecretFile.ReadAsync(file, cancellationToken), now, body));
+        var secret = channel.SecretFile is { } file ? await SecretFile.ReadAsync(file, cancellationToken) : channel.Secret;
+        if (secret is not null) request.Headers.Add("Holdfast-Signature", Sign(secret, now, body));
 
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(channel.TimeoutSeconds), time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, patience.Token);

@@ -19,7 +19,8 @@ internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, Repos
     [
         AlertApi.List.HandledBy(async (http, _) => Text(http, "state") is "closed"
             ? await repository.Alerts.ListAsync(Paged(http, new AlertsQuery("closed", Text(http, "rule"), Text(http, "subject"), Text(http, "severity"))), http.RequestAborted)
-            : new Page<AlertRow>([.. alerts.State.Alerts.Values.Select(AlertStore.RowOf).Where(row => row.State != "closed" && Is(row.State, Text(http, "state")) && Is(row.Rule, Text(http, "rule")) && Is(row.Subject, Text(http, "subject")) && Is(row.Severity, Text(http, "severity"))).OrderByDescending(row => row.Opened)], null)),
+            : new Page<AlertRow>([.. alerts.State.Alerts.Values.Where(alert => alert.Status is AlertStatus.Open or AlertStatus.Acknowledged).Select(AlertStore.RowOf).Where(row => Is(row.State, Text(http, "state")) && Is(row.Rule, Text(http, "rule")) && Is(row.Subject, Text(http, "subject")) && Is(row.Severity, Text(http, "severity"))).OrderByDescending(row => row.Opened)], null)),
+        AlertApi.Get.HandledBy((http, _) => FindAsync(NodeApi.Part(http, "id"), http.RequestAborted)),
         AlertApi.Acknowledge.HandledBy(async (http, by, body) =>
         {
             await alerts.TellAsync(new AlertInput.Acknowledged(NodeApi.Part(http, "id"), by.Name, body.Comment), http.RequestAborted);
@@ -64,6 +65,10 @@ internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, Repos
             return "Mute ended.";
         }),
     ];
+
+    private async Task<AlertRow> FindAsync(string id, CancellationToken cancellationToken) =>
+        alerts.State.Alerts.Values.FirstOrDefault(alert => alert.Id == id && alert.Status != AlertStatus.Pending) is { } known ? AlertStore.RowOf(known)
+        : await repository.Alerts.FindAsync(id, cancellationToken) ?? throw new HoldfastException(ErrorKind.NotFound, "alert.not-found", $"No alert has the ID {id}.", "See 'holdfast alert list'.");
 
     private static bool Is(string value, string? wanted) => wanted is null || value == wanted;
 }

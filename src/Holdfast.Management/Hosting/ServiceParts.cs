@@ -68,15 +68,16 @@ internal sealed class ServiceParts : IAsyncDisposable
         _jobs = new JobKeeper(agent, time, loggers.CreateLogger<JobKeeper>());
 
         // What somebody should know.
-        var alertDesk = new AlertDesk(documents, _follower, time);
+        var format = new FormatGuard(agent);
+        var channelSecrets = new ChannelSecrets(agent, format, loggers.CreateLogger<ChannelSecrets>());
+        var alertDesk = new AlertDesk(documents, channelSecrets, _follower, time);
         _webhooks = new WebhookSender(cluster, time);
-        var sender = new ChannelSender(() => alertDesk.Channels, new MailSender(cluster, time), _webhooks, new CommandSender(new UserProcess(time).RunAsync, cluster, time), () => settings.Current.ConsoleAddress);
+        var sender = new ChannelSender(() => alertDesk.Channels, channelSecrets.OpenAsync, new MailSender(cluster, time), _webhooks, new CommandSender(new UserProcess(time).RunAsync, cluster, time), () => settings.Current.ConsoleAddress);
         var alertStore = new AlertStore(documents, _repository, row => _follower.Tell(StreamEvent.Of("alert", row, RestJson.Default.AlertRow)));
         var backfill = new StoreBackfill(agent, alertStore, _repository, policies.OriginOf);
         var history = new HistoryKeeper(agent, documents, connection, _follower, _collector, backfill, options, time, loggers.CreateLogger<HistoryKeeper>());
         _alerts = new AlertService(alertStore, sender, () => alertDesk.Settings, time, loggers.CreateLogger<AlertService>());
         var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, history, vaults, time, loggers.CreateLogger<AlertWatch>());
-        var format = new FormatGuard(agent);
         var recoveries = new RecoveryService(agent, vaults, jobs, _follower, format, RecoveryDirectories.Beside(options.StateDirectory));
         var recoveryWatch = new RecoveryWatch(agent, _alerts, vaults, time, loggers.CreateLogger<RecoveryWatch>());
         var syncWatch = new SyncWatch(agent, _follower, _alerts, time, loggers.CreateLogger<SyncWatch>());

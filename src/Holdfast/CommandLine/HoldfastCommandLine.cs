@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.Runtime.InteropServices;
 using Holdfast.Cli.Access;
+using Holdfast.Cli.Alerts;
 using Holdfast.Cli.Answers;
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.Completion;
@@ -47,6 +48,7 @@ internal static class HoldfastCommandLine
             SettingsCommands.Create(),
             HistoryCommands.Create(),
             ApprovalCommands.Create(),
+            AlertCommands.Create(),
             RehearsalCommand.Create(),
             ClusterCommands.Create(),
             NodeCommands.Create(),

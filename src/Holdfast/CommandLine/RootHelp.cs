@@ -21,7 +21,7 @@ internal static class RootHelp
         ("Use a snapshot without restoring it", ["mount", "export", "iscsi", "vm", "recovery"]),
         ("Synchronize directories", ["sync"]),
         ("Schedule backups and jobs", ["policy", "job", "calendar", "scheduler"]),
-        ("Monitor and troubleshoot", ["events", "doctor", "what-if", "can-i-reboot", "rehearse"]),
+        ("Monitor and troubleshoot", ["alert", "events", "doctor", "what-if", "can-i-reboot", "rehearse"]),
         ("Manage access and settings", ["console", "access", "approval", "audit", "history", "settings"]),
     ];
 

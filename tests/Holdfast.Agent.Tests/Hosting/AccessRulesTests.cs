@@ -25,6 +25,7 @@ public sealed class AccessRulesTests
     [InlineData("PUT", "/v1/nodes/{node}/settings", AccessLevel.Admin)]
     [InlineData("POST", "/v1/something-new", AccessLevel.Admin)]
     [InlineData("GET", "/v1/management/documents", AccessLevel.Admin)]
+    [InlineData("GET", "/v1/management/secrets/{name}", AccessLevel.Admin)]
     [InlineData("POST", "/v1/management/service/api/v1/restores", AccessLevel.Viewer)]
     [InlineData("POST", "/v1/management/service-other", AccessLevel.Admin)]
     [InlineData("GET", "/v1/backup", AccessLevel.Admin)]
