@@ -1,3 +1,10 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Threading.Channels;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 using Microsoft.Playwright;
 
 namespace Holdfast.Console.Tests;
@@ -5,6 +12,60 @@ namespace Holdfast.Console.Tests;
 [Collection(BrowserCollection.Name)]
 public sealed class AlertChannelTests(Browser browser)
 {
+    [ConsoleFact]
+    public async Task A_webhook_that_is_added_in_the_form_receives_a_signed_test_message()
+    {
+        const string Secret = "a signing secret";
+        var received = Channel.CreateUnbounded<(string Body, string Signature)>();
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        await using var receiver = builder.Build();
+        receiver.MapPost("/hook", ReceiveAsync);
+        await receiver.StartAsync();
+        try
+        {
+            await using var window = await browser.SignedInAsync();
+            await window.GoAsync("/alerts?tab=channels", "Alerts");
+            await window.PressAsync("Add channel…");
+            var dialog = window.Page.GetByRole(AriaRole.Dialog);
+            await dialog.GetByLabel("Name").First.FillAsync("chat");
+            await dialog.GetByText("Webhook", new() { Exact = true }).ClickAsync();
+            await dialog.GetByLabel("URL").FillAsync(receiver.Urls.First() + "/wrong");
+            await dialog.GetByLabel("Signing secret", new() { Exact = true }).FillAsync(Secret);
+            await window.PressAsync("Save and send test");
+            await window.SeesAsync("returned HTTP 404");
+            await window.CheckLayoutAsync("channel-form");
+
+            // The channel is saved by now, and keeps its secret without showing it.
+            await Assertions.Expect(dialog.GetByLabel("Signing secret", new() { Exact = true })).ToBeEmptyAsync();
+            await dialog.GetByLabel("URL").FillAsync(receiver.Urls.First() + "/hook");
+            await window.PressAsync("Save and send test");
+            await window.SeesAsync("Channel chat delivered the test message.");
+
+            using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+            var (body, signature) = await received
+                .Reader.ReadAllAsync(limit.Token)
+                .FirstAsync(message => message.Body.Contains("test of channel chat", StringComparison.Ordinal));
+            var seconds = signature.Split('=', ',')[1];
+            var hash = HMACSHA256.HashData(Encoding.UTF8.GetBytes(Secret), Encoding.UTF8.GetBytes($"{seconds}.{body}"));
+            Assert.Equal($"t={seconds},v1={Convert.ToHexStringLower(hash)}", signature);
+            Assert.DoesNotContain(Secret, (await browser.Service.Admin.GetAsync("channels")).GetRawText());
+            Assert.Empty(window.Faults);
+        }
+        finally
+        {
+            (await browser.Service.Admin.SendAsync(HttpMethod.Delete, "channels/chat")).Dispose();
+        }
+
+        async Task ReceiveAsync(HttpContext http)
+        {
+            using var reader = new StreamReader(http.Request.Body);
+            var signature = http.Request.Headers["Holdfast-Signature"].ToString();
+            await received.Writer.WriteAsync((await reader.ReadToEndAsync(), signature));
+        }
+    }
+
     [ConsoleFact]
     public async Task A_failed_test_is_shown_on_the_channel_and_its_rules()
     {
@@ -15,7 +76,7 @@ public sealed class AlertChannelTests(Browser browser)
             await using var window = await browser.SignedInAsync();
             await window.GoAsync("/alerts?tab=channels", "Alerts");
 
-            await window.PressAsync("Test ops");
+            await window.PressAsync("Send test to ops");
 
             await window.SeesAsync("The message was not delivered: /bin/false exited with code 1.");
             await Assertions.Expect(window.Page.GetByLabel("Channels, table")).ToContainTextAsync("Failing");

@@ -45,7 +45,7 @@ export const overview: Overview = {
   database: { state: 'ok', reason: '', kind: 'postgresql', redundant: true, complete: true },
   things: { met: 5, broken: 1, unknown: 1 },
   alerts: { open: 2, critical: 1 },
-  jobs: { running: 1, failed24h: 1 },
+  jobs: { running: 1, failed24h: 1, retrying: 1, blocked: 1, incomplete: 1, paused: 1 },
   needs: [
     { severity: 'critical', sentence: 'Role reports failed 3 times within an hour and is left alone.', hint: 'Mend the cause, then start it.', link: '/roles/reports' },
     { severity: 'warning', sentence: 'The last backup of /srv/data on c is 31 h old; its policy allows 24 h.', hint: 'Run home-nightly now, or see why it was missed.', link: '/things?state=broken' },
@@ -54,15 +54,18 @@ export const overview: Overview = {
 };
 
 const run = (seconds: number, state: RunInfo['state'], more: Partial<RunInfo> = {}): RunInfo => ({
-  id: ago(seconds), due: ago(seconds), state, reason: state === 'failed' ? 'The vault does not answer: connection refused.' : 'done', node: 'b', attempts: 1, resumed: 0, retried: 0,
+  id: ago(seconds), due: ago(seconds), state, status: state === 'waiting' ? 'retrying' : state, durationSeconds: state === 'completed' || state === 'failed' ? 238 : null, reason: state === 'failed' ? 'The vault does not answer: connection refused.' : 'done', node: 'b', attempts: 1, resumed: 0, retried: 0,
   started: ago(seconds - 2), ended: state === 'running' ? null : ago(seconds - 240), snapshot: state === 'completed' ? '3fa95c21' : null, figures: { readBytes: 12 * GiB, addedBytes: 0.4 * GiB, files: 48213 }, ...more,
 });
 
 const idle = { next: null, present: null, removeAt: null };
 export const jobs: JobInfo[] = [
-  { ...idle, name: 'home-nightly', kind: 'backup', schedule: '0 2 * * *', state: 'running', reason: 'at work on b', owner: 'b', next: new Date(start + 36000e3).toISOString(), last: run(86400, 'completed'), present: run(130, 'running') },
-  { ...idle, name: 'office-check', kind: 'check', schedule: 'every 6h', state: 'waiting', reason: 'due at 18:00', owner: 'a', next: new Date(start + 7200e3).toISOString(), last: run(14400, 'failed') },
-  { ...idle, name: 'office-prune', kind: 'prune', schedule: '0 5 * * 0', state: 'paused', reason: 'user alice: vault moves', owner: 'a', last: run(500000, 'completed') },
+  { ...idle, name: 'home-nightly', kind: 'backup', schedule: '0 2 * * *', state: 'running', status: 'running', reason: 'at work on b', owner: 'b', next: new Date(start + 36000e3).toISOString(), last: run(86400, 'completed'), present: run(130, 'running') },
+  { ...idle, name: 'office-check', kind: 'check', schedule: 'every 6h', state: 'waiting', status: 'scheduled', reason: 'the next run is due at 18:00', owner: 'a', next: new Date(start + 7200e3).toISOString(), last: run(14400, 'failed') },
+  { ...idle, name: 'office-prune', kind: 'prune', schedule: '0 5 * * 0', state: 'paused', status: 'paused', reason: 'user alice: vault moves', owner: 'a', last: run(500000, 'completed') },
+  { ...idle, name: 'offsite-copy', kind: 'copy', schedule: 'every 6h', state: 'waiting', status: 'retrying', reason: 'connection refused; retrying at 16:10', owner: 'a', next: ago(-120), last: run(21600, 'completed'), present: run(300, 'waiting') },
+  { ...idle, name: 'laptop-home', kind: 'backup', schedule: 'every 1h', state: 'waiting', status: 'blocked', reason: 'waiting to start: machine d is offline', owner: null, last: run(9000, 'completed', { status: 'incomplete' }) },
+  { ...idle, name: 'wiki-nightly', kind: 'backup', schedule: '0 2 * * *', state: 'waiting', status: 'scheduled', reason: 'the next run is due at 02:00', owner: 'b', next: ago(-36000), last: run(50000, 'completed') },
 ];
 
 export const progress = { done: 7.4 * GiB, total: 12 * GiB, bytesPerSecond: 88e6, secondsLeft: 55, path: '/home/alice/pictures/2026' };

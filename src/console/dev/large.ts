@@ -31,7 +31,7 @@ const nodes = names.map((name, i): NodeStatus => ({
 
 export const cluster: ClusterStatus = { ...small, name: 'everywhere', nodes, roles, warnings: roles.filter(item => item.state === 'failed').map(item => `Role ${item.name} failed: ${item.reason}`) };
 
-export const jobs: JobInfo[] = Array.from({ length: 1000 }, (_, i) => ({ ...pick(few, i % 40 === 0 ? 0 : i % 23 === 0 ? 2 : 1), name: jobName(i), owner: member(i * 7) }));
+export const jobs: JobInfo[] = Array.from({ length: 1000 }, (_, i) => ({ ...pick(few, i % 40 === 0 ? 0 : i % 23 === 0 ? 2 : i % 31 === 0 ? 1 : i % 97 === 0 ? 3 : i % 29 === 0 ? 4 : 5), name: jobName(i), owner: member(i * 7) }));
 
 export const schedulers: Scheduler[] = nodes.slice(0, 60).map((node, i) => ({ node: node.name, state: i === 9 ? 'stopped' : 'running', reason: i === 9 ? 'new disk' : null, jobs: jobs.filter(job => job.owner === node.name) }) as Scheduler);
 

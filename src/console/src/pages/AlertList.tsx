@@ -12,7 +12,11 @@ import { When } from '../parts/When';
 import { AcknowledgeDialog } from './AcknowledgeDialog';
 import { MuteDialog } from './Mutes';
 
-const filters = [{ name: 'state', label: 'State', choices: ['open', 'acknowledged', 'closed'] }];
+const filters = [{ name: 'state', label: 'State', choices: ['open', 'acknowledged', 'closed'], otherwise: 'not closed' }];
+const search = {
+  find: (row: AlertRow) => `${row.subject} ${row.sentence}`,
+  choices: [{ name: 'level', label: 'Severity', of: (row: AlertRow) => row.severity }, { name: 'by', label: 'Rule', of: (row: AlertRow) => row.rule }],
+};
 
 /** Alerts, newest first. */
 export function AlertList() {
@@ -25,7 +29,7 @@ export function AlertList() {
     <Stack gap="sm">
       <Filters of={filters} />
       <div className="panel">
-        <DataTable<AlertRow> label="Alerts" rows={alerts.items} error={alerts.error} pending={alerts.pending} more={alerts.more} loadingMore={alerts.loadingMore} rowKey={row => row.id} empty={query.state ? `No ${query.state} alerts.` : 'No active alerts.'} columns={[
+        <DataTable<AlertRow> label="Alerts" rows={alerts.items} error={alerts.error} pending={alerts.pending} {...(query.state === 'closed' ? { more: alerts.more, loadingMore: alerts.loadingMore } : search)} rowKey={row => row.id} empty={query.state ? `No ${query.state} alerts.` : 'No active alerts.'} columns={[
           { title: 'Severity', cell: row => <State of={row.severity} />, look: 'tight' },
           { title: 'Subject', cell: row => row.subject },
           { title: 'Message', look: 'wide', cell: row => <>{row.sentence}{row.hint && <Text size="xs" c="dimmed">{row.hint}</Text>}</> },
@@ -38,7 +42,7 @@ export function AlertList() {
               {row.state !== 'closed' && can('POST /mutes') && <Button size="compact-xs" variant="default" aria-label={`Mute ${row.subject}`} onClick={() => setMuting(row.subject)}>Mute</Button>}
               <Details label={`Alert about ${row.subject}`} facts={[
                 ['Message', row.sentence], ['Reason', row.because], ['Recommended action', row.hint], ['Rule', row.rule], ['Opened', moment(row.opened, true)], ['Last seen', moment(row.last, true)], ['Count', row.count],
-                ['Acknowledged by', row.acknowledgedBy], ['Closed', moment(row.closed, true)],
+                ['Acknowledged by', row.acknowledgedBy], ['Comment', row.comment], ['ID', row.id], ['Closed', moment(row.closed, true)],
               ]} />
             </Group>
           ) },

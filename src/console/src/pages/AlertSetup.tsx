@@ -4,6 +4,8 @@ import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
 import type { AlertChannel as Channel, AlertRule as Rule } from '../api/management';
 import { Act } from '../parts/Act';
+import { ChannelDialog } from '../parts/alerts/ChannelDialog';
+import { destinationOf } from '../parts/alerts/channelDraft';
 import { State } from '../parts/Badge';
 import { DataTable } from '../parts/DataTable';
 import { DocumentDialog } from '../parts/DocumentDialog';
@@ -12,7 +14,7 @@ import { Panel } from '../parts/Panel';
 const touches = ['/channels', '/alert-rules', '/overview'];
 
 /** Leaves the read-only fields out of the editor. */
-const editable = (row: Rule | Channel) => ({ ...row, deliversTo: undefined, isDefault: undefined, problem: undefined });
+const editable = (row: Rule) => ({ ...row, deliversTo: undefined, problem: undefined });
 
 function DeliveryState({ problem, label }: { problem: string | undefined; label: string }) {
   if (!problem) return <State of="active" />;
@@ -20,7 +22,6 @@ function DeliveryState({ problem, label }: { problem: string | undefined; label:
 }
 
 const newRule = { trigger: 'job-failed', severity: 'warning', escalation: [{ afterSeconds: 0, channels: ['admins'] }] };
-const newChannel = { mail: { host: 'mail.example.com', port: 587, from: 'holdfast@example.com', to: ['ops@example.com'] } };
 
 /** When an alert is raised. */
 export function Rules() {
@@ -49,8 +50,6 @@ export function Rules() {
   );
 }
 
-const kindOf = (row: Channel) => (row.mail ? `email to ${row.mail.to?.join(', ')} via ${row.mail.host}` : row.webhook ? `webhook ${row.webhook.url}` : row.command ? `command ${row.command.command?.[0] ?? ''}` : '–');
-
 /** Who is told, and how. */
 export function Channels() {
   const can = useCan();
@@ -60,18 +59,18 @@ export function Channels() {
     <Panel title="Channels" flush actions={can('PUT /channels/{name}') && <Button variant="default" onClick={() => setEdited('new')}>Add channel…</Button>}>
       <DataTable<Channel> label="Channels" rows={channels.items} error={channels.error} pending={channels.pending} rowKey={row => row.name} empty="No notifications are sent. The first channel you add receives the default alerts." columns={[
         { title: 'Channel', cell: row => <>{row.name} {row.isDefault && <State of="default" plain />}</>, look: 'tight' },
-        { title: 'Destination', cell: kindOf },
+        { title: 'Destination', cell: destinationOf },
         { title: 'State', cell: row => <DeliveryState problem={row.problem} label="Failing" /> },
         { title: '', cell: row => (
           <Group gap={6} wrap="nowrap">
-            <Act size="compact-xs" needs="POST /channels/{name}/test" label={`Test ${row.name}`} params={{ name: row.name }} touches={touches}>Test</Act>
+            <Act size="compact-xs" needs="POST /channels/{name}/test" label={`Send test to ${row.name}`} params={{ name: row.name }} touches={touches}>Send test</Act>
             {can('PUT /channels/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
             <Act size="compact-xs" needs="DELETE /channels/{name}" label={`Delete ${row.name}`} params={{ name: row.name }} touches={touches}
               confirm={{ title: `Delete ${row.name}`, verb: 'Delete', typed: row.name, children: <Text size="sm">This channel stops receiving alerts. Its queued notifications are discarded.</Text> }}>Delete</Act>
           </Group>
         ) },
       ]} />
-      {edited && <DocumentDialog title={edited === 'new' ? 'New channel' : `Channel ${edited.name}`} document={edited === 'new' ? newChannel : editable(edited)} name={edited === 'new' ? null : edited.name} route="PUT /channels/{name}" touches={touches} onClose={() => setEdited(null)} />}
+      {edited && <ChannelDialog channel={edited === 'new' ? null : edited} touches={touches} onClose={() => setEdited(null)} />}
     </Panel>
   );
 }

@@ -8,8 +8,8 @@ import { NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
 import { Details } from '../parts/Details';
 import { Facts } from '../parts/Facts';
-import { duration, figure, moment, words } from '../parts/format';
-import { tookSeconds } from '../parts/OperationTable';
+import { duration, figure, figureName, moment } from '../parts/format';
+import { statusOf } from '../parts/jobStatus';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -26,48 +26,47 @@ export function Job({ job: name }: { job: string }) {
   if (!data) return <PageFrame title={name} trail={trail}><ProblemNote error={error} /></PageFrame>;
   const { job } = data;
   return (
-    <PageFrame title={name} trail={trail} badge={<State of={job.state} />} actions={<Actions of={data} />}>
+    <PageFrame title={name} trail={trail} badge={<State of={statusOf(job)} />} actions={<Actions of={data} />}>
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
         <Panel title="Status">
           <Facts of={[
-            ['Kind', termFor(job.kind)], ['State', <span key="s"><State of={job.state} /> {job.reason}</span>], ['Node', <NodeLink key="n" name={job.owner} />], ['Schedule', <span key="c" className="mono">{job.schedule}</span>],
-            ['Next run', <When key="x" at={job.next} />], ['Last run', job.last ? <span key="l"><State of={job.last.state} /> {job.last.reason}</span> : null],
+            ['Kind', termFor(job.kind)], ['State', <span key="s"><State of={statusOf(job)} /> {job.reason}</span>], ['Node', <NodeLink key="n" name={job.owner} />], ['Schedule', <span key="c" className="mono">{job.schedule}</span>],
+            [job.status === 'retrying' ? 'Next attempt' : 'Next run', job.status === 'paused' ? null : <When key="x" at={job.next} />], ['Last run', job.last ? <span key="l"><State of={job.last.status} /> {job.last.reason}</span> : null],
           ]} />
           {data.progress && job.present && <div style={{ marginTop: 12 }}><ProgressBar of={data.progress} label={`Progress of ${name}`} /></div>}
         </Panel>
         <Panel title="Configuration"><Code block tabIndex={0} aria-label="Configuration">{data.declaration}</Code></Panel>
       </SimpleGrid>
-      {can('GET /jobs/{job}/calendar') && <Calendar job={name} />}
       <Panel title="Recent runs" flush>
         <DataTable<RunInfo> label="Recent runs" rows={data.runs} rowKey={row => row.id} empty="This job has not run yet." columns={[
           { title: 'Scheduled', cell: row => moment(row.due), look: 'tight' },
-          { title: 'State', cell: row => <State of={row.state} />, look: 'tight' },
+          { title: 'State', cell: row => <State of={row.status} />, look: 'tight' },
           { title: 'Node', cell: row => <NodeLink name={row.node} />, look: 'tight' },
-          { title: 'Duration', cell: row => duration(tookSeconds(row)), look: 'right' },
+          { title: 'Duration', cell: row => duration(row.durationSeconds), look: 'right' },
           { title: 'Attempts', cell: row => `${row.attempts}${row.resumed ? `, resumed ${row.resumed}` : ''}${row.retried ? `, retried ${row.retried}` : ''}`, look: 'right' },
           { title: 'Result', cell: row => row.reason },
           { title: '', cell: row => <Details label={`Run of ${moment(row.due)}`} facts={runFacts(row)} /> },
         ]} />
       </Panel>
+      {can('GET /jobs/{job}/calendar') && <Calendar job={name} />}
     </PageFrame>
   );
 }
 
 export const runFacts = (run: Omit<RunInfo, 'state'>): [string, React.ReactNode][] => [
   ['Scheduled', moment(run.due, true)], ['Started', moment(run.started, true)], ['Ended', moment(run.ended, true)], ['Snapshot', run.snapshot ? <span key="s" className="mono">{run.snapshot}</span> : null],
-  ...Object.entries(run.figures ?? {}).map(([key, value]): [string, React.ReactNode] => [words(key), figure(key, value)]),
+  ...Object.entries(run.figures ?? {}).map(([key, value]): [string, React.ReactNode] => [figureName(key), figure(key, value)]),
 ];
 
 function Actions({ of }: { of: JobDetail }) {
   const { job } = of;
   const touches = ['/jobs', '/operations', '/overview', '/schedulers'];
-  const active = job.state === 'running' || job.state === 'resuming';
   return (
     <>
-      {!active && <Act variant="filled" needs="POST /jobs/{job}/run" params={{ job: job.name }} touches={touches}>Run now</Act>}
-      {active && <Act needs="POST /jobs/{job}/cancel" params={{ job: job.name }} touches={touches}
-        confirm={{ title: `Cancel the run of ${job.name}?`, verb: 'Cancel run', danger: true, children: <Text size="sm">The run is marked as failed. Data already uploaded stays in the vault until the next prune.</Text> }}>Cancel run</Act>}
-      {job.state === 'paused'
+      {!job.present && <Act variant="filled" needs="POST /jobs/{job}/run" params={{ job: job.name }} touches={touches}>Run now</Act>}
+      {job.present && <Act needs="POST /jobs/{job}/cancel" params={{ job: job.name }} touches={touches}
+        confirm={{ title: `Cancel the run of ${job.name}?`, verb: 'Cancel run', danger: true, children: <Text size="sm">The run ends as cancelled and is not retried. {job.kind === 'restore' ? 'Files that were already restored stay in the target.' : 'What it has already written is not undone.'}</Text> }}>Cancel run</Act>}
+      {statusOf(job) === 'paused'
         ? <Act needs="POST /jobs/{job}/resume" params={{ job: job.name }} touches={touches}>Resume</Act>
         : <Act needs="POST /jobs/{job}/pause" params={{ job: job.name }} body={{ reason: null }} touches={touches}>Pause</Act>}
     </>

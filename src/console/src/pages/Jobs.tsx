@@ -8,6 +8,7 @@ import { JobLink, NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
 import { Filters, useFilters } from '../parts/Filters';
 import { HistoryNotice } from '../parts/HistoryNotice';
+import { statusOf } from '../parts/jobStatus';
 import { OperationTable } from '../parts/OperationTable';
 import { PageFrame } from '../parts/PageFrame';
 import { JobProgress } from '../parts/JobProgress';
@@ -48,19 +49,19 @@ function JobTable() {
   const { data, error, isPending } = useGet('/jobs', {}, 10_000);
   const touches = ['/jobs', '/operations', '/overview'];
   return (
-    <DataTable<JobInfo> label="Jobs" rows={Array.isArray(data) ? data : []} find={row => `${row.name} ${row.kind} ${row.state} ${row.owner ?? ''}`} error={error} pending={isPending} rowKey={row => row.name} empty="No jobs. Create a policy, or apply a configuration file with kind: Job."
-      choices={[{ name: 'now', label: 'State', of: row => row.state }, { name: 'work', label: 'Kind', of: row => row.kind }, { name: 'ended', label: 'Last run', of: row => row.last?.state ?? 'none yet' }]} columns={[
+    <DataTable<JobInfo> label="Jobs" rows={Array.isArray(data) ? data : []} find={row => `${row.name} ${row.kind} ${statusOf(row)} ${row.owner ?? ''}`} error={error} pending={isPending} rowKey={row => row.name} empty="No jobs. Create a policy, or apply a configuration file with kind: Job."
+      choices={[{ name: 'now', label: 'State', of: statusOf }, { name: 'work', label: 'Kind', of: row => row.kind }, { name: 'ended', label: 'Last run', of: row => row.last?.status ?? 'none yet' }]} columns={[
       { title: 'Job', sort: row => row.name, cell: row => <><JobLink name={row.name} /><Text size="xs" c="dimmed">{termFor(row.kind)}</Text></> },
-      { title: 'State', sort: row => row.state, cell: row => <State of={row.state} />, look: 'tight' },
-      { title: 'Details', look: 'wide', cell: row => <>{row.reason}{row.state === 'running' && <JobProgress job={row.name} />}</> },
+      { title: 'State', sort: statusOf, cell: row => <State of={statusOf(row)} />, look: 'tight' },
+      { title: 'Details', look: 'wide', cell: row => <>{(row.status === 'scheduled' || row.status === 'idle') && row.last && row.last.status !== 'completed' ? `Last run: ${row.last.reason}` : row.reason}{row.state === 'running' && <JobProgress job={row.name} />}</> },
       { title: 'Schedule', cell: row => <span className="mono">{row.schedule}</span>, look: 'tight' },
-      { title: 'Next run', sort: row => row.next, cell: row => <When at={row.next} />, look: 'tight' },
-      { title: 'Last run', sort: row => row.last?.ended ?? row.last?.due, cell: row => (row.last ? <span title={row.last.reason}><State of={row.last.state} /> <When at={row.last.ended ?? row.last.due} /></span> : '–') },
+      { title: 'Next run', sort: row => row.next, cell: row => <When at={row.status === 'paused' ? null : row.next} />, look: 'tight' },
+      { title: 'Last run', sort: row => row.last?.ended ?? row.last?.due, cell: row => (row.last ? <span title={row.last.reason}><State of={row.last.status} /><Text size="xs" c="dimmed"><When at={row.last.ended ?? row.last.due} /></Text></span> : '–') },
       { title: 'Node', sort: row => row.owner, cell: row => <NodeLink name={row.owner} />, look: 'tight' },
       { title: '', cell: row => (
         <Group gap={6} wrap="nowrap">
-          {row.state !== 'running' && row.state !== 'resuming' && <Act size="compact-xs" needs="POST /jobs/{job}/run" label={`Run now: ${row.name}`} params={{ job: row.name }} touches={touches}>Run now</Act>}
-          {row.state === 'running' && <Act size="compact-xs" needs="POST /jobs/{job}/cancel" label={`Cancel the run of ${row.name}`} params={{ job: row.name }} touches={touches}
+          {!row.present && <Act size="compact-xs" needs="POST /jobs/{job}/run" label={`Run now: ${row.name}`} params={{ job: row.name }} touches={touches}>Run now</Act>}
+          {row.present && <Act size="compact-xs" needs="POST /jobs/{job}/cancel" label={`Cancel the run of ${row.name}`} params={{ job: row.name }} touches={touches}
             confirm={{ title: `Cancel the run of ${row.name}?`, verb: 'Cancel run', danger: true }}>Cancel</Act>}
         </Group>
       ) },

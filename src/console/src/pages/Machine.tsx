@@ -7,9 +7,11 @@ import { NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
 import { Details } from '../parts/Details';
 import { bytes, moment } from '../parts/format';
+import { usageOf } from '../parts/nodeText';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
+import { sorted } from '../parts/rows';
 import { SnapshotTable } from '../parts/SnapshotTable';
 import { When } from '../parts/When';
 
@@ -35,8 +37,9 @@ const disk = (of: VolumeDisk) => `${of.name}${of.id ? ` (${of.id})` : ''}, offse
 
 function Volumes({ of }: { of: VolumeRow[] }) {
   return (
-    <DataTable label="Volumes" rows={of} rowKey={row => row.device} empty="No volumes reported." columns={[
+    <DataTable label="Volumes" rows={sorted(of, row => row.mounts[0]?.path, false)} rowKey={row => row.device} empty="No volumes reported." columns={[
       { title: 'Mount point', cell: row => row.mounts.map(mount => `${mount.path}${mount.readOnly ? ' (read only)' : ''}`).join(', ') || 'not mounted' },
+      { title: 'Device', cell: row => <span className="mono">{row.device}</span> },
       { title: 'Label', cell: row => row.label ?? '–' },
       { title: 'File system', cell: row => row.fileSystem, look: 'tight' },
       { title: 'Used', cell: row => <Usage used={row.usedBytes} total={row.totalBytes} />, look: 'tight' },
@@ -77,7 +80,6 @@ function SharedVolumes({ of }: { of: SharedVolumeRow[] }) {
 }
 
 function Usage({ used, total }: { used: number | null | undefined; total: number }) {
-  if (used === null || used === undefined || total === 0) return <span>{bytes(total)}</span>;
-  const share = Math.round((100 * used) / total);
-  return <span className="num" style={share >= 95 ? { color: 'var(--bad)' } : undefined}>{bytes(used)} of {bytes(total)} ({share} %)</span>;
+  const { text, isFull } = usageOf(used, total);
+  return <span className="num" style={isFull ? { color: 'var(--bad)' } : undefined}>{text}</span>;
 }

@@ -6,10 +6,11 @@ import { State } from '../parts/Badge';
 import { RoleLink } from '../parts/ConsoleLink';
 import { EventTable } from '../parts/EventTable';
 import { Facts } from '../parts/Facts';
-import { milliseconds, moment } from '../parts/format';
+import { count, milliseconds, moment } from '../parts/format';
 import { NodeActions } from '../parts/NodeActions';
 import { NodeConnection } from '../parts/NodeConnection';
 import { NodeSettings } from '../parts/NodeSettings';
+import { jobNames, shortVersion } from '../parts/nodeText';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -24,6 +25,8 @@ export function Node({ node: name }: { node: string }) {
   const node = data?.nodes.find(item => item.name === name);
   const trail = [{ to: '/nodes', text: 'Nodes' }];
   if (!node) return <PageFrame title={name} trail={trail}><ProblemNote error={error} />{data && <Text>Node {name} does not exist.</Text>}</PageFrame>;
+  const jobs = jobNames(data?.roles ?? []);
+  const roles = node.roles.filter(role => !jobs.has(role));
   const build = upgrade.data?.nodes.find(item => item.node === name);
   return (
     <PageFrame title={name} trail={trail} badge={<State of={node.state} />} actions={<NodeActions node={node} />}>
@@ -40,15 +43,16 @@ export function Node({ node: name }: { node: string }) {
             ['Lease age', milliseconds(node.leaseAgeMs)],
             ['Quarantine', node.quarantine ? `until ${moment(node.quarantine.until)}: it ${node.quarantine.reason}` : null],
             ['Problems', node.problems?.join('; ')],
-            ['Roles', node.roles.length ? <span key="r">{node.roles.map((role, i) => <span key={role}>{i > 0 && ', '}<RoleLink name={role} /></span>)}</span> : null],
+            ['Roles', roles.length ? <span key="r">{roles.map((role, i) => <span key={role}>{i > 0 && ', '}<RoleLink name={role} /></span>)}</span> : null],
+            ['Jobs', node.roles.length > roles.length ? <Link key="j" to={`/jobs?q=${encodeURIComponent(name)}`}>{count(node.roles.length - roles.length, 'job')}</Link> : null],
             ...(can('GET /machines/{name}') ? [['Machine', <Link key="m" to={`/machines/${encodeURIComponent(name)}`}>Volumes and snapshots</Link>] as [string, React.ReactNode]] : []),
           ]} />
         </Panel>
         <Panel title="Agent" actions={<Act needs="POST /nodes/{node}/renew-certificate" params={{ node: name }} touches={['/upgrade']}>Renew certificate</Act>}>
           <Facts of={[
-            ['Agent version', build?.agent],
-            ['Leash version', build?.leash],
-            ['Installed version', build?.installed],
+            ['Agent version', shortVersion(build?.agent)],
+            ['Leash version', shortVersion(build?.leash)],
+            ['Installed version', shortVersion(build?.installed)],
             ['Record format', build?.format],
           ]} />
           {can('POST /nodes/{node}/test') && <NodeConnection node={name} />}

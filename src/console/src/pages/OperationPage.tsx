@@ -8,7 +8,6 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { JobProgress } from '../parts/JobProgress';
-import { tookSeconds } from '../parts/OperationTable';
 import { runFacts } from './Job';
 import { termFor } from '../parts/terms';
 
@@ -18,11 +17,11 @@ export function OperationPage({ id }: { id: string }) {
   const trail = [{ to: '/jobs?tab=runs', text: 'Runs' }];
   if (!data) return <PageFrame title="Run" trail={trail}><ProblemNote error={error} /></PageFrame>;
   return (
-    <PageFrame title={`${data.job}, ${moment(data.due)}`} trail={trail} badge={<State of={data.state} />} lead={data.reason}>
+    <PageFrame title={`${data.job}, ${moment(data.due)}`} trail={trail} badge={<State of={data.status} />} lead={data.reason}>
       <Panel title="Run">
         {data.state === 'running' && <div style={{ marginBottom: 12 }}><JobProgress job={data.job} /></div>}
         <Facts of={[
-          ['Job', <JobLink key="j" name={data.job} />], ['Kind', termFor(data.kind ?? '')], ['Vault', data.vault], ['Policy', data.policy], ['Item', data.thing], ['Node', <NodeLink key="n" name={data.node} />], ['Duration', duration(tookSeconds(data))],
+          ['Job', <JobLink key="j" name={data.job} />], ['Kind', termFor(data.kind ?? '')], ['Vault', data.vault], ['Policy', data.policy], ['Item', data.thing], ['Node', <NodeLink key="n" name={data.node} />], ['Duration', duration(data.durationSeconds)],
           ['Attempts', `${data.attempts}, resumed ${data.resumed}, retried ${data.retried}`], ...runFacts(data),
         ]} />
         {data.figures?.booted !== undefined && <BootResult run={id} />}

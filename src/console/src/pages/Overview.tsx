@@ -11,6 +11,7 @@ import { FirstRun } from '../parts/FirstRun';
 import { JobProgress } from '../parts/JobProgress';
 import { count, duration } from '../parts/format';
 import { historyState } from '../parts/history';
+import { summarizeJobs } from '../parts/jobStatus';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -26,7 +27,7 @@ export function Overview() {
   const can = useCan();
   const databases = useGet(can('GET /replicated-databases') ? '/replicated-databases' : null, {}, 5_000).data?.databases ?? [];
   return (
-    <PageFrame title="Overview" badge={data && <State of={data.cluster.state} />}>
+    <PageFrame title="Overview" badge={data && <State of={data.cluster.state} text={data.cluster.state === 'ok' ? 'Store healthy' : `Store: ${data.cluster.state}`} />}>
       <ProblemNote error={data ? null : error} />
       <FirstRun />
       {data && <Figures of={data} databases={databases} />}
@@ -51,15 +52,14 @@ export function Overview() {
 function Figures({ of, databases }: { of: OverviewData; databases: ReplicatedDatabase[] }) {
   const { redundancy } = of.cluster;
   const { met = 0, broken = 0, unknown = 0 } = of.things;
-  const { open, critical = 0 } = of.alerts;
-  const { running, failed24h = 0 } = of.jobs;
+  const { open, critical = 0, acknowledged = 0 } = of.alerts;
   return (
     <SimpleGrid cols={{ base: 1, xs: 2, lg: databases.length > 0 ? 5 : 4 }} spacing="sm">
       <Figure title="Redundancy" tone={redundancy.ok ? 'ok' : 'bad'} value={redundancy.ok ? 'Healthy' : 'At risk'} text={redundancy.sentence} to="/cluster" />
       {databases.length > 0 && <Figure title="Databases" {...summarize(databases)} to="/databases" />}
       {of.things.met !== undefined && <Figure title="RPO compliance" tone={broken > 0 ? 'bad' : unknown > 0 || met === 0 ? 'warn' : 'ok'} value={`${met} of ${met + broken + unknown}`} text={broken > 0 ? `${count(broken, 'item')} overdue` : unknown > 0 ? `${count(unknown, 'item')} unknown` : met === 0 ? 'No protected items yet.' : 'All items meet their RPO.'} to="/things" />}
-      {open !== undefined && <Figure title="Alerts" tone={critical > 0 ? 'bad' : open > 0 ? 'warn' : 'ok'} value={String(open)} text={open === 0 ? 'No open alerts.' : `open; ${critical} critical`} to="/alerts" />}
-      {running !== undefined && <Figure title="Jobs" tone={failed24h > 0 ? 'warn' : 'ok'} value={String(running)} text={`running; ${failed24h} failed in 24 h`} to="/jobs" />}
+      {open !== undefined && <Figure title="Alerts" tone={critical > 0 ? 'bad' : open + acknowledged > 0 ? 'warn' : 'ok'} value={`${open} open`} text={open + acknowledged === 0 ? 'No active alerts.' : `${critical} critical, ${acknowledged} acknowledged`} to="/alerts" />}
+      {of.jobs.running !== undefined && <Figure title="Jobs" {...summarizeJobs(of.jobs)} to="/jobs" />}
     </SimpleGrid>
   );
 }

@@ -36,7 +36,7 @@ export function Role({ role: name }: { role: string }) {
         <Panel title="Placement">
           <Facts of={[
             ['Owner', role.instances?.length ? role.instances.map(item => `${item.node}: ${item.state}`).join(', ') : <NodeLink key="o" name={role.owner} />],
-            ['Reason', role.because],
+            ['Reason', role.because === role.reason ? null : role.because],
             ['State', <span key="s"><State of={role.state} /> {role.reason}</span>],
             ...(role.health ? [['Database', <Link key="d" to={path`/databases/${name}`}>{words(role.health)}: show members</Link>] satisfies [string, ReactNode]] : []),
             ['Desired state', role.desired],

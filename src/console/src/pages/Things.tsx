@@ -1,27 +1,26 @@
 import { Text } from '@mantine/core';
-import { usePaged } from '../api/hooks';
+import { useList } from '../api/hooks';
 import type { Thing } from '../api/management';
 import { State } from '../parts/Badge';
 import { NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
-import { Filters, useFilters } from '../parts/Filters';
 import { duration } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
 import { Link } from '../parts/router';
+import { sorted } from '../parts/rows';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
 
-const filters = [{ name: 'state', label: 'State', choices: ['met', 'broken', 'unknown'] }, { name: 'policy', label: 'Policy' }];
+const choices = [{ name: 'state', label: 'State', of: (row: Thing) => row.state }, { name: 'policy', label: 'Policy', of: (row: Thing) => row.policy }];
+const urgency = { broken: 0, unknown: 1, met: 2 };
 
 /** Is the recovery point met, now, for each protected thing. */
 export function Things() {
-  const query = useFilters(filters);
-  const things = usePaged('/things', row => `${row.kind} ${row.name} ${row.node} ${row.policy}`, query);
+  const things = useList('/things', {}, 15_000);
   return (
     <PageFrame title="Protected items" lead="The age of each item’s newest backup compared with its RPO, and the recovery time estimated from measured restores and failovers.">
-      <Filters of={filters} />
       <div className="panel">
-        <DataTable<Thing> label="Protected items" rows={things.items} error={things.error} pending={things.pending} more={things.more} loadingMore={things.loadingMore} rowKey={row => `${row.kind} ${row.name} ${row.node} ${row.policy}`} empty="No protected items. Create a policy to add some." columns={[
+        <DataTable<Thing> label="Protected items" rows={sorted(things.items, row => urgency[row.state], false)} find={row => `${row.name} ${row.node ?? ''} ${row.policy}`} choices={choices} error={things.error} pending={things.pending} rowKey={row => `${row.kind} ${row.name} ${row.node} ${row.policy}`} empty="No protected items. Create a policy to add some." columns={[
           { title: 'State', cell: row => <State of={row.state} />, look: 'tight' },
           { title: 'Item', look: 'wide', cell: row => (
             <>
@@ -29,10 +28,10 @@ export function Things() {
               <Text size="xs" c="dimmed">{row.sentence} {row.hint}</Text>
             </>
           ) },
-          { title: 'Node', cell: row => <NodeLink name={row.node} />, look: 'tight' },
+          { title: 'Node', sort: row => row.node, cell: row => <NodeLink name={row.node} />, look: 'tight' },
           { title: 'RPO', cell: row => duration(row.rpoSeconds), look: 'right' },
-          { title: 'Backup age', cell: row => duration(row.ageSeconds), look: 'right' },
-          { title: 'Max. age (30 d)', cell: row => duration(row.worst30dSeconds), look: 'right' },
+          { title: 'Backup age', sort: row => row.ageSeconds, cell: row => duration(row.ageSeconds), look: 'right' },
+          { title: 'Max. age in 30\u00a0d', cell: row => duration(row.worst30dSeconds), look: 'right' },
           { title: 'Age if node fails', cell: row => duration(row.predictedSeconds), look: 'right' },
           { title: 'Recovery time', cell: row => duration(row.rtoSeconds), look: 'right' },
           { title: 'Last verified', cell: row => <When at={row.lastProof} />, look: 'tight' },

@@ -13,6 +13,7 @@ import { ProblemNote } from './ProblemNote';
 const dayNames = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
 const clock = (at: string) => new Date(at).toTimeString().slice(0, 5);
 const mostShown = 4;
+const statusOf = (run: CalendarRun) => run.status ?? (!run.past && run.state === 'waiting' ? 'scheduled' : run.state);
 
 /** A month of due runs: those past with what came of them, those to come. */
 export function Calendar({ job }: { job: string }) {
@@ -38,7 +39,7 @@ export function Calendar({ job }: { job: string }) {
             return (
               <div key={day.toISOString()} className={classes} role="listitem" aria-label={day.toDateString()}>
                 <div className="num">{day.getDate()}</div>
-                {due.slice(0, mostShown).map(run => <div key={run.due} title={`${run.state}${run.reason ? `: ${run.reason}` : ''}`}><Due run={run} link={shown && run.past && run.run ? `${job}:${run.run}` : null} /></div>)}
+                {due.slice(0, mostShown).map(run => <div key={run.due} title={`${statusOf(run)}${run.reason ? `: ${run.reason}` : ''}`}><Due run={run} link={shown && run.past && run.run ? `${job}:${run.run}` : null} /></div>)}
                 {due.length > mostShown && <Text size="xs" c="dimmed">and {due.length - mostShown} more</Text>}
               </div>
             );
@@ -50,6 +51,6 @@ export function Calendar({ job }: { job: string }) {
 }
 
 function Due({ run, link }: { run: CalendarRun; link: string | null }) {
-  const badge = <><State of={run.state} text={clock(run.due)} /><span className="unseen"> {run.state}</span></>;
+  const badge = <><State of={statusOf(run)} tone={run.past ? undefined : 'calm'} text={clock(run.due)} /><span className="unseen"> {statusOf(run)}</span></>;
   return link ? <Link to={path`/operations/${link}`}>{badge}</Link> : badge;
 }

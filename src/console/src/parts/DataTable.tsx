@@ -3,7 +3,7 @@ import { useState, type ReactNode } from 'react';
 import { words } from './format';
 import { ProblemNote } from './ProblemNote';
 import { setQuery, usePlace } from './router';
-import { asked, counted, everything, fitting, sorted, type Choice, type SortValue } from './rows';
+import { asked, counted, everything, fitting, isUnfiltered, sorted, type Choice, type SortValue } from './rows';
 import { termFor } from './terms';
 
 export interface Column<T> {
@@ -45,7 +45,7 @@ export function DataTable<T>({ find, choices = [], ...table }: Props<T>) {
   const sort = query.get('sort') ?? '';
   const by = table.columns.find(column => column.sort && column.title.toLowerCase() === sort.replace(/^-/, ''));
   const inOrder = (rows: T[]) => (by?.sort ? sorted(rows, by.sort, sort.startsWith('-')) : rows);
-  if (text === '' && table.rows.length <= glance && choices.every(choice => !query.has(choice.name))) return <Rows {...table} rows={inOrder(table.rows)} sort={sort} />;
+  if (table.rows.length <= glance && isUnfiltered(table.rows, choices, query)) return <Rows {...table} rows={inOrder(table.rows)} sort={sort} />;
   const rows = fitting(table.rows, text, find, choices, query);
   return (
     <>

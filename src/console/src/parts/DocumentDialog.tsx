@@ -13,7 +13,7 @@ interface Props {
   document: object;
   name: string | null;
   /** Where it is put. */
-  route: 'PUT /alert-rules/{name}' | 'PUT /channels/{name}';
+  route: 'PUT /alert-rules/{name}';
   touches: string[];
   onClose: () => void;
 }

@@ -26,9 +26,9 @@ export function ResourceTable({ role }: { role: RoleSummary }) {
         { title: 'Reason', cell: row => row.reason },
         { title: '', when: !fixed, cell: row => row.type !== 'management' && (
           <Group gap={6} wrap="nowrap">
-            {row.state === 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/online" label={`Bring ${row.name} online`} params={paramsOf(row)} touches={touches}>Online</Act>}
+            {row.state === 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/online" label={`Bring ${row.name} online`} params={paramsOf(row)} touches={touches}>Bring online</Act>}
             {row.state !== 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/offline" label={`Take ${row.name} offline`} params={paramsOf(row)} touches={touches}
-              confirm={{ title: `Take ${row.name} offline?`, verb: 'Take offline', danger: true, children: <Text size="sm">Dependent resources also go offline until you bring this resource online.</Text> }}>Offline</Act>}
+              confirm={{ title: `Take ${row.name} offline?`, verb: 'Take offline', danger: true, children: <Text size="sm">Dependent resources also go offline until you bring this resource online.</Text> }}>Take offline</Act>}
             {row.state !== 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/restart" label={`Restart ${row.name}`} params={paramsOf(row)} touches={touches}
               confirm={{ title: `Restart ${row.name}?`, verb: 'Restart', children: <Text size="sm">The resource and its dependents restart on the same node.</Text> }}>Restart</Act>}
           </Group>

@@ -78,8 +78,17 @@ export function words(name: string): string {
   return spaced.charAt(0).toUpperCase() + spaced.slice(1);
 }
 
+const flags = new Set(['incremental', 'incomplete', 'cancelled', 'booted', 'archiveFailing']);
+const figureNames = new Map([['milliseconds', 'Work time (last attempt)'], ['waitedMilliseconds', 'Time between attempts'], ['waitingSinceUnixMilliseconds', 'Waiting since']]);
+
+/** The label of a figure, whose value already shows the unit. */
+export const figureName = (name: string): string => figureNames.get(name) ?? words(name.replace(/(Unix)?(Milliseconds|Seconds)$/, 'Time'));
+
 /** A number named like the service names it: …Bytes, …Seconds, …Ms, or a count. */
 export function figure(name: string, value: number): string {
+  if (name.endsWith('UnixSeconds')) return moment(value * 1000, true);
+  if (name.endsWith('UnixMilliseconds')) return moment(value, true);
+  if (flags.has(name)) return value ? 'Yes' : 'No';
   if (/bytes/i.test(name)) return bytes(value);
   if (/([mM]illiseconds|Ms)$/.test(name)) return milliseconds(value);
   if (/seconds$/i.test(name)) return duration(value);

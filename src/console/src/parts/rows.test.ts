@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { asked, counted, fitting, sorted, type Choice } from './rows';
+import { asked, counted, fitting, isUnfiltered, sorted, type Choice } from './rows';
 
 interface Row { name: string; state: string; kind: string; size?: number | null }
 const rows: Row[] = [
@@ -24,4 +24,11 @@ it('sorts numbers in names as numbers, and what has no value last either way', (
   expect(sorted(rows, row => row.name, false).map(row => row.name)).toEqual(['nightly', 'web-9', 'web-10']);
   expect(sorted(rows, row => row.size, false).map(row => row.size)).toEqual([3, 12, null]);
   expect(sorted(rows, row => row.size, true).map(row => row.size)).toEqual([12, 3, null]);
+});
+
+it('applies an initial choice to a short list too, so that a failing job is not listed as an online role', () => {
+  const kind = [{ name: 'kind', label: 'Kind', of: (row: string) => row, initial: 'role' }];
+
+  expect(isUnfiltered(['role', 'job'], kind, new URLSearchParams())).toBe(false);
+  expect(isUnfiltered(['role'], kind, new URLSearchParams())).toBe(true);
 });

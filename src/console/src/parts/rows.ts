@@ -47,3 +47,7 @@ export function sorted<T>(rows: T[], of: (row: T) => SortValue, down: boolean): 
     return down ? -by : by;
   }).map(item => item.row);
 }
+
+/** Whether a short list can do without its filter bar: nothing is asked for, and no initial choice hides a row. */
+export const isUnfiltered = <T>(rows: T[], choices: Choice<T>[], query: URLSearchParams): boolean =>
+  !query.get('q') && choices.every(choice => !query.has(choice.name)) && fitting(rows, '', () => '', choices, query).length === rows.length;

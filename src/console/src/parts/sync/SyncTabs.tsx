@@ -14,7 +14,7 @@ import { SyncVersions } from './SyncVersions';
 
 const runColumns: Column<RunInfo>[] = [
   { title: 'Scheduled', cell: (row) => moment(row.due), look: 'tight' },
-  { title: 'State', cell: (row) => <State of={row.state} />, look: 'tight' },
+  { title: 'State', cell: (row) => <State of={row.status} />, look: 'tight' },
   { title: 'Node', cell: (row) => <NodeLink name={row.node} />, look: 'tight' },
   { title: 'Result', cell: (row) => row.reason, look: 'wide' },
 ];

@@ -1,0 +1,156 @@
+import { Checkbox, Group, NumberInput, PasswordInput, Select, Textarea, TextInput } from '@mantine/core';
+import type { ChangeEvent } from 'react';
+import { usualPorts, type ChannelDraft, type Security } from './channelDraft';
+
+interface Props {
+  draft: ChannelDraft;
+  edit: (change: Partial<ChannelDraft>) => void;
+  hasSecret: boolean;
+}
+
+type TextKey = Exclude<keyof ChannelDraft, 'type' | 'security' | 'removeSecret'>;
+
+const bind = ({ draft, edit }: Props, key: TextKey) => ({
+  value: draft[key],
+  spellCheck: false,
+  onChange: (event: ChangeEvent<HTMLInputElement | HTMLTextAreaElement>) => edit({ [key]: event.currentTarget.value }),
+});
+
+const securities: { value: Security; label: string }[] = [
+  { value: 'startTls', label: 'STARTTLS' },
+  { value: 'tls', label: 'Implicit TLS' },
+  { value: 'none', label: 'None (no sign-in)' },
+];
+
+export function MailFields(form: Props) {
+  const { draft, edit, hasSecret } = form;
+  const changeSecurity = (security: Security) =>
+    edit({ security, port: draft.port === usualPorts[draft.security] ? usualPorts[security] : draft.port });
+  return (
+    <>
+      <TextInput label="Mail server" placeholder="smtp.example.org" required {...bind(form, 'host')} />
+      <Group grow align="flex-start">
+        <Select
+          label="Encryption"
+          data={securities}
+          allowDeselect={false}
+          value={draft.security}
+          onChange={(value) => changeSecurity(value as Security)}
+        />
+        <NumberInput
+          label="Port"
+          required
+          hideControls
+          min={1}
+          max={65535}
+          allowDecimal={false}
+          value={draft.port}
+          onChange={(value) => edit({ port: String(value) })}
+        />
+      </Group>
+      <TextInput label="From" placeholder="holdfast@example.org" required {...bind(form, 'from')} />
+      <TextInput label="To" description="Separate addresses with commas." required {...bind(form, 'to')} />
+      {draft.security !== 'none' && (
+        <>
+          <TextInput
+            label="User"
+            description="Leave empty if the server needs no sign-in."
+            autoComplete="off"
+            required={draft.secret !== ''}
+            {...bind(form, 'user')}
+          />
+          <SecretFields {...form} label="Password" required={draft.user !== '' && !hasSecret && !draft.secretFile} />
+          <TextInput
+            label="CA certificate file"
+            description="For a private certificate authority: a PEM file at this path on every node."
+            {...bind(form, 'caFile')}
+          />
+        </>
+      )}
+    </>
+  );
+}
+
+export function WebhookFields(form: Props) {
+  const { draft, edit, hasSecret } = form;
+  return (
+    <>
+      <TextInput
+        label="URL"
+        type="url"
+        description="Receives JSON with a Slack-style text field. Operators can read this address."
+        required
+        {...bind(form, 'url')}
+      />
+      <SecretFields {...form} label="Signing secret" required={false} />
+      {hasSecret && (
+        <Checkbox
+          label="Remove the stored secret"
+          checked={draft.removeSecret}
+          onChange={(event) => edit({ removeSecret: event.currentTarget.checked })}
+        />
+      )}
+      <Timeout {...form} usual={10} most={60} />
+    </>
+  );
+}
+
+export function CommandFields(form: Props) {
+  return (
+    <>
+      <TextInput
+        label="Program"
+        description="An absolute path that exists on every node. The program reads JSON from standard input."
+        required
+        {...bind(form, 'program')}
+      />
+      <Textarea
+        label="Arguments"
+        description="One per line. No shell interprets them."
+        rows={2}
+        {...bind(form, 'arguments')}
+      />
+      <TextInput label="Run as user" required {...bind(form, 'runAs')} />
+      <Timeout {...form} usual={30} most={600} />
+    </>
+  );
+}
+
+function SecretFields({ label, required, ...form }: Props & { label: string; required: boolean }) {
+  const description = form.hasSecret
+    ? 'One is stored. Leave this empty to keep it.'
+    : 'It is stored encrypted and is not shown again.';
+  return (
+    <>
+      <PasswordInput
+        label={label}
+        description={description}
+        required={required}
+        autoComplete="new-password"
+        {...bind(form, 'secret')}
+      />
+      {form.draft.secret === '' && (
+        <TextInput
+          label="Or read it from a file"
+          description="At this path on every node."
+          {...bind(form, 'secretFile')}
+        />
+      )}
+    </>
+  );
+}
+
+function Timeout({ draft, edit, usual, most }: Props & { usual: number; most: number }) {
+  return (
+    <NumberInput
+      label="Timeout (seconds)"
+      placeholder={String(usual)}
+      hideControls
+      min={1}
+      max={most}
+      allowDecimal={false}
+      value={draft.timeout}
+      onChange={(value) => edit({ timeout: String(value) })}
+    />
+  );
+}
