@@ -1,7 +1,7 @@
 import type { ClusterStatus, NodeStatus, RoleSummary } from '../src/api/cluster';
 import type { JobInfo, Scheduler } from '../src/api/jobs';
 import type { AlertRow, Need } from '../src/api/management';
-import { ago, cluster as small, jobs as few } from './fixtures';
+import { ago, cluster as small, jobs as few, things as items } from './fixtures';
 
 // A cluster of 60 members and 140 client machines, with 2,000 roles and 1,000 jobs: HOLDFAST_MOCK=large npm run dev.
 
@@ -34,6 +34,8 @@ export const cluster: ClusterStatus = { ...small, name: 'everywhere', nodes, rol
 export const jobs: JobInfo[] = Array.from({ length: 1000 }, (_, i) => ({ ...pick(few, i % 40 === 0 ? 0 : i % 23 === 0 ? 2 : i % 31 === 0 ? 1 : i % 97 === 0 ? 3 : i % 29 === 0 ? 4 : 5), name: jobName(i), owner: member(i * 7) }));
 
 export const schedulers: Scheduler[] = nodes.slice(0, 60).map((node, i) => ({ node: node.name, state: i === 9 ? 'stopped' : 'running', reason: i === 9 ? 'new disk' : null, jobs: jobs.filter(job => job.owner === node.name) }) as Scheduler);
+
+export const things = names.flatMap((node, i) => ['/etc', '/home'].map(name => ({ ...pick(items, i % 29 === 7 ? 1 : 0), name, node })));
 
 export const needs: Need[] = roles.filter(item => item.state === 'failed').concat(roles.slice(5, 40)).map(item => ({ severity: 'critical', sentence: `Role ${item.name} failed and is not running.`, hint: `See 'holdfast role explain ${item.name}'.`, link: '/alerts' }));
 

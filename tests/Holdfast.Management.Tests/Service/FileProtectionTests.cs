@@ -144,11 +144,11 @@ public sealed class FileProtectionTests(DevService dev)
         await File.WriteAllTextAsync($"{data}/readable", "saved");
         await File.WriteAllTextAsync($"{data}/closed", "lost");
         File.SetUnixFileMode($"{data}/closed", UnixFileMode.None);
-        if (Environment.IsPrivilegedProcess) // The trial cluster's root cannot read the files of other users.
-            await RecoverySteps.RunAsync("chown", "12345", $"{data}/closed");
+        var user = Environment.IsPrivilegedProcess ? "nobody" : Environment.UserName; // Root can read any file.
+        await RecoverySteps.RunAsync("chown", "-R", user, vault.Folder);
         try
         {
-            var run = await RunPolicyAsync("unread", data, "");
+            var run = await RunPolicyAsync("unread", data, "", user);
             var item = await ComplianceAfterRunAsync("unread");
 
             Assert.Equal(("completed", "incomplete"), (Text(run, "state"), Text(run, "status")));
@@ -184,13 +184,13 @@ public sealed class FileProtectionTests(DevService dev)
         }
     }
 
-    private async Task<JsonElement> RunPolicyAsync(string name, string data, string itemOption)
+    private async Task<JsonElement> RunPolicyAsync(string name, string data, string itemOption, string? user = null)
     {
         using var policy = new StringContent(
             $"""
             kind: Policy
             name: {name}
-            user: {Environment.UserName}
+            user: {user ?? Environment.UserName}
             things:
               - tree: {data}/
                 {itemOption}

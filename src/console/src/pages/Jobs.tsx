@@ -57,7 +57,7 @@ function JobTable() {
       { title: 'Schedule', cell: row => <span className="mono">{row.schedule}</span>, look: 'tight' },
       { title: 'Next run', sort: row => row.next, cell: row => <When at={row.status === 'paused' ? null : row.next} />, look: 'tight' },
       { title: 'Last run', sort: row => row.last?.ended ?? row.last?.due, cell: row => (row.last ? <span title={row.last.reason}><State of={row.last.status} /><Text size="xs" c="dimmed"><When at={row.last.ended ?? row.last.due} /></Text></span> : '–') },
-      { title: 'Node', sort: row => row.owner, cell: row => <NodeLink name={row.owner} />, look: 'tight' },
+      { title: 'Node', sort: row => row.owner, cell: row => <NodeLink name={row.owner} />, look: 'narrow' },
       { title: '', cell: row => (
         <Group gap={6} wrap="nowrap">
           {!row.present && <Act size="compact-xs" needs="POST /jobs/{job}/run" label={`Run now: ${row.name}`} params={{ job: row.name }} touches={touches}>Run now</Act>}

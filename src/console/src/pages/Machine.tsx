@@ -40,7 +40,7 @@ function Volumes({ of }: { of: VolumeRow[] }) {
     <DataTable label="Volumes" rows={sorted(of, row => row.mounts[0]?.path, false)} rowKey={row => row.device} empty="No volumes reported." columns={[
       { title: 'Mount point', cell: row => row.mounts.map(mount => `${mount.path}${mount.readOnly ? ' (read only)' : ''}`).join(', ') || 'not mounted' },
       { title: 'Device', cell: row => <span className="mono">{row.device}</span> },
-      { title: 'Label', cell: row => row.label ?? '–' },
+      { title: 'Label', cell: row => row.label ?? '–', look: 'narrow' },
       { title: 'File system', cell: row => row.fileSystem, look: 'tight' },
       { title: 'Used', cell: row => <Usage used={row.usedBytes} total={row.totalBytes} />, look: 'tight' },
       { title: 'Free', cell: row => bytes(row.freeBytes), look: 'right' },
@@ -64,8 +64,8 @@ function SharedVolumes({ of }: { of: SharedVolumeRow[] }) {
         { title: 'Status', cell: row => <State of={row.facts.status} />, look: 'tight' },
         { title: 'Attached to', cell: row => <NodeLink name={row.facts.owner} />, look: 'tight' },
         { title: 'Backup', cell: row => (row.facts.backupState ? <State of={row.facts.backupState} /> : '–'), look: 'tight' },
-        { title: 'Last backup on this node', cell: row => <When at={row.facts.lastBackupHere} />, look: 'tight' },
-        { title: 'Last backup on any node', cell: row => <When at={row.facts.lastBackup} />, look: 'tight' },
+        { title: 'Last backup on this node', cell: row => <When at={row.facts.lastBackupHere} />, look: 'narrow' },
+        { title: 'Last backup on any node', cell: row => <When at={row.facts.lastBackup} />, look: 'narrow' },
         { title: 'Fault', cell: row => row.facts.fault ?? 'none' },
         { title: '', cell: row => (
           <Details label={`Volume ${row.facts.name}`} facts={[

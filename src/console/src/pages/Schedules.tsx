@@ -8,7 +8,9 @@ import { Calendar } from '../parts/Calendar';
 import { JobLink, NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
 import { PageFrame } from '../parts/PageFrame';
-import { setQuery, usePlace } from '../parts/router';
+import { Link, setQuery, usePlace } from '../parts/router';
+
+const mostNamed = 3;
 
 /** The schedulers of the nodes, with their jobs; and what is due when. */
 export function Schedules() {
@@ -23,7 +25,7 @@ export function Schedules() {
         <DataTable<Scheduler> label="Schedulers" rows={schedulers.items} error={schedulers.error} pending={schedulers.pending} rowKey={row => row.node ?? ''} find={row => `${row.node ?? ''} ${row.state}`} choices={[{ name: 'state', label: 'Scheduler', of: row => row.state }]} empty="No schedulers." columns={[
           { title: 'Node', sort: row => row.node, cell: row => (row.node ? <NodeLink name={row.node} /> : 'Unassigned'), look: 'tight' },
           { title: 'Scheduler', cell: row => <State of={row.state === 'running' || stopped(row) ? row.state : 'none'} text={row.state === 'running' || stopped(row) ? undefined : 'None'} tone={row.state === 'running' ? 'ok' : stopped(row) ? 'warn' : 'calm'} />, look: 'tight' },
-          { title: 'Jobs', sort: row => row.jobs.length, cell: row => row.jobs.slice(0, 20).map((job, i) => <span key={job.name}>{i > 0 && ', '}<JobLink name={job.name} />{i === 19 && row.jobs.length > 20 && ` and ${row.jobs.length - 20} more`}</span>) },
+          { title: 'Jobs', sort: row => row.jobs.length, cell: row => <>{row.jobs.slice(0, mostNamed).map((job, i) => <span key={job.name}>{i > 0 && ', '}<JobLink name={job.name} /></span>)}{row.jobs.length > mostNamed && <> and <Link to={row.node ? `/jobs?q=${encodeURIComponent(row.node)}` : '/jobs'}>{row.jobs.length - mostNamed} more</Link></>}</> },
           { title: 'Reason', cell: row => row.reason ?? (row.state === 'running' || stopped(row) ? '' : row.state) },
           { title: '', cell: row => row.node && (
             <Group gap={6} wrap="nowrap">

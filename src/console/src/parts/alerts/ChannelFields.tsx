@@ -1,5 +1,5 @@
-import { Checkbox, Group, NumberInput, PasswordInput, Select, Textarea, TextInput } from '@mantine/core';
-import type { ChangeEvent } from 'react';
+import { Checkbox, NumberInput, PasswordInput, Select, SimpleGrid, Textarea, TextInput } from '@mantine/core';
+import type { ChangeEvent, ReactNode } from 'react';
 import { usualPorts, type ChannelDraft, type Security } from './channelDraft';
 
 interface Props {
@@ -29,7 +29,7 @@ export function MailFields(form: Props) {
   return (
     <>
       <TextInput label="Mail server" placeholder="smtp.example.org" required {...bind(form, 'host')} />
-      <Group grow align="flex-start">
+      <Pair>
         <Select
           label="Encryption"
           data={securities}
@@ -47,9 +47,11 @@ export function MailFields(form: Props) {
           value={draft.port}
           onChange={(value) => edit({ port: String(value) })}
         />
-      </Group>
-      <TextInput label="From" placeholder="holdfast@example.org" required {...bind(form, 'from')} />
-      <TextInput label="To" description="Separate addresses with commas." required {...bind(form, 'to')} />
+      </Pair>
+      <Pair>
+        <TextInput label="From" placeholder="holdfast@example.org" required {...bind(form, 'from')} />
+        <TextInput label="To" description="Separate addresses with commas." required {...bind(form, 'to')} />
+      </Pair>
       {draft.security !== 'none' && (
         <>
           <TextInput
@@ -121,7 +123,7 @@ function SecretFields({ label, required, ...form }: Props & { label: string; req
     ? 'One is stored. Leave this empty to keep it.'
     : 'It is stored encrypted and is not shown again.';
   return (
-    <>
+    <Pair>
       <PasswordInput
         label={label}
         description={description}
@@ -136,9 +138,15 @@ function SecretFields({ label, required, ...form }: Props & { label: string; req
           {...bind(form, 'secretFile')}
         />
       )}
-    </>
+    </Pair>
   );
 }
+
+const Pair = ({ children }: { children: ReactNode }) => (
+  <SimpleGrid cols={{ base: 1, xs: 2 }} style={{ alignItems: 'end' }}>
+    {children}
+  </SimpleGrid>
+);
 
 function Timeout({ draft, edit, usual, most }: Props & { usual: number; most: number }) {
   return (
