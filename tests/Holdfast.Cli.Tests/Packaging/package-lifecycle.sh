@@ -107,7 +107,7 @@ holdfast cluster create office --address 10.0.0.11 --profile wan --no-management
 add_node b 10.0.0.12
 add_node c 10.0.0.13
 holdfast role create hello --process 'sleep infinity' --user nobody --preferred-owners a --wait
-refused 'install the package postgresql' holdfast database create db --nodes a,b
+refused 'install the package postgresql' holdfast database create db --nodes a,b,c
 
 : A host that the released script installed switches to the package, and the cluster is upgraded.
 install_undisturbed newer
