@@ -137,6 +137,11 @@ internal sealed class HostChecks(DeployCluster cluster, DeployRequest request, H
                 $"Another deployment is running or did not finish. To revert it, evict its node if it joined, then run {WorkDirectory}/undo on the host."
             )
         : Installs ? (Ok, "Holdfast is not installed yet.")
+        : host.Has("sleeps") && !request.Client
+            ? (
+                Failed,
+                "This installation allows sleep, which is safe only for a client. Delete /opt/holdfast/.allow-sleep and install again."
+            )
         : host.InstalledBuild == cluster.Build
             ? (Ok, $"Holdfast {cluster.Build} is installed already and will be used.")
         : host.InstalledBuild is { } other

@@ -55,6 +55,7 @@ step_probe() {
     cat /proc/net/tcp /proc/net/tcp6 | awk '$4 == "0A" { sub(".*:", "", $2); print $2 }'
   )
   [[ $(systemctl is-enabled etcd.service) != enabled ]] || echo etcd-service=yes
+  [[ ! -e $prefix/.allow-sleep ]] || echo sleeps=yes
   [[ ! -e $work ]] || echo unfinished=yes
   [[ ! -e $state/node.json ]] || echo member=yes
   ! has_cluster_data || echo data=yes
@@ -85,10 +86,10 @@ step_begin() {
   if systemctl is-enabled --quiet holdfast.service 2>/dev/null; then : >"$work/was-enabled"; fi
   {
     echo '#!/bin/bash'
-    echo '# Reverts an unfinished "holdfast node deploy". If the node is in "holdfast node list", evict it first.'
+    echo '# Reverts an unfinished "holdfast node deploy". Usage: undo [--evicted]'
     declare -p PATH work prefix state
-    declare -f revert revert_service has_cluster_data has_entries
-    echo 'set -e; cd /; revert; echo "Reverted the deployment."'
+    declare -f undo_manually revert revert_service has_cluster_data has_entries
+    echo 'set -e; cd /; undo_manually "$@"'
   } >"$work/undo"
   chmod 700 "$work/undo"
 }
@@ -151,6 +152,16 @@ step_finish() { rm -rf "$work"; }
 
 # undo ID: a work directory with another ID belongs to another deployment.
 step_undo() { [[ $(cat "$work/id" 2>/dev/null) != "$1" ]] || revert; }
+
+undo_manually() {
+  if [[ -e $state/node.json && $* != --evicted ]]; then
+    echo "error: this host has joined a cluster, which may need its vote. Nothing was changed." >&2
+    echo "Run 'holdfast node evict NAME' on another node, then: $work/undo --evicted" >&2
+    return 1
+  fi
+  revert
+  echo "Reverted the deployment."
+}
 
 revert() {
   [[ ! -e $work/started ]] || revert_service

@@ -20,7 +20,8 @@ internal static class DeployCommand
         };
         var client = new Option<bool>("--client")
         {
-            Description = "Join as a backup client, which runs only its own jobs and may sleep or go offline.",
+            Description =
+                "Join as a backup client, which runs only its own jobs and may sleep or go offline. Root on a client can read every sealed password of the cluster.",
         };
         var witness = new Option<bool>("--witness")
         {
@@ -136,14 +137,14 @@ internal static class DeployCommand
             interrupted.Cancel();
         });
         using var notice = interrupted.Token.Register(() =>
-            run.Report.Warn("Interrupted. The rollback begins when the current step has finished.")
+            run.Report.Warn(
+                "Interrupted. The rollback begins when the current step has finished. A second Ctrl-C skips it: then "
+                    + "run 'holdfast node evict' if the node has joined, and /opt/holdfast-deploy/undo on the host."
+            )
         );
         try
         {
-            var result = "";
-            await ProgressView.RunAsync(run.Report, "Deploying…", async show =>
-                result = await deployment.DeployAsync(step => ReportAsync(step, show), interrupted.Token)
-            );
+            var result = await deployment.DeployAsync(ReportAsync, interrupted.Token);
             run.Report.Result(new ProgressLine(null, result, null), _ => run.Report.Line(result));
             return (int)ExitCode.Ok;
         }
@@ -153,9 +154,18 @@ internal static class DeployCommand
             return (int)ExitCode.Interrupted;
         }
 
-        Task ReportAsync(string step, Action<string> show)
+        // No spinner: on a closed terminal, its thread would end the process before the rollback.
+        Task ReportAsync(string step)
         {
-            run.Report.Result(new ProgressLine(step, null, null), _ => show(step));
+            try
+            {
+                run.Report.Result(new ProgressLine(step, null, null), _ => run.Report.Info($"  {step}"));
+            }
+            catch (OutputClosedException)
+            {
+                interrupted.Cancel();
+            }
+
             return Task.CompletedTask;
         }
     }

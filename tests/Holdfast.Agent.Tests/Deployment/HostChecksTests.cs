@@ -84,6 +84,15 @@ public sealed class HostChecksTests
         Assert.DoesNotContain(plan.Changes, change => change.StartsWith("Install", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void Only_a_client_may_use_an_installation_that_allows_sleep()
+    {
+        var host = new HostFacts("""installed={"version":"1.0.0","commit":"abc"}""" + $"\nsleeps=yes\n{Healthy}");
+
+        AssertFails("installation", host);
+        Assert.True(Plan(host, new(Client: true)).Ready);
+    }
+
     [Theory]
     [InlineData("-oProxyCommand=x")]
     [InlineData("-F@host")]

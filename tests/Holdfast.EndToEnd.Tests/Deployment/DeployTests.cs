@@ -92,12 +92,13 @@ public sealed class DeployTests(DeploymentLab lab) : IClassFixture<DeploymentLab
         await RejectNodeApiAsync();
         await InterruptAsync(login, after: "joined the cluster", "kill -KILL $deploy");
         await DeploymentLab.UntilAsync(B, "! pgrep --full 'bash --norc -[s]'");
+        Assert.Contains("holdfast node evict", await B.ShellAsync("! /opt/holdfast-deploy/undo"));
         await B.ShellAsync("nft delete table inet f; systemctl is-active holdfast");
         await lab.Cluster.CommandAsync(A, "node", "evict", "b", "--yes");
-        await B.ShellAsync("/opt/holdfast-deploy/undo");
+        await B.ShellAsync("/opt/holdfast-deploy/undo --evicted");
         await AssertUnchangedAsync(before);
 
-        await SucceedsAsync(login + " --client");
+        await SucceedsAsync(login);
         await lab.RemoveAsync(uninstall: false);
         await B.ShellAsync("echo kept >/var/lib/holdfast/note; systemctl start holdfast");
         await DeploymentLab.UntilAsync(B, "/usr/local/bin/holdfast events");

@@ -85,7 +85,11 @@ export function HostFields({ draft, onChange }: { draft: HostDraft; onChange: (d
         <Group mt={6}>
           <Radio value="member" label="Member" description="Runs roles" />
           <Radio value="witness" label="Witness" description="Only votes" />
-          <Radio value="client" label="Backup client" description="Runs its own jobs" />
+          <Radio
+            value="client"
+            label="Backup client"
+            description="Runs its own jobs; its root can read sealed passwords"
+          />
         </Group>
       </Radio.Group>
       <SimpleGrid cols={{ base: 1, xs: 2 }}>
