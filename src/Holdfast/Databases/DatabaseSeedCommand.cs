@@ -128,6 +128,6 @@ internal static class DatabaseSeedCommand
         if (!Environment.IsPrivilegedProcess)
             return;
         RootDrop.To(account);
-        Environment.SetEnvironmentVariable("HOME", account.Home); // For an rclone that has to be restarted.
+        Environment.SetEnvironmentVariable("HOME", null); // A restarted rclone then looks up the account's own.
     }
 }
