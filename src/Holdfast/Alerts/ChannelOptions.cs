@@ -110,7 +110,7 @@ internal sealed class ChannelOptions
             : next with { Command = CommandOf(run, present.Command) };
     }
 
-    private Option? TypeOf(AlertChannel channel) =>
+    private Option<string?>? TypeOf(AlertChannel channel) =>
         channel.Webhook is not null ? _webhook
         : channel.Mail is not null ? _smtp
         : channel.Command is not null ? _command

@@ -39,7 +39,7 @@ internal static class DatabaseRestoreCommand
             {
                 var wanted = point.Target(run);
                 if (run.Get(onDemand) && point.Until(run) is not null) throw new UsageException("on-demand", "--on-demand cannot be combined with --until-snapshot.", "Omit --on-demand.");
-                var fetching = run.Get(onDemand) ? FetchOptions(await access.SelectAsync(run, cancellationToken)) : null;
+                var fetching = run.Get(onDemand) ? FetchOptions(run, await access.SelectAsync(run, cancellationToken)) : null;
                 if (run.Get(replace) && !run.Get(dryRun)) access.Locking(run).RequireEnabled(); // It reserves a timeline in the vault.
                 var mapping = run.Get(tablespaces).Select(Pair).ToDictionary(pair => pair.From, pair => pair.To, StringComparer.Ordinal);
                 var inRole = role.IsSet(run);
@@ -105,7 +105,7 @@ internal static class DatabaseRestoreCommand
 
     /// <summary>What the server will run: this program, with what it needs to open the vault. The password's file is named, never the password.</summary>
     /// <summary>The options by which the server reaches the vault. They stand in its settings, and in the list of processes while it fetches: no password may be in them.</summary>
-    private static string FetchOptions(SelectedVault vault)
+    private static string FetchOptions(Invocation run, SelectedVault vault)
     {
         var url = vault.Location;
         if (VaultUrl.Parse(url) is VaultUrl.Rest { Password: not null })
@@ -115,6 +115,8 @@ internal static class DatabaseRestoreCommand
 
         var file = vault.Password?.Reference is { } reference && !SealedPassword.IsReference(reference) ? reference
             : throw new UsageException("password-missing", "--on-demand needs the password in a file that the server can read.", "Set it with --password-file.");
+        if (vault.Login?.ToVariables(url) is { } variables)
+            run.Report.Warn($"The restored server does not get the vault's saved login. Set {string.Join(", ", variables.Select(variable => variable.Split('=')[0]))} in its environment.");
         return $"--vault {Quote(url.Contains(':', StringComparison.Ordinal) ? url : Path.GetFullPath(url))} --password-file {Quote(file)}";
     }
 

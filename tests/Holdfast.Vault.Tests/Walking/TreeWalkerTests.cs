@@ -9,11 +9,13 @@ using Holdfast.Vault.Walking;
 
 namespace Holdfast.Vault.Tests.Walking;
 
-public sealed class TreeWalkerTests
+public sealed class TreeWalkerTests : IAsyncDisposable
 {
     private const int Trees = 600;
 
     private readonly MemoryBackend _storage = new();
+
+    public ValueTask DisposeAsync() => _storage.DisposeAsync();
 
     [Fact]
     public async Task Trees_of_one_pack_are_read_with_few_requests()
