@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Nodes;
@@ -32,6 +33,7 @@ internal static class RunSnapshots
         var reason = $"snapshot {claimed[..8]} was written by an earlier attempt";
         return written.Facts.MissedSources is [var missed, ..]
             ? new(Completed: false, $"{reason} and has no data from {missed} [backup.source-empty]", ErrorClass.Permanent, Snapshot: claimed)
+            : written.Facts.IsIncomplete ? new(Completed: true, $"{reason} and lacks files that could not be read", Snapshot: claimed, Figures: ImmutableSortedDictionary<string, long>.Empty.Add(RunFigures.Incomplete, 1))
             : new(Completed: true, reason, Snapshot: claimed);
     }
 }
