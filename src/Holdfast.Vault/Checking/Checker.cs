@@ -13,6 +13,7 @@ namespace Holdfast.Vault.Checking;
 public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<CheckProgress>? progress = null)
 {
     private const int SaveHistoryEvery = 64;
+    private const int DownloadsAhead = 3;
     private const int BlobsBetweenCollections = 16 * 1024;
 
     private readonly ConcurrentQueue<VaultProblem> _problems = [];
@@ -189,9 +190,10 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
         var blobs = due.ToDictionary(pack => pack, pack => new List<PackedBlob>(counts[pack]));
         foreach (var blob in IndexEntries.Once(vault.Index)) blobs.GetValueOrDefault(blob.Pack)?.Add(blob);
         var (total, doneBytes, donePacks, doneBlobs) = (due.Sum(pack => packs[pack]), 0L, 0, 0L);
+        var atOnce = options.PacksAtOnce ?? Environment.ProcessorCount + (vault.Backend.IsNear ? 0 : DownloadsAhead);
         try
         {
-            await Parallel.ForEachAsync(due, new ParallelOptions { MaxDegreeOfParallelism = options.PacksAtOnce, CancellationToken = cancellationToken }, async (pack, token) =>
+            await Parallel.ForEachAsync(due, new ParallelOptions { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellationToken }, async (pack, token) =>
             {
                 var problems = await PackVerifier.VerifyAsync(vault, pack, packs[pack], blobs[pack], token);
                 foreach (var problem in problems) Add(problem);
