@@ -5,6 +5,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Nodes;
+using SubjectPattern = Holdfast.Management.Policies.Pattern;
 
 namespace Holdfast.Cli.Alerts;
 
@@ -35,11 +36,17 @@ internal static class MuteCommands
             {
                 if (run.Get(duration) <= TimeSpan.Zero || run.Get(duration) > Longest)
                     throw new UsageException("mute-duration", "--for must be more than 0 and at most 30d.");
+                var alerts = await run.Agent.CallAsync(AlertApi.List, cancellationToken);
                 var until = run.Surroundings.Time.GetUtcNow() + run.Get(duration);
                 var request = new MuteAsked(run.Get(subject), until, run.Get(reason));
                 run.Report.Result(await run.Agent.CallAsync(AlertApi.Mute, request, cancellationToken), mute =>
                     run.Report.Line($"Muted {mute.Subject} until {Phrases.Instant(mute.Until)} (mute {mute.Id}).")
                 );
+                if (!alerts.Items.Any(alert => SubjectPattern.Matches(request.Subject, alert.Subject)))
+                    run.Report.Warn(
+                        $"No current alert has the subject {request.Subject}. The mute applies to later alerts. "
+                            + "Check the spelling: subjects look like node:a or vault:office."
+                    );
             }
         );
     }

@@ -53,6 +53,7 @@ internal static class RuleCommands
                     run.Get(name),
                     rules.FirstOrDefault(known => known.Name == run.Get(name))
                 );
+                await options.RequireChannelsAsync(run, rule, cancellationToken);
                 run.Report.Done(await run.Agent.CallAsync(AlertApi.PutRule.At(rule.Name), rule, cancellationToken));
             }
         );

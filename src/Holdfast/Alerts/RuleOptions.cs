@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Configuration;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Alerts;
 
@@ -104,6 +105,21 @@ internal sealed class RuleOptions
                 run.Has(_notify) || run.Get(_noNotify) ? [.. run.Get(_notify).Select(ParseStep)] : rule.Escalation,
             Disabled = run.Get(_disable) || (rule.Disabled && !run.Get(_enable)),
         };
+    }
+
+    /// <summary>Refuses a <c>--notify</c> that names an unknown channel.</summary>
+    public async Task RequireChannelsAsync(Invocation run, AlertRule rule, CancellationToken cancellationToken)
+    {
+        if (!run.Has(_notify))
+            return;
+        var channels = await run.Agent.CallAsync(AlertApi.ListChannels, cancellationToken);
+        var known = channels.Select(channel => channel.Name).Append(DefaultChannel).Distinct().ToList();
+        if (rule.Escalation.SelectMany(step => step.Channels).Except(known).FirstOrDefault() is { } unknown)
+            throw new UsageException(
+                "rule-option",
+                $"--notify: {NearestName.Sentence("channel", unknown, known)}",
+                "See 'holdfast alert channel list'."
+            );
     }
 
     private static void RequireAtMostOne(Invocation run, Option first, Option second)

@@ -80,7 +80,9 @@ public sealed class AlertCommandTests(DevService dev)
             Assert.DoesNotContain(id, await AlertAsync("list --state open --json"));
             Assert.Contains("alert.not-found", await AlertAsync("show 0000", 3));
 
-            await AlertAsync("mute channel:refusing --for 1h");
+            Assert.Contains("No current alert has the subject", await AlertAsync("mute channel:refsing --for 1h"));
+            await AlertAsync("unmute channel:refsing");
+            Assert.DoesNotContain("No current alert", await AlertAsync("mute channel:refusing --for 1h"));
             Assert.Contains("channel:refusing", await AlertAsync("mutes"));
             await AlertAsync("unmute channel:refusing");
             await AlertAsync("unmute channel:refusing", 3);
@@ -97,6 +99,7 @@ public sealed class AlertCommandTests(DevService dev)
     {
         Assert.Contains("--trigger", await AlertAsync("rule set gold --severity critical", 2));
         await AlertAsync("rule set gold --trigger job-failed --subject job:gold-* --notify admins --notify 15m=admins");
+        Assert.Contains("--notify: there is no channel 'pagr'", await AlertAsync("rule set gold --notify pagr", 2));
         await AlertAsync("rule set gold --disable");
 
         var rule = (await dev.Admin.GetAsync("alert-rules"))
