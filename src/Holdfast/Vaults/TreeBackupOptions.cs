@@ -146,7 +146,8 @@ internal sealed class TreeBackupOptions
         };
     }
 
-    private string HostOf(Invocation run) => ByteText.ToRecorded(run.Get(_host) ?? ResticDefaults.Host(run) ?? HostName.Current);
+    private string HostOf(Invocation run) =>
+        ByteText.ToRecorded((run.Get(_host) ?? ResticDefaults.Host(run)) is { Length: > 0 } host ? host : HostName.Current);
 
     private HookCommands HooksOf(Invocation run) => new() { Before = run.Get(_before), After = run.Get(_after) };
 

@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Vault.Repository;
 
 namespace Holdfast.Cli.Tests.ResticHabits;
 
@@ -121,5 +122,10 @@ public sealed class ResticSyntaxTests : ResticHabitTest
         Assert.Equal(2, SnapshotCount);
         await SucceedsAsync("forget", "-H", "web", "-d", "1");
         Assert.Equal(1, SnapshotCount);
+
+        await SucceedsAsync("backup", "--host", "", Data);
+        var listed = await SucceedsAsync("snapshots", "--json");
+        var host = HostName.Current;
+        Assert.Contains($"\"hostname\":\"{host}\"", listed.Out, StringComparison.Ordinal);
     }
 }
