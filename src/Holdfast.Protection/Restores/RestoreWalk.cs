@@ -213,9 +213,13 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
             var isLinkedSource = found.Value.Type == NodeType.SymbolicLink && request.SourceDirectories.Contains(ByteText.ToRecorded(frame.SnapshotPath));
             if (!frame.IsSelected || isLinkedSource || request.Overwrite.Protects(frame.Node!, found))
             {
+                var isLink = found.Value.Type == NodeType.SymbolicLink;
+                var advice = frame.IsSelected && !isLinkedSource ? "Move it away, or replace it with --overwrite always"
+                    : isLink ? "To restore through a symlink, run 'holdfast restore SNAPSHOT:DIR --target LINK/'"
+                    : "Move it away, or choose another target";
                 throw new LinuxError(LinuxError.NotDirectory, "mkdir",
-                    $"'{ByteText.ToPrintable(frame.SnapshotPath)}' is a symlink or file in the target and was not replaced. "
-                    + "To restore through a symlink, run 'holdfast restore SNAPSHOT:DIR --target LINK/'");
+                    $"'{ByteText.ToPrintable(frame.SnapshotPath)}' is a directory in the snapshot, "
+                    + $"but a {(isLink ? "symlink" : "file")} in the target, and was not replaced. {advice}");
             }
 
             log.Tell(frame.SnapshotPath, RestoreActionKind.Update, 0);

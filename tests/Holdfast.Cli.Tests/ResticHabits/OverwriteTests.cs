@@ -56,8 +56,9 @@ public sealed class OverwriteTests : ResticHabitTest
         await SucceedsAsync("backup", Data);
         Scratch.Write("out/folder", "mine");
 
-        await FailsAsync("restore.incomplete", Restore("never"));
+        var ran = await FailsAsync("restore.incomplete", Restore("never"));
 
+        Assert.Contains("--overwrite always", ran.Out + ran.Error, StringComparison.Ordinal);
         Assert.Equal("mine", await File.ReadAllTextAsync(Scratch["out/folder"]));
     }
 
