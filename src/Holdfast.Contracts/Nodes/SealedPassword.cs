@@ -50,4 +50,14 @@ public static class SealedPassword
             "Enter the password from the recovery sheet with 'holdfast vault set NAME vaultPassword=-', then apply the "
                 + "vault's policies again. On the command line, use --vault NAME."
         );
+
+    /// <summary>Explains a <c>vault.wrong-password</c> error that a registered vault's sealed password caused.</summary>
+    public static HoldfastException Rejected(string vault, HoldfastException cause) =>
+        new(
+            cause.Kind,
+            cause.Code,
+            $"The sealed password no longer opens vault {vault}. {cause.Message}",
+            $"Seal the current password with 'holdfast vault set {vault} vaultPassword=-', and save the new recovery sheet.",
+            cause
+        );
 }

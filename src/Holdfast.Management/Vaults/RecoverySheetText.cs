@@ -65,6 +65,8 @@ internal static class RecoverySheetText
         ];
         string[] lines =
         [
+            // These would override, or conflict with, the exported variables.
+            "unset HOLDFAST_PASSWORD_FILE RESTIC_PASSWORD_FILE RESTIC_PASSWORD_COMMAND RESTIC_REPOSITORY_FILE",
             .. variables.Select(Export),
             $"{program} snapshots",
             $"{program} restore latest --target restored",

@@ -14,6 +14,9 @@ namespace Holdfast.Management.Vaults;
 /// </content>
 internal sealed partial class VaultDesk
 {
+    // A sheet is needed most during an outage, so it does not wait long for the vault.
+    private static readonly TimeSpan SheetCheckLimit = TimeSpan.FromSeconds(15);
+
     private readonly SealedPasswordClient _passwords = new(agent);
     private readonly ConcurrentDictionary<string, string> _shownSheets = new(StringComparer.Ordinal);
 
@@ -23,21 +26,23 @@ internal sealed partial class VaultDesk
     public Task<VaultAccessInfo> GetAccessAsync(string name, Person by, CancellationToken cancellationToken) =>
         _passwords.RevealAsync(Require(name), "open the vault", by, cancellationToken);
 
-    /// <exception cref="HoldfastException">Code <c>vault.not-sealed</c>.</exception>
+    /// <exception cref="HoldfastException">Codes <c>vault.not-sealed</c>, <c>vault.wrong-password</c>.</exception>
     public async Task<RecoverySheet> ShowSheetAsync(string name, Person by, CancellationToken cancellationToken)
     {
         var vault = RequireSealed(name);
+        await RefuseWrongPasswordAsync(vault, cancellationToken);
         var access = await _passwords.RevealAsync(vault, "show the recovery sheet", by, cancellationToken);
         _shownSheets[vault.Name] = RevisionOf(vault);
         return new(vault.Name, RecoverySheetText.Write(vault, access, time.GetUtcNow()), RevisionOf(vault));
     }
 
-    /// <exception cref="HoldfastException">Codes <c>vault.not-sealed</c>, <c>vault.sheet-outdated</c>.</exception>
-    public Task ConfirmSheetAsync(string name, string? revision, Person by, CancellationToken cancellationToken)
+    /// <exception cref="HoldfastException">Codes <c>vault.not-sealed</c>, <c>vault.sheet-outdated</c>, <c>vault.wrong-password</c>.</exception>
+    public async Task ConfirmSheetAsync(string name, string? revision, Person by, CancellationToken cancellationToken)
     {
         var vault = RequireSealed(name);
         revision ??= _shownSheets.GetValueOrDefault(vault.Name);
-        return ChangeAsync(
+        await RefuseWrongPasswordAsync(vault, cancellationToken);
+        await ChangeAsync(
             vaults =>
                 vaults.FirstOrDefault(known => known.Name == vault.Name) is { } current
                 && RevisionOf(current) == revision
@@ -91,6 +96,26 @@ internal sealed partial class VaultDesk
                 $"Vault {vault.Name} has no recovery sheet: its password is in {vault.PasswordFile}.",
                 $"Keep a copy of that file outside the cluster, or seal a new password with 'holdfast vault rotate {vault.Name}'."
             );
+
+    /// <summary>Fails if the vault rejects its sealed password, which can be changed without the cluster.</summary>
+    private async Task RefuseWrongPasswordAsync(VaultRecord vault, CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(SheetCheckLimit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            await LookAsync(vault, null, new LookRequest(LookKind.Keys), either.Token);
+        }
+        catch (HoldfastException wrong) when (wrong.Code == "vault.wrong-password")
+        {
+            throw SealedPassword.Rejected(vault.Name, wrong);
+        }
+        catch (Exception error) when (error is HoldfastException or OperationCanceledException)
+        {
+            // An unreachable vault says nothing about the password.
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
 
     /// <summary>Seals a new password, and creates or opens the vault with it.</summary>
     /// <param name="vault">The new registration. Its password file is ignored if a password is sealed.</param>

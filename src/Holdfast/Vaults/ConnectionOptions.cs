@@ -69,9 +69,16 @@ internal sealed class ConnectionOptions
             VaultCache.Use(backend, vault);
             return new OpenedVault(backend, vault);
         }
-        catch
+        catch (Exception error)
         {
             await backend.DisposeAsync();
+            if (error is HoldfastException { Code: "vault.wrong-password" } wrong
+                && selected is { SealedAs: { } name, Password.Reference: { } reference }
+                && SealedPassword.IsReference(reference))
+            {
+                throw SealedPassword.Rejected(name, wrong);
+            }
+
             throw;
         }
     }

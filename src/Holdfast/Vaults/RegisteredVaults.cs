@@ -1,5 +1,6 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Naming;
+using Holdfast.Configuration;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
@@ -94,7 +95,17 @@ internal static class RegisteredVaults
     {
         try
         {
-            return await FindAsync(run, name, cancellationToken);
+            var vaults = await run.Agent.CallAsync(VaultApi.List, cancellationToken);
+            var found = vaults.FirstOrDefault(vault => vault.Name == name);
+            if (found is null && !Directory.Exists(name))
+            {
+                var advice = NearestName.Of(name, vaults.Select(vault => vault.Name)) is { } nearest
+                    ? $"Did you mean '{nearest}'?"
+                    : "See 'holdfast vault list'.";
+                run.Report.Warn($"'{name}' is neither a directory nor a registered vault. {advice}");
+            }
+
+            return found;
         }
         catch (HoldfastException error)
         {

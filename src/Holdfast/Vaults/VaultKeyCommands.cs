@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -51,7 +53,13 @@ internal static class VaultKeyCommands
         return access.AddTo(new Verb("remove", "Remove a key and revoke its password. The key in use cannot be removed.", "holdfast vault key remove 5c657874 --vault /srv/vault") { key })
             .Does(async (run, cancellationToken) =>
             {
-                RefuseSealed(await access.SelectAsync(run, cancellationToken));
+                if ((await access.SelectAsync(run, cancellationToken)).SealedAs is { } name)
+                {
+                    // The management service knows whether the recovery sheet or a job still needs the key.
+                    run.Report.Done(await run.Agent.CallAsync(VaultApi.RemoveKey.At(name, RequireKeyId(run.Get(key))), cancellationToken));
+                    return;
+                }
+
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 Show(run, "removed", await vault.Repository.Keys.RemoveAsync(run.Get(key), cancellationToken), id => $"Removed key {id}. Its password no longer opens the vault.");
             });
@@ -70,11 +78,16 @@ internal static class VaultKeyCommands
             });
     }
 
+    // It becomes part of a URL, where ".." would name the vault itself.
+    private static string RequireKeyId(string text) => text.Length > 0 && text.All(char.IsAsciiHexDigit)
+        ? text
+        : throw new UsageException("invalid", $"'{text}' is not a key ID.", "See 'holdfast key list'.");
+
     private static void RefuseSealed(SelectedVault vault)
     {
         if (vault.SealedAs is not { } name) return;
-        throw new HoldfastException(ErrorKind.Conflict, "vault.password-sealed", $"The cluster holds the password of vault {name}. Removing a key here could lock it out or void the recovery sheet.",
-            $"Change the password with 'holdfast vault rotate {name}', or remove the key in the console.");
+        throw new HoldfastException(ErrorKind.Conflict, "vault.password-sealed", $"The cluster holds the password of vault {name}. Changing it here would lock the cluster out and void the recovery sheet.",
+            $"Change the password with 'holdfast vault rotate {name}'.");
     }
 
     private static Option<string?> NewPasswordFile() => new("--new-password-file") { Description = "File with the new password. Default: prompt.", HelpName = "FILE" };

@@ -41,18 +41,16 @@ public sealed class VaultByNameTests : ResticHabitTest
         await SucceedsInAsync(environment, "copy", "--from-vault", "near", "-r", "far");
 
         Assert.Single(FilesIn("served/far/snapshots"));
-        foreach (
-            var command in (string[][])
-                [
-                    ["key", "passwd"],
-                    ["key", "remove", "00"],
-                ]
-        )
-            Assert.Contains(
-                "[vault.password-sealed]",
-                (await RunInAsync(environment, [.. command, "-r", "far"])).Error,
-                StringComparison.Ordinal
-            );
+        var passwd = await RunInAsync(environment, "key", "passwd", "-r", "far");
+        Assert.Contains("[vault.password-sealed]", passwd.Error, StringComparison.Ordinal);
+        agent.Refuse($"DELETE {Vaults}/far/keys/00", 409, "vault.sheet-unsaved");
+        var remove = await RunInAsync(environment, "key", "remove", "00", "-r", "far");
+        Assert.Contains("[vault.sheet-unsaved]", remove.Error, StringComparison.Ordinal);
+        var dots = await RunInAsync(environment, "key", "remove", "..", "-r", "far");
+        Assert.Contains("is not a key ID", dots.Error, StringComparison.Ordinal);
+        var misspelled = await RunInAsync(environment, "snapshots", "-r", "naer");
+        Assert.Contains("nor a registered vault. Did you mean 'near'?", misspelled.Error, StringComparison.Ordinal);
+        Assert.Contains("[vault.unreachable]", misspelled.Error, StringComparison.Ordinal);
         var onDemand = await RunInAsync(
             environment,
             "database",

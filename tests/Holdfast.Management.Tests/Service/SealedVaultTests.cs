@@ -24,6 +24,7 @@ public sealed class SealedVaultTests(DevService dev) : IClassFixture<DevService>
         await ReportsTheUnsavedSheetUntilItIsSavedAsync(password);
         await RunsJobsAsync();
         await RotatesAsync();
+        await RefusesASheetWithADeadPasswordAsync();
 
         foreach (var list in (string[])["vaults", "audit?limit=500", "events?limit=500", "jobs"])
             Assert.DoesNotContain(password, (await Api.GetAsync(list)).GetRawText(), StringComparison.Ordinal);
@@ -131,10 +132,27 @@ public sealed class SealedVaultTests(DevService dev) : IClassFixture<DevService>
         await Api.PostAsync("vaults/office/sheet/confirm", new { });
         Assert.Equal("vault.password-in-use", (await Api.RefusedAsync(HttpMethod.Delete, oldKey)).Code);
         await ApplyPolicyAsync();
-        using var removed = await Api.SendAsync(HttpMethod.Delete, oldKey);
+        await HoldfastAsync("key", "remove", oldKey.Split('/')[^1], "--vault", "office");
 
-        Assert.True(removed.IsSuccessStatusCode, await removed.Content.ReadAsStringAsync());
+        Assert.Single((await Api.GetAsync("vaults/office/keys")).EnumerateArray());
         await Api.PostAsync("vaults/office/test");
+    }
+
+    private async Task RefusesASheetWithADeadPasswordAsync()
+    {
+        await File.WriteAllTextAsync(In("old"), (await Api.PostAsync("vaults/office/access")).Text("password"));
+        await File.WriteAllTextAsync(In("new"), "changed without the cluster");
+        await HoldfastAsync("key", "passwd", "--vault", In("vault"), "-p", In("old"), "--new-password-file", In("new"));
+
+        foreach (var line in (string[])["vault sheet office", "vault sheet office --saved", "snapshots --vault office"])
+        {
+            var refusal = await dev.RunAsync(6, [.. line.Split(' ')], "");
+            Assert.Contains("vault set office vaultPassword=-", refusal, StringComparison.Ordinal);
+        }
+
+        Directory.Move(In("vault"), In("unreachable"));
+        var sheet = (await Api.PostAsync("vaults/office/sheet")).Text("text");
+        Assert.Contains("    unset HOLDFAST_PASSWORD_FILE RESTIC_PASSWORD_FILE", sheet, StringComparison.Ordinal);
     }
 
     private Task ApplyPolicyAsync() =>
