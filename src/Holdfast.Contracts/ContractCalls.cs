@@ -26,7 +26,7 @@ public static class ContractCalls
         for (var i = 0; i < segments.Length; i++)
         {
             if (segments[i] is ['{', .. var name, '}'])
-                segments[i] = Uri.EscapeDataString(valueOf(name));
+                segments[i] = Escape(valueOf(name));
         }
         return contract with { Target = string.Join('/', segments) };
     }
@@ -71,4 +71,15 @@ public static class ContractCalls
             };
         return request;
     }
+
+    // A URL resolves these even when they are escaped, so the request would go to the parent object.
+    private static string Escape(string segment) =>
+        segment is "." or ".."
+            ? throw new HoldfastException(
+                ErrorKind.Invalid,
+                "name.invalid",
+                $"'{segment}' is not a valid name or ID.",
+                "Give the object's name."
+            )
+            : Uri.EscapeDataString(segment);
 }

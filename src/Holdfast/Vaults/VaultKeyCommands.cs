@@ -78,7 +78,6 @@ internal static class VaultKeyCommands
             });
     }
 
-    // It becomes part of a URL, where ".." would name the vault itself.
     private static string RequireKeyId(string text) => text.Length > 0 && text.All(char.IsAsciiHexDigit)
         ? text
         : throw new UsageException("invalid", $"'{text}' is not a key ID.", "See 'holdfast key list'.");

@@ -14,6 +14,15 @@ public sealed class ContractCallsTests
         Assert.Equal("/v1/roles/a%2F%7Bb%7D%3F/rehearse?on=c%26d", request.RequestUri!.PathAndQuery);
     }
 
+    [Theory]
+    [InlineData(".")]
+    [InlineData("..")]
+    public void A_parameter_cannot_name_the_parent_object(string name) =>
+        Assert.Equal(
+            "name.invalid",
+            Assert.Throws<HoldfastException>(() => RoleApi.RestartResource.At("web", name)).Code
+        );
+
     [Fact]
     public void An_operation_of_the_management_service_goes_through_the_agent()
     {
