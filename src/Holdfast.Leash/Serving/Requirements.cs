@@ -5,6 +5,9 @@ namespace Holdfast.Leash.Serving;
 /// <summary>What the leash needs of the machine, checked before anything is started.</summary>
 internal static class Requirements
 {
+    /// <summary>Whether a program can be started as another account. Root in a user namespace may have no other.</summary>
+    public static readonly Lazy<bool> CanChangeAccount = new(() => Libc.geteuid() == 0 && Succeeds("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--", "true"));
+
     private static readonly (string Tool, string Package)[] Tools =
     [
         ("sh", "dash"), ("env", "coreutils"), ("sleep", "coreutils"), ("setpriv", "util-linux"), ("unshare", "util-linux"), ("nsenter", "util-linux"),
@@ -21,7 +24,7 @@ internal static class Requirements
     {
         if (Libc.geteuid() == 0 && !unprivileged) return Isolation.Namespaces;
         // A user namespace has one account only, so root would lose nobody, the default account of roles and jobs.
-        if (Libc.geteuid() == 0 && Succeeds("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--", "true"))
+        if (CanChangeAccount.Value)
             return Succeeds("unshare", "--mount", "--pid", "--fork", "--mount-proc", "--", "true") ? Isolation.Namespaces : Isolation.Sessions;
         return Succeeds("unshare", "--user", "--map-current-user", "--mount", "--pid", "--fork", "--mount-proc", "--", "true") ? Isolation.UserNamespaces : Isolation.Sessions;
     }

@@ -123,7 +123,7 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
 
     private Refusal? Refuse(string? user, Account? found) =>
         found is null ? Refusal.Failure($"There is no account {user} on this machine.")
-        : found.Uid != Account.Own.Uid && (Account.Own.Uid != 0 || isolation == Isolation.UserNamespaces) ? Refusal.Failure($"The leash runs unprivileged as {Account.Own.Name}; it cannot start anything as {user}.")
+        : found.Uid != Account.Own.Uid && isolation != Isolation.Namespaces && !Requirements.CanChangeAccount.Value ? Refusal.Failure($"The leash runs unprivileged as {Account.Own.Name}; it cannot start anything as {user}.")
         : null;
 
     private void Start(ProcessUnit unit, StartRequest request, Surroundings found)

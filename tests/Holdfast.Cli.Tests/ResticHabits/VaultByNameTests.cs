@@ -17,7 +17,7 @@ public sealed class VaultByNameTests : ResticHabitTest
             {
                 Listen = [new(IPAddress.Loopback, 0)],
                 DataDirectory = Scratch["served"],
-                UsersFile = Scratch.Write("users", VaultUsers.Line("anna", "a long login password")),
+                UsersFile = Scratch.Write("users", VaultUsers.Line("anna", "a long login password", "far")),
             },
             CancellationToken.None
         );

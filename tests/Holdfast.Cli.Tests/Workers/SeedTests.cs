@@ -59,7 +59,7 @@ public sealed class SeedTests : IAsyncLifetime
         var watched = await CommandLineRun.OfAsync([.. copy, _folder.In("one")], outIsTerminal: true, time: new HastyTime());
         var inJob = await CommandLineRun.OfAsync([.. copy, _folder.In("two")], time: new HastyTime(), environment: name => name == "HOLDFAST_ATTEMPT" ? "1" : null);
 
-        Assert.Contains(" of 2", watched.Out, StringComparison.Ordinal);
+        Assert.Matches("[0-2] snapshots, .*/s", watched.Out); // With a bar, the end of the line does not fit.
         var line = inJob.Lines.First(each => each.StartsWith("##holdfast progress ", StringComparison.Ordinal));
         Assert.Matches("^##holdfast progress [0-9]+ ([0-9]+|-) snapshot [12] of 2$", line);
         Assert.Equal("2 snapshots were copied.", inJob.Lines[^1]);

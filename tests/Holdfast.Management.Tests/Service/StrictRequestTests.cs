@@ -28,7 +28,8 @@ public sealed class StrictRequestTests(DevService dev)
         foreach (var (method, url) in operations)
         {
             await AssertRejectedAsync(client.Http, method, $"{url}?dry_run=true", "{}", "parameter 'dry_run'");
-            if (!url.EndsWith("/resources", StringComparison.Ordinal)) // Its keys are resource names.
+            // The keys of the one are resource names, and the other takes a YAML document.
+            if (url.Split('/')[^1] is not ("resources" or "parse"))
                 await AssertRejectedAsync(client.Http, method, url, """{"dry_run":true}""", "dry_run");
         }
     }

@@ -20,7 +20,8 @@ public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
         var locking = Declaration(folders.Branch())
             .Replace("mirror\nsource: hq", "multi-way\nlocking: true", StringComparison.Ordinal);
         await File.WriteAllTextAsync(file, locking);
-        Assert.Matches("locking +failed", await RunAsync(exitCode: 5, "sync", "test", "-f", file));
+        var (exit, verdict) = Environment.IsPrivilegedProcess ? (0, "ok") : (5, "failed"); // Locking needs root.
+        Assert.Matches($"locking +{verdict}", await RunAsync(exit, "sync", "test", "-f", file));
         await File.WriteAllTextAsync(file, Declaration(folders.Branch()));
         Assert.Contains("1 sync (projects)", await RunAsync(0, "config", "check", file));
         Assert.Matches(@"create +branch +5 B +plan\.txt", await SyncAsync("preview", "-f", file));
