@@ -3,6 +3,7 @@ import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import type { JobDetail, RunInfo } from '../api/jobs';
 import { Act } from '../parts/Act';
+import { rerunConfirmation } from '../parts/rerun';
 import { State } from '../parts/Badge';
 import { NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
@@ -63,7 +64,7 @@ function Actions({ of }: { of: JobDetail }) {
   const touches = ['/jobs', '/operations', '/overview', '/schedulers'];
   return (
     <>
-      {!job.present && <Act variant="filled" needs="POST /jobs/{job}/run" params={{ job: job.name }} touches={touches}>Run now</Act>}
+      {!job.present && <Act variant="filled" needs="POST /jobs/{job}/run" params={{ job: job.name }} confirm={rerunConfirmation(job.name)} touches={touches}>Run now</Act>}
       {job.present && <Act needs="POST /jobs/{job}/cancel" params={{ job: job.name }} touches={touches}
         confirm={{ title: `Cancel the run of ${job.name}?`, verb: 'Cancel run', danger: true, children: <Text size="sm">The run ends as cancelled and is not retried. {job.kind === 'restore' ? 'Files that were already restored stay in the target.' : 'What it has already written is not undone.'}</Text> }}>Cancel run</Act>}
       {statusOf(job) === 'paused'
