@@ -151,6 +151,8 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
         var page = window.Page;
         await window.GoAsync("/vaults", "Vaults");
         await window.PressAsync("Add vault…");
+        await page.GetByLabel("Register an existing vault").CheckAsync();
+        await page.GetByLabel("In a file on the nodes").CheckAsync();
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Name", Exact = true }).FillAsync("attic");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Location" }).FillAsync("/opt/beats/vault");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Password file" }).FillAsync("/opt/beats/key");
@@ -160,7 +162,8 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Name", Exact = true }).FillAsync("letters");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Path" }).FillAsync(Letters);
         await page.Locator(".mantine-MultiSelect-input").First.ClickAsync(); // The field inside has no size until something is typed.
-        await page.GetByRole(AriaRole.Option, new() { Name = "attic" }).ClickAsync();
+        var vault = page.GetByRole(AriaRole.Option, new() { Name = "attic" });
+        if (await vault.GetAttributeAsync("aria-selected") != "true") await vault.ClickAsync(); // An only vault is preselected, and other tests add theirs.
         await page.Keyboard.PressAsync("Escape");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Schedule", Exact = true }).FillAsync("on-demand");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Bandwidth limit" }).FillAsync("2MiB");
@@ -174,7 +177,7 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
     private static async Task WatchJobAsync(Window window)
     {
         await window.GoAsync("/jobs", "Jobs");
-        await window.Page.GetByRole(AriaRole.Link, new() { NameRegex = new("^letters") }).First.ClickAsync();
+        await window.Page.GetByRole(AriaRole.Link, new() { NameRegex = new("^letters(?!.*-check$)") }).First.ClickAsync(); // A new policy also checks its vault.
         await window.PressAsync("Run now");
         await Assertions.Expect(window.Page.GetByRole(AriaRole.Progressbar).First).ToBeVisibleAsync();
         await window.KeepAsync("lab-job");
