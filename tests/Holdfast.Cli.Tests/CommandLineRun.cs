@@ -6,7 +6,7 @@ namespace Holdfast.Cli.Tests;
 /// <summary>Runs the real command line in this process, with its surroundings held.</summary>
 internal static class CommandLineRun
 {
-    public static async Task<Ran> OfAsync(string[] arguments, string input = "", bool canAsk = false, bool canAskSecret = false, bool outIsTerminal = false, CancellationToken interrupted = default, TextWriter? output = null, TextReader? reader = null, TimeProvider? time = null, Func<string, string?>? environment = null)
+    public static async Task<Ran> OfAsync(string[] arguments, string input = "", bool canAsk = false, bool canAskSecret = false, bool outIsTerminal = false, CancellationToken interrupted = default, TextWriter? output = null, TextReader? reader = null, TimeProvider? time = null, Func<string, string?>? environment = null, int width = 80)
     {
         var (written, errors) = (new StringWriter(), new StringWriter());
         var exit = await HoldfastCommandLine.RunAsync(arguments, new Surroundings
@@ -18,7 +18,7 @@ internal static class CommandLineRun
             OutIsTerminal = outIsTerminal,
             CanAsk = canAsk,
             CanAskSecret = canAsk || canAskSecret,
-            Width = 80,
+            Width = width,
             Environment = environment ?? (_ => null),
             Time = time ?? TimeProvider.System,
             Interrupted = interrupted,

@@ -277,8 +277,12 @@ public sealed class StepTests(Browser browser)
         await page.GetByRole(AriaRole.Option, new() { Name = contents.Machine, Exact = true }).ClickAsync();
         var target = Path.Combine(browser.Service.State, "restored");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Directory" }).FillAsync(target);
+        var dryRun = new TaskCompletionSource<IRoute>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await page.RouteAsync("**/api/v1/restores", route => dryRun.TrySetResult(route) ? Task.CompletedTask : route.ContinueAsync()); // Holds back the dry run.
         await window.PressAsync("Next");
         var restore = page.GetByRole(AriaRole.Button, new() { Name = "Restore", Exact = true });
+        await Assertions.Expect(restore).ToBeDisabledAsync();
+        await (await dryRun.Task).ContinueAsync();
         await Assertions.Expect(page.GetByLabel("Planned changes, table").GetByText(Contents.Register)).ToBeVisibleAsync();
         await window.KeepAsync("restore-dry-run");
         Assert.False(Directory.Exists(target));

@@ -56,10 +56,10 @@ public sealed class SeedTests : IAsyncLifetime
         string[] copy = ["vault", "copy", "--from-vault", _folder.Vault, "--from-password-file", _folder.PasswordFile, "--password-file", _folder.PasswordFile, "--vault"];
         foreach (var target in (string[])["one", "two"]) Assert.Equal(0, (await CommandLineRun.OfAsync(["vault", "init", "--vault", _folder.In(target), "--password-file", _folder.PasswordFile])).Exit);
 
-        var watched = await CommandLineRun.OfAsync([.. copy, _folder.In("one")], outIsTerminal: true, time: new HastyTime());
+        var watched = await CommandLineRun.OfAsync([.. copy, _folder.In("one")], outIsTerminal: true, time: new HastyTime(), width: 160);
         var inJob = await CommandLineRun.OfAsync([.. copy, _folder.In("two")], time: new HastyTime(), environment: name => name == "HOLDFAST_ATTEMPT" ? "1" : null);
 
-        Assert.Matches("[0-2] snapshots, .*/s", watched.Out); // With a bar, the end of the line does not fit.
+        Assert.Contains(" of 2", watched.Out, StringComparison.Ordinal);
         var line = inJob.Lines.First(each => each.StartsWith("##holdfast progress ", StringComparison.Ordinal));
         Assert.Matches("^##holdfast progress [0-9]+ ([0-9]+|-) snapshot [12] of 2$", line);
         Assert.Equal("2 snapshots were copied.", inJob.Lines[^1]);

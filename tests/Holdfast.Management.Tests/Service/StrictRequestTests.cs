@@ -28,8 +28,9 @@ public sealed class StrictRequestTests(DevService dev)
         foreach (var (method, url) in operations)
         {
             await AssertRejectedAsync(client.Http, method, $"{url}?dry_run=true", "{}", "parameter 'dry_run'");
-            // The keys of the one are resource names, and the other takes a YAML document.
-            if (url.Split('/')[^1] is not ("resources" or "parse"))
+            if (url.EndsWith("/policy-yaml/parse", StringComparison.Ordinal)) // Its body is a YAML document.
+                await AssertRejectedAsync(client.Http, method, url, "kind: Policy\nname: p\ndry_run: true", "dry_run");
+            else if (!url.EndsWith("/resources", StringComparison.Ordinal)) // Its keys are resource names.
                 await AssertRejectedAsync(client.Http, method, url, """{"dry_run":true}""", "dry_run");
         }
     }

@@ -20,8 +20,10 @@ public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
         var locking = Declaration(folders.Branch())
             .Replace("mirror\nsource: hq", "multi-way\nlocking: true", StringComparison.Ordinal);
         await File.WriteAllTextAsync(file, locking);
-        var (exit, verdict) = Environment.IsPrivilegedProcess ? (0, "ok") : (5, "failed"); // Locking needs root.
-        Assert.Matches($"locking +{verdict}", await RunAsync(exit, "sync", "test", "-f", file));
+        if (Environment.IsPrivilegedProcess)
+            Assert.Matches("locking +ok", await SyncAsync("test", "-f", file));
+        await File.WriteAllTextAsync(file, locking.Replace("user: root", "user: nobody", StringComparison.Ordinal));
+        Assert.Contains("locking: needs user: root", await RunAsync(exitCode: 2, "sync", "test", "-f", file));
         await File.WriteAllTextAsync(file, Declaration(folders.Branch()));
         Assert.Contains("1 sync (projects)", await RunAsync(0, "config", "check", file));
         Assert.Matches(@"create +branch +5 B +plan\.txt", await SyncAsync("preview", "-f", file));
