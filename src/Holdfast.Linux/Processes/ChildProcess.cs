@@ -109,11 +109,7 @@ public sealed class ChildProcess : IDisposable
     public async Task WaitOrKillAsync(TimeSpan grace, TimeProvider time)
     {
         var exit = WaitForExitAsync(CancellationToken.None);
-        try
-        {
-            await exit.WaitAsync(grace, time);
-        }
-        catch (TimeoutException)
+        if (!await exit.CompletesWithinAsync(grace, time))
         {
             Kill();
             await exit;

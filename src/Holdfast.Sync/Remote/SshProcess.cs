@@ -102,7 +102,7 @@ internal sealed class SshProcess
     /// <summary>Waits briefly for the exit. Returns the last messages or the exit code, if any.</summary>
     public async Task<string?> ReadLastWordsAsync(CancellationToken cancellationToken)
     {
-        var hasEnded = await WaitAsync(_ended, cancellationToken);
+        var hasEnded = await _ended.CompletesWithinAsync(ExitTimeout, _options.Connection.Time, cancellationToken);
         lock (_lines)
         {
             if (_lines.Count > 0)
@@ -119,7 +119,7 @@ internal sealed class SshProcess
             return;
         await Stream.DisposeAsync();
         var exit = _process.WaitForExitAsync(CancellationToken.None);
-        if (!wait || !await WaitAsync(exit, CancellationToken.None))
+        if (!wait || !await exit.CompletesWithinAsync(ExitTimeout, _options.Connection.Time))
         {
             // SIGTERM first: ssh restores the terminal if it is asking for a password.
             _process.Terminate();
@@ -128,19 +128,6 @@ internal sealed class SshProcess
 
         _process.StandardError.Dispose();
         _process.Dispose();
-    }
-
-    private async Task<bool> WaitAsync(Task task, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await task.WaitAsync(ExitTimeout, _options.Connection.Time, cancellationToken);
-            return true;
-        }
-        catch (TimeoutException)
-        {
-            return false;
-        }
     }
 
     private async Task ReadErrorsAsync()

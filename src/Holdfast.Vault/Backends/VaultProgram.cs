@@ -74,7 +74,7 @@ internal sealed class VaultProgram : IAsyncDisposable
     /// <summary>Waits briefly for the exit, and says why the output ended.</summary>
     public async Task<string> ExplainEndAsync()
     {
-        await WaitBrieflyAsync(Task.WhenAll(_exited, _errorsEnded));
+        await Task.WhenAll(_exited, _errorsEnded).CompletesWithinAsync(ExitTimeout, _time);
         return MessagesAfter(_loginLines) is [_, ..] messages ? Quote(messages) : $"{Name} closed the connection";
     }
 
@@ -96,11 +96,11 @@ internal sealed class VaultProgram : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Stream.DisposeAsync();
-        if (!await WaitBrieflyAsync(_exited))
+        if (!await _exited.CompletesWithinAsync(ExitTimeout, _time))
         {
             // SIGTERM first: ssh restores the terminal if it is asking for a password.
             _process.Terminate();
-            await WaitBrieflyAsync(_exited);
+            await _exited.CompletesWithinAsync(ExitTimeout, _time);
         }
 
         _process.StandardError.Dispose();
@@ -120,19 +120,6 @@ internal sealed class VaultProgram : IAsyncDisposable
             .Keys.Cast<string>()
             .Where(name => name.Split('_') is ["HOLDFAST" or "RESTIC", .. var words] && words.Contains("PASSWORD"))
             .ToDictionary(name => name, string? (_) => null);
-
-    private async Task<bool> WaitBrieflyAsync(Task task)
-    {
-        try
-        {
-            await task.WaitAsync(ExitTimeout, _time);
-            return true;
-        }
-        catch (TimeoutException)
-        {
-            return false;
-        }
-    }
 
     private async Task ReadErrorsAsync()
     {

@@ -12,9 +12,6 @@ public sealed record CheckOptions
     /// <summary>Gets for how long a pack that was found whole is not read again. The default is zero: it is.</summary>
     public TimeSpan Trust { get; init; }
 
-    /// <summary>Gets how many packs are read at once, each of which takes its length of memory. The default is one for each processor, and three more that wait for a network.</summary>
-    public int? PacksAtOnce { get; init; }
-
     /// <summary>Gets the chance that chooses packs.</summary>
     public Random Random { get; init; } = Random.Shared;
 }

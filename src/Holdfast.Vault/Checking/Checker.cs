@@ -190,7 +190,7 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
         var blobs = due.ToDictionary(pack => pack, pack => new List<PackedBlob>(counts[pack]));
         foreach (var blob in IndexEntries.Once(vault.Index)) blobs.GetValueOrDefault(blob.Pack)?.Add(blob);
         var (total, doneBytes, donePacks, doneBlobs) = (due.Sum(pack => packs[pack]), 0L, 0, 0L);
-        var atOnce = options.PacksAtOnce ?? Environment.ProcessorCount + (vault.Backend.IsNear ? 0 : DownloadsAhead);
+        var atOnce = Environment.ProcessorCount + (vault.Backend.IsNear ? 0 : DownloadsAhead); // Each pack is held in memory.
         try
         {
             await Parallel.ForEachAsync(due, new ParallelOptions { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellationToken }, async (pack, token) =>

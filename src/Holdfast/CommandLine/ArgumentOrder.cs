@@ -16,7 +16,7 @@ internal static class ArgumentOrder
         while (next < arguments.Length)
         {
             var word = arguments[next];
-            if (Subcommand(command, word) is { } subcommand)
+            if (CommandTree.FindSubcommand(command, word) is { } subcommand)
             {
                 command = subcommand;
                 words.Add(word);
@@ -43,7 +43,7 @@ internal static class ArgumentOrder
 
         // After a wrong guess, a value was taken for the command or the reverse. The parser then reports the option.
         var isWrong = guesses.Exists(guess =>
-            Find(command, guess.Name) is { } option && NeedsValue(option) != guess.HasValue
+            Find(command, guess.Name) is { } option && CommandTree.TakesValue(option) != guess.HasValue
         );
         return isWrong ? arguments : [.. words, .. moved, .. arguments[next..]];
     }
@@ -51,16 +51,13 @@ internal static class ArgumentOrder
     public static Option? Find(Command command, string name) =>
         command.Options.FirstOrDefault(option => option.Name == name || option.Aliases.Contains(name));
 
-    public static bool NeedsValue(Option option) => option.Arity.MinimumNumberOfValues > 0;
-
     // The command is not known yet. Global options and those of every vault command are; for others this is a guess.
     private static bool TakesValue(Command root, Command command, string word, string following)
     {
-        if ((Find(root, word) ?? Find(Subcommand(root, "unlock")!, word)) is { } known)
-            return NeedsValue(known);
-        return !word.Contains('=') && following is not ['-', _, ..] && Subcommand(command, following) is null;
+        if ((Find(root, word) ?? Find(CommandTree.FindSubcommand(root, "unlock")!, word)) is { } known)
+            return CommandTree.TakesValue(known);
+        return !word.Contains('=')
+            && following is not ['-', _, ..]
+            && CommandTree.FindSubcommand(command, following) is null;
     }
-
-    private static Command? Subcommand(Command command, string word) =>
-        command.Subcommands.FirstOrDefault(child => child.Name == word || child.Aliases.Contains(word));
 }

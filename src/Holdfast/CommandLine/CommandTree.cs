@@ -10,6 +10,9 @@ internal static class CommandTree
 
     public static bool TakesValue(Option option) => option.Arity.MinimumNumberOfValues > 0;
 
+    public static Command? FindSubcommand(Command command, string word) =>
+        command.Subcommands.FirstOrDefault(child => child.Name == word || child.Aliases.Contains(word));
+
     /// <summary>A command's own options, followed by those that it inherits.</summary>
     public static IEnumerable<Option> OptionsOf(Command command) =>
         command.Options.Concat(

@@ -26,7 +26,7 @@ internal static class HelpCommand
         Command command = run.Parsed.RootCommandResult.Command;
         foreach (var word in words)
         {
-            command = command.Subcommands.FirstOrDefault(c => c.Name == word || c.Aliases.Contains(word))
+            command = CommandTree.FindSubcommand(command, word)
                 ?? throw new UsageException("unknown-command", $"There is no help on '{string.Join(' ', words)}'.",
                     NearestName.Of(word, command.Subcommands.Select(c => c.Name).Append(ExitCodesTopic)) is { } near ? $"Did you mean '{near}'?" : "Try 'holdfast --help'.");
         }

@@ -61,14 +61,11 @@ internal sealed class CompletionPosition
             _afterDoubleDash = true;
         else if (word is ['-', _, ..])
             _awaitingValue = FindOption(word) is { } option && CommandTree.TakesValue(option) ? option : null;
-        else if (AcceptsSubcommand && FindSubcommand(word) is { } subcommand)
+        else if (AcceptsSubcommand && CommandTree.FindSubcommand(_command, word) is { } subcommand)
             (_command, _arguments) = (subcommand, 0);
         else
             _arguments++;
     }
-
-    private Command? FindSubcommand(string word) =>
-        _command.Subcommands.FirstOrDefault(command => command.Name == word || command.Aliases.Contains(word));
 
     private Option? FindOption(string word) =>
         CommandTree.OptionsOf(_command).FirstOrDefault(option => option.Name == word || option.Aliases.Contains(word));
