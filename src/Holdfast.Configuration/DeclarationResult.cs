@@ -38,6 +38,7 @@ public sealed record DeclarationResult(ImmutableArray<RoleSpec> Roles, Immutable
             Desired = GivenPaths.Contains($"{root}.desired") ? declared.Desired : present.Desired,
             Deleting = present.Deleting,
             Maintenance = present.Maintenance,
+            Volume = declared.Volume is { } volume ? volume with { InMaintenance = present.Volume is { InMaintenance: true } } : null,
             Resources =
             [
                 .. declared.Resources.Select(resource => present.Resources.FirstOrDefault(known => known.Name == resource.Name) is not { } known ? resource : resource with

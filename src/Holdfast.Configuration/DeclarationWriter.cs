@@ -47,6 +47,7 @@ public static partial class DeclarationWriter
         if (!role.Affinity.IsEmpty) node.Add("affinity", List(role.Affinity));
         if (!role.AntiAffinity.IsEmpty) node.Add("anti-affinity", List(role.AntiAffinity));
         if (role.StandbyOf is { } database) node.Add("standby-of", Scalar(database.Value));
+        if (!role.SharedVolumes.IsEmpty) node.Add("shared-volumes", List(role.SharedVolumes));
 
         var usual = new RoleSpec { Name = role.Name };
         if (role.Failback != usual.Failback) node.Add("failback", PolicyText.Format(role.Failback));

@@ -35,6 +35,7 @@ public static class SpecDiff
         if (!role.Affinity.IsEmpty) Add("affinity", List(role.Affinity));
         if (!role.AntiAffinity.IsEmpty) Add("anti-affinity", List(role.AntiAffinity));
         if (role.StandbyOf is { } database) Add("standby-of", database.Value);
+        if (!role.SharedVolumes.IsEmpty) Add("shared-volumes", List(role.SharedVolumes));
         Add("failback", PolicyText.Format(role.Failback));
         Add("restarts", PolicyText.Format(role.Restarts));
         Add("failovers", PolicyText.Format(role.Failovers));

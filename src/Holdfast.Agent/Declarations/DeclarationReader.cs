@@ -129,6 +129,7 @@ public static class DeclarationReader
             Affinity = ReadAffinity(fields, "affinity", reading),
             AntiAffinity = ReadAffinity(fields, "anti-affinity", reading),
             StandbyOf = fields.TakeParsed("standby-of", usual.StandbyOf, ReadRoleName),
+            SharedVolumes = ReadVolumes(fields, reading),
             Failback = fields.TakeParsed("failback", usual.Failback, PolicyText.ReadFailback),
             Restarts = fields.TakeParsed("restarts", usual.Restarts, PolicyText.ReadBudget),
             Failovers = fields.TakeParsed("failovers", usual.Failovers, PolicyText.ReadBudget),
@@ -161,6 +162,18 @@ public static class DeclarationReader
 
     private static (RoleName? Value, string? Complaint) ReadRoleName(string text) =>
         EntityName.IsValid(text) ? (new RoleName(text), null) : (null, DeclarationErrors.InvalidName("role", text));
+
+    private static ImmutableArray<RoleName> ReadVolumes(YamlFields fields, YamlReading reading)
+    {
+        var names = ImmutableArray.CreateBuilder<RoleName>();
+        foreach (var (text, node) in fields.TakeList("shared-volumes"))
+        {
+            if (!EntityName.IsValid(text)) reading.Report(fields.PathOf("shared-volumes"), DeclarationErrors.InvalidName("volume", text), node);
+            else if (!names.Contains(new(text))) names.Add(new(text));
+        }
+
+        return names.DrainToImmutable();
+    }
 
     private static ImmutableArray<Affinity> ReadAffinity(YamlFields fields, string key, YamlReading reading)
     {

@@ -3,6 +3,7 @@ using Holdfast.Agent.Resources.OpenCluster;
 using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Shares;
 using Holdfast.Agent.Resources.Vaults;
+using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 
@@ -12,11 +13,11 @@ namespace Holdfast.Agent.Declarations;
 public static class SpecCompiler
 {
     /// <summary>Completes a role; idempotent.</summary>
-    public static RoleSpec Complete(RoleSpec role) => WithFencing(role) with
+    public static RoleSpec Complete(RoleSpec role) => VolumeSettings.Complete(WithFencing(role) with
     {
         Replication = PostgresSettings.Find(role)?.Replication,
         Resources = [.. role.Resources.Select(resource => VaultServerType.Complete(role, FileShareType.Complete(role, Normalize(resource))))],
-    };
+    });
 
     /// <summary>Derives from its resources how a lost owner of a role is fenced.</summary>
     internal static RoleSpec WithFencing(RoleSpec role) => role with

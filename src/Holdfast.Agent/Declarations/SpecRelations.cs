@@ -24,6 +24,7 @@ public static class SpecRelations
             CheckNames(role, "affinity", role.Affinity.Where(IsJudged), byName, problems);
             CheckNames(role, "anti-affinity", role.AntiAffinity.Where(IsJudged), byName, problems);
             problems.AddRange(DatabaseRelations.Validate(role, all, isComplete));
+            problems.AddRange(VolumeRelations.Validate(role, byName, isComplete));
             if (Circle(role, byName) is { } circle)
             {
                 problems.Add(new($"roles.{role.Name}.affinity", $"the affinity rules form a cycle: {string.Join(" → ", circle)}; remove one of them."));

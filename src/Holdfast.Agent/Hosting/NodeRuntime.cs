@@ -25,6 +25,7 @@ using Holdfast.Agent.Status;
 using Holdfast.Agent.Syncs;
 using Holdfast.Agent.Upgrades;
 using Holdfast.Agent.Vaults;
+using Holdfast.Agent.Volumes;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Hosting;
@@ -70,7 +71,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             new HistoryFeature(node, operations, _roles, peers),
             new DeploymentFeature(node, operations, membership, doctor),
             new RecoveriesFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),
-            new DatabaseFeature(node, operations, _roles, status),
+            new DatabaseFeature(node, operations, _roles, status), new VolumeFeature(node, operations, status),
         ];
         _routes = new(MapEndpoints);
     }

@@ -40,7 +40,7 @@ internal static class DisksOfJob
 
     // On a client machine, or where the role never is, the folder is one like any other.
     private static bool MayHave(ClusterView view, RoleSpec role, NodeName node) =>
-        (role.PossibleOwners.IsEmpty || role.PossibleOwners.Contains(node)) && view.Nodes.TryGetValue(node, out var record) && record.Value.Kind == NodeKind.Member;
+        (role.Volume is not null || role.PossibleOwners.IsEmpty || role.PossibleOwners.Contains(node)) && view.Nodes.TryGetValue(node, out var record) && record.Value.Kind == NodeKind.Member;
 
     private static async Task<string?> MountedAsync(ResourceSpec disk, string folder, CancellationToken cancellationToken) =>
         MountTable.At(folder) is { } mount && !await IsAnotherAsync(mount, disk, cancellationToken) ? mount.DeviceNumber : null;

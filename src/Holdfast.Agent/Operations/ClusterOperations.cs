@@ -13,6 +13,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Upgrades;
+using Holdfast.Cluster.Volumes;
 using Holdfast.Configuration;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
@@ -61,7 +62,8 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
             (view, seen) => [done = Planner.PlanMove(view, seen, role, to)],
             cancellationToken);
         journal.Add("role.move-asked", $"A move of role {role} was requested.", role.Value);
-        var moving = Situation().View.ReplicationOf(role) is null ? $"Role {role} is moving" : $"Database {role} is switching over";
+        var moving = Situation().View.Roles.GetValueOrDefault(role).Value?.Volume is not null ? $"Shared volume {role} is moving"
+            : Situation().View.ReplicationOf(role) is null ? $"Role {role} is moving" : $"Database {role} is switching over";
         return $"{moving} from {done!.Next.Owner}{(done.Next.Target is { } target ? $" to {target}" : "")}.";
     }
 
@@ -90,9 +92,11 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     /// <summary>Wants a role offline.</summary>
     public async Task<string> StopAsync(RoleName role, CancellationToken cancellationToken)
     {
+        var dependents = Situation().View.RunningDependentsOf(role).Select(dependent => dependent.Role.Role).Distinct().ToList();
+        foreach (var dependent in dependents) Planner.RequireNoMaintenance(Situation().View, dependent, time.GetUtcNow());
         await UpdateRoleAsync(role, spec => spec with { Desired = DesiredState.Offline }, cancellationToken, byHand: true);
         journal.Add("role.stop-asked", $"Role {role} is set to offline.", role.Value);
-        return $"Role {role} is set to offline until you run 'holdfast role start {role}'.";
+        return $"Role {role} is set to offline until you run 'holdfast role start {role}'.{(dependents.Count == 0 ? "" : $" The roles that depend on this shared volume stop first: {string.Join(", ", dependents)}.")}";
     }
 
     /// <summary>Removes a role as soon as it is offline.</summary>
@@ -102,6 +106,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         if (Situation().View.SyncsWith(endpoint => endpoint.Role == role) is [var sync, ..])
             throw new HoldfastException(ErrorKind.Conflict, "role.in-use", $"Role {role} is an endpoint of sync {sync}. Nothing was changed.", $"Remove the endpoint, or delete the sync: holdfast sync delete {sync}");
         if (Situation().View.Settings?.Maintenance?.IsInEffect(time.GetUtcNow()) == true) Planner.RequireNoMaintenance(Situation().View, role, time.GetUtcNow());
+        Declarations.VolumeRelations.RequireNoDependents(Situation().View, role);
         await HistoryGuard.RequireUnusedAsync(registry, Situation().View, role, cancellationToken);
         var kept = Situation().View.Roles.TryGetValue(role, out var declared) ? Resources.Recoveries.RecoveryResourceType.DescribeKeptState(declared.Value) + Declarations.DatabaseChanges.DescribeKeptData(declared.Value, Situation().View) : "";
         await RememberDataAsync(role, cancellationToken);

@@ -38,7 +38,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         declared.ThrowIfInvalid();
         List<(RoleSpec? Before, RoleSpec After, long Revision)> roles = [];
         // Where failed roles are not retried, until-started is the default, and is stored as older builds stored it.
-        foreach (var role in declared.Roles.Select(role => view.Settings is { RetryFailedRoles: true } ? role : role with { ManualRetry = false }))
+        foreach (var role in VolumeRelations.AssignPorts(declared.Roles, view).Select(role => view.Settings is { RetryFailedRoles: true } ? role : role with { ManualRetry = false }))
         {
             var present = view.Roles.TryGetValue(role.Name, out var known) ? known : (Versioned<RoleSpec>?)null;
             if (present is { Value: { Deleting: true, Sync: not null } })
@@ -62,6 +62,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         if (changed.SelectMany(role => syncs.Validate(role.After)).ToList() is { Count: > 0 } unsyncable) throw DeclarationErrors.Of(unsyncable);
         if (ClientOwners.Validate(changed.Select(role => role.After), view).ToList() is { Count: > 0 } misplaced) throw DeclarationErrors.Of(misplaced);
         if (changed.SelectMany(role => DatabaseChanges.Validate(role.Before, role.After, view)).ToList() is { Count: > 0 } refused) throw DeclarationErrors.Of(refused);
+        if (changed.SelectMany(role => VolumeRelations.ValidateChange(role.Before, role.After, view, after.Values)).ToList() is { Count: > 0 } inUse) throw DeclarationErrors.Of(inUse);
         if (judge is not null && changed.SelectMany(role => JobChecks.Problems(role.After, judge)).ToList() is { Count: > 0 } unfit) throw DeclarationErrors.Of(unfit);
         foreach (var role in changed) RecordFormat.Require(role.After, operations.Format, $"{(role.After.Sync is null ? "Role" : "Sync")} {role.After.Name}"); // Also when it is only asked what would change; and before nodes of an older build are asked, to whom it would be a mistake.
         foreach (var role in changed) ResourceTypes.RequireFormat(role.After, operations.Format);
@@ -131,10 +132,10 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
     {
         var held = (await leash.GetStateAsync(cancellationToken)).Units;
         List<SpecProblem> problems = [];
-        foreach (var role in roles.Where(role => MayOwn(role, self, view)))
+        foreach (var role in roles.Where(role => MayRun(role, self, view)))
         {
             var context = new NodeCheckContext(self, held, peers, view.Roles.TryGetValue(role.Name, out var present) ? present.Value : null);
-            foreach (var resource in role.Resources)
+            foreach (var resource in role.Resources.Where(resource => MayOwn(role, self, view) || resource.Name == role.Volume?.Resource))
             {
                 if (!ResourceTypes.TryFind(resource.Type, out var type)) continue;
                 problems.AddRange(await type.CheckOnNodeAsync(role, resource, context, cancellationToken));
@@ -149,11 +150,14 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
     {
         var yaml = DeclarationWriter.Write(roles); // As stored, not as typed: a node of an older build would skip what it cannot parse.
         var asked = view.Nodes.Values.Select(node => node.Value)
-            .Where(node => node.Intent != NodeIntent.Evicted && roles.Any(role => MayOwn(role, node.Name, view)))
+            .Where(node => node.Intent != NodeIntent.Evicted && roles.Any(role => MayRun(role, node.Name, view)))
             .Select(async node => (node.Name, Problems: node.Name == self ? await CheckHereAsync(roles, view, cancellationToken) : nodes is null ? null : await nodes.CheckAsync(node, yaml, cancellationToken)));
         var problems = NodeFindings.Merge((await Task.WhenAll(asked)).Where(answer => answer.Problems is not null).Select(answer => (answer.Name, answer.Problems!))).ToList();
         if (problems.Count > 0) throw DeclarationErrors.Of(problems);
     }
+
+    // Every member mounts a shared volume.
+    private static bool MayRun(RoleSpec role, NodeName node, ClusterView view) => MayOwn(role.Volume is null ? role : role with { PossibleOwners = [] }, node, view);
 
     private static bool MayOwn(RoleSpec role, NodeName node, ClusterView view) =>
         role.PossibleOwners.IsEmpty ? view.Nodes.TryGetValue(node, out var record) && record.Value.Kind == NodeKind.Member : role.PossibleOwners.Contains(node);

@@ -74,6 +74,8 @@ internal sealed class RehearsalStage(LocalNode local, ClusterOperations operatio
         if (options.Development) throw new HoldfastException(ErrorKind.Conflict, "rehearsal.needs-root", "A rehearsal needs root to create network and mount namespaces.", "Rehearse on a real node.");
         var (view, _) = operations.Situation();
         if (!view.Roles.TryGetValue(name, out var role)) throw new HoldfastException(ErrorKind.NotFound, "role.not-found", $"There is no role {name}.", "See 'holdfast role list'.");
+        if (role.Value is not { Volume: null, SharedVolumes.IsEmpty: true })
+            throw new HoldfastException(ErrorKind.Conflict, "rehearsal.shared-volume", $"Role {name} cannot be rehearsed, because a shared volume cannot be isolated from the roles that use it.", $"Test it with 'holdfast role move {name}'.");
         var placement = view.Placements.TryGetValue(name, out var placed) ? placed.Value : Placement.Unplaced(name);
         if (!placement.IsFree && placement.Owner == local.Name)
             throw new HoldfastException(ErrorKind.Conflict, "rehearsal.owner", $"{local.Name} already owns {name}. A rehearsal runs on a standby node.", $"Choose another node with --on. 'holdfast role standby {name}' lists them.");

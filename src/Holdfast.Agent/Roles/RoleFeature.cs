@@ -86,6 +86,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
             WasSuspendedSince = leases.Keeper.WasSuspendedSince,
             Logins = vaults.Logins.FindAsync,
             Databases = _databases,
+            IsVolumeInUse = volume => _runner!.IsVolumeInUse(volume),
         };
         _runner = new RoleRunner(
             node.Registry,

@@ -7,6 +7,7 @@ using Holdfast.Agent.Probes;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
@@ -30,6 +31,9 @@ internal sealed record RoleRunContext(
 
     /// <summary>Gets what runs the members of replicated databases.</summary>
     public IDatabaseMembers? Databases { get; init; }
+
+    /// <inheritdoc cref="ResourceContext.IsVolumeInUse"/>
+    public Func<RoleName, bool> IsVolumeInUse { get; init; } = _ => false;
 }
 
 /// <summary>How a role came to this node, to be measured.</summary>
@@ -233,7 +237,7 @@ internal sealed class RoleRun
             {
                 Role = _machine.Spec, Resource = spec, Node = _context.Node, Warrant = _warrant, Leash = _context.Leash, Peers = _context.Peers, Jobs = _context.Jobs,
                 HandedOver = _handedOver && !_runs.ContainsKey(spec.Name), LogDirectory = _context.LogDirectory, RunDirectory = _context.RunDirectory, Time = _context.Time, Logger = _context.Logger,
-                Logins = _context.Logins, Databases = _context.Databases, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
+                Logins = _context.Logins, Databases = _context.Databases, IsVolumeInUse = _context.IsVolumeInUse, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
             });
         }
         catch (Exception exception)
@@ -335,7 +339,7 @@ internal sealed class RoleRun
                 if (KindOf(run.Spec) != UnitKind.Process && run.Spec.Probes.Any(probe => probe.Kind == ProbeKind.Command))
                     await _context.Leash.StopAsync($"{Spec.Name}/{name}", 9, TimeSpan.Zero, _abandoned.Token); // The namespace that its command probes ran in.
                 // Whoever reads a disk holds it: a backup must not be what a role waits for.
-                using var room = _context.Jobs is { } jobs && RoleDisks.FolderOf(run.Spec) is { } folder ? await jobs.MakeRoomAsync(Spec.Name, folder, _abandoned.Token) : null;
+                using var room = _context.Jobs is { } jobs && FolderLeavingWith(run.Spec) is { } folder ? await jobs.MakeRoomAsync(Spec.Name, folder, _abandoned.Token) : null;
                 await run.Resource.OfflineAsync(_abandoned.Token);
                 _inputs.Writer.TryWrite(new RoleInput.WentOffline(name));
                 return;
@@ -358,6 +362,10 @@ internal sealed class RoleRun
             }
         }
     }
+
+    /// <summary>A volume's server takes only its disk along. Backups must stop before it does, while their reads are still answered.</summary>
+    private string? FolderLeavingWith(ResourceSpec resource) =>
+        Spec is { Volume: not null, Name.Node: null } ? VolumeSettings.DiskTargetOf(Spec.Name) : RoleDisks.FolderOf(resource);
 
     /// <summary>Ends what is left of resources that were taken out of the declaration before an earlier agent had stopped them.</summary>
     private async Task EndUndeclaredAsync()

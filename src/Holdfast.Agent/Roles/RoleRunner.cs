@@ -79,6 +79,20 @@ internal sealed partial class RoleRunner(
         }
     }
 
+    /// <summary>Whether a shared volume's mount still has a dependent role here or, in a shutdown, its server has this node's mount.</summary>
+    public bool IsVolumeInUse(RoleName name)
+    {
+        lock (_runs)
+        {
+            return name.Node is not null ? _runs.Values.Any(run => run.Spec.SharedVolumes.Contains(name.Role) && !run.Offline.IsCompleted)
+                : _stopping && _runs.TryGetValue(name.On(context.Node), out var mount) && !mount.Offline.IsCompleted;
+        }
+    }
+
+    /// <summary>The planner judged by a report, and a mount may have failed since. What already runs is adopted anyway.</summary>
+    private bool AwaitsVolume(RoleSpec spec) =>
+        !_stopping && spec.SharedVolumes.Any(volume => _runs.GetValueOrDefault(volume.On(context.Node)) is not { IsWhole: true }) && !_held.Any(unit => unit.Role == spec.Name.Value);
+
     private void AbandonRuns()
     {
         if (_runs.Count > 0) planner.Interruptions = [.. _runs.Where(run => run.Value.IsWhole).Select(run => new Interruption(run.Key, run.Value.Epoch, context.Clock.Now))];
@@ -147,6 +161,7 @@ internal sealed partial class RoleRunner(
             if (!mine || placement.Value.IsFree || _straying.Contains(name) || !TryFindSpec(view, name, wall, out var spec)) continue;
             if (placement.Value.Phase == PlacementPhase.Assigned)
             {
+                if (run is null && AwaitsVolume(spec)) continue;
                 if (run is null) Begin(view, spec, placement.Value, incarnation, leaving: _stopping);
                 else if (run.Spec != spec) run.Declare(spec);
             }

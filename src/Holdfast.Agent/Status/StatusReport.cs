@@ -13,9 +13,11 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Cluster.Volumes;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Volumes;
 
 namespace Holdfast.Agent.Status;
 
@@ -40,6 +42,7 @@ internal sealed class StatusReport(
         var voters = nodes.Where(node => node.Voter).ToList();
         var quorate = local.Feed.Trouble is null && !leaseMode.IsFailsafe;
         var databases = Databases(view, seen);
+        var volumes = view.Volumes().Select(role => Volume(view, seen, role)).ToList();
         return new ClusterStatus
         {
             Name = view.Settings?.Name ?? local.Identity.ClusterName,
@@ -55,10 +58,11 @@ internal sealed class StatusReport(
             Nodes = nodes,
             Roles = Roles(view, seen, databases),
             SharedVolumes = SharedVolumes.Places(view, seen.Wall),
+            ClusterVolumes = volumes,
             Syncs = [.. view.Syncs().Select(sync => sync.Name.Value)],
             Stopped = view.Settings is { Stopped: true },
             Maintenance = view.Settings?.Maintenance is { } all && all.IsInEffect(seen.Wall) ? all : null,
-            Warnings = [.. Warnings(view, seen, voters, databases.Values)],
+            Warnings = [.. Warnings(view, seen, voters, databases.Values, volumes)],
         };
     }
 
@@ -203,6 +207,10 @@ internal sealed class StatusReport(
             isViewCurrent: local.Feed.Trouble is null && !leaseMode.IsFailsafe
         ).Describe();
 
+    /// <summary>A cluster shared volume with its mounts.</summary>
+    public ClusterVolume Volume(ClusterView view, Observations seen, RoleSpec spec) =>
+        new VolumeStatus(view, seen, spec, part => Placed(view, seen, part)).Describe();
+
     private RoleSummary Replicated(ClusterView view, Observations seen, RoleSpec spec, ReplicatedDatabase database)
     {
         var role = Placed(view, seen, spec);
@@ -337,7 +345,8 @@ internal sealed class StatusReport(
         ClusterView view,
         Observations seen,
         List<NodeStatus> voters,
-        IEnumerable<ReplicatedDatabase> databases
+        IEnumerable<ReplicatedDatabase> databases,
+        IEnumerable<ClusterVolume> volumes
     )
     {
         if (local.Feed.Trouble is { } trouble)
@@ -401,6 +410,14 @@ internal sealed class StatusReport(
             )
         )
             yield return $"Database {database.Name} is {database.Health.ToString().ToLowerInvariant()}. {string.Join(' ', database.Problems)} See: holdfast database status {database.Name}";
+        foreach (var volume in volumes)
+        {
+            if (volume.State == VolumeState.Degraded)
+                yield return $"Shared volume {volume.Name} is degraded. {string.Join(' ', volume.Problems)}";
+            if (volume.InMaintenance)
+                yield return $"Shared volume {volume.Name} is in maintenance mode: only its attached node can use it. To end it: holdfast volume maintenance {volume.Name} --end";
+        }
+
         foreach (var question in planner.Questions.Values)
             yield return question.Sentence;
         var failed = view

@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Volumes;
 
 namespace Holdfast.Cluster.Jobs;
 
@@ -33,6 +34,7 @@ public static class JobCompany
 
         // What was said at an epoch before is about another stay.
         var isOnline = view.Statuses.TryGetValue(name, out var status) && status.Value is { State: OnlineState.Online, GivenUp: false } said && said.Epoch == placed.Value.Epoch && said.Node == node;
+        if (isOnline && role.Value.Volume is not null && !view.IsServing(name.On(node))) return new($"shared volume {name} is not mounted on {node}", EndsWork: false);
         return isOnline ? null : new($"colocated role {name} is not online on {node}", EndsWork: false);
     }
 }

@@ -4,6 +4,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Volumes;
 
 namespace Holdfast.Cluster.Planning;
 
@@ -26,7 +27,7 @@ internal static class CandidateRanking
         {
             Role = role.Spec,
             Standing = standing,
-            WhyNot = WhyNot(role, standing) ?? relations.WhyNot(role.Spec, standing.Node),
+            WhyNot = WhyNot(role, standing) ?? relations.WhyNot(role.Spec, standing.Node) ?? view.WhyNotMounted(role.Spec, standing.Node),
             Failures = FailureBudget.On(recent, standing.Node),
             Preference = PreferenceOf(role.Spec, standing.Node),
             Unmet = relations.Unmet(role.Spec, standing.Node),

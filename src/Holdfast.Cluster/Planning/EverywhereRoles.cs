@@ -3,6 +3,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Volumes;
 
 namespace Holdfast.Cluster.Planning;
 
@@ -19,6 +20,7 @@ public static class EverywhereRoles
         if (!view.Roles.TryGetValue(name.Role, out var declared)) return false;
         if (name.Node is not { } node) (role, revision) = (declared.Value, declared.Revision);
         else if (declared.Value.Replication is not null && view.Nodes.ContainsKey(node)) (role, revision) = (MemberInstances.On(view, declared.Value, node), declared.Revision);
+        else if (declared.Value.Volume is not null && view.Nodes.TryGetValue(node, out var member)) (role, revision) = (MountInstances.On(view, declared.Value, member.Value), declared.Revision);
         else if (declared.Value.Mode == RoleMode.Everywhere && view.Nodes.TryGetValue(node, out var record)) (role, revision) = (InstanceOn(declared.Value, record.Value), declared.Revision);
         return role is not null;
     }
@@ -27,8 +29,9 @@ public static class EverywhereRoles
     public static IEnumerable<RoleSpec> Instances(this ClusterView view, RoleSpec role) => role.Mode != RoleMode.Everywhere ? [role]
         : view.Nodes.Values.Where(node => MayRunOn(role, node.Value)).Select(node => InstanceOn(role, node.Value));
 
-    /// <summary>Returns the instances that are planned beside a replicated role; none for any other role.</summary>
-    public static IEnumerable<RoleSpec> MemberInstancesOf(this ClusterView view, RoleSpec role) => role.Replication is null ? []
+    /// <summary>Returns the instances that are planned beside a replicated role or a shared volume; none for any other role.</summary>
+    public static IEnumerable<RoleSpec> MemberInstancesOf(this ClusterView view, RoleSpec role) => role.Volume is not null ? MountInstances.Of(view, role)
+        : role.Replication is null ? []
         : view.Nodes.Values.Where(node => MayRunOn(role, node.Value)).Select(node => MemberInstances.On(view, role, node.Value.Name));
 
     private static bool MayRunOn(RoleSpec role, NodeRecord node) => node is { Kind: NodeKind.Member, Intent: not NodeIntent.Evicted } && CandidateRanking.IsPossible(role, node.Name);

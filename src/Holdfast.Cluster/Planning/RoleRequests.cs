@@ -97,6 +97,10 @@ internal static class RoleRequests
     {
         if (role.Spec.Mode == RoleMode.Everywhere)
             throw new HoldfastException(ErrorKind.Conflict, "role.everywhere", $"{role.Name.Role} runs on every possible owner and cannot be moved.", "To keep it off a node, list only the other nodes in possible-owners.");
+        if (role is { IsInstance: true, Spec.Volume: not null })
+            throw new HoldfastException(ErrorKind.Conflict, "role.everywhere", $"{role.Name} is a mount of a shared volume and cannot be moved.", $"To move the attachment: holdfast volume move {role.Name.Role}");
+        if (role.Spec.Volume is { InMaintenance: true })
+            throw new HoldfastException(ErrorKind.Conflict, "role.in-maintenance", $"Shared volume {role.Name} is in maintenance mode, so it cannot be moved.", $"End maintenance first: holdfast volume maintenance {role.Name} --end");
         if (role.IsInstance)
             throw new HoldfastException(ErrorKind.Conflict, "role.everywhere", $"{role.Name} is a member of a replicated database and cannot be moved.", $"To move the primary: holdfast role move {role.Name.Role}");
         var placement = role.Placement.Value;

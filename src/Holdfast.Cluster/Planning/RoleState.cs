@@ -27,7 +27,7 @@ internal sealed record RoleState(RoleSpec Spec, long SpecRevision, Versioned<Pla
     /// <summary>Gets what it counts for in the load of a node; at least 0.</summary>
     public long Weight { get; } = Math.Max(0, Spec.Weight);
 
-    /// <summary>Gets whether it is one node's instance of a role that runs everywhere or is replicated.</summary>
+    /// <summary>Gets whether it is one node's instance of a role that runs everywhere, is replicated or is a shared volume.</summary>
     public bool IsInstance { get; } = Spec.Name.Node is not null;
 
     /// <summary>Gets whether its owner is the primary of a replicated database.</summary>
@@ -71,10 +71,10 @@ internal sealed record RoleState(RoleSpec Spec, long SpecRevision, Versioned<Pla
             if (spec.Value.Mode != RoleMode.Everywhere)
             {
                 states.Add(Read(view, spec.Value, spec.Revision, placements.Reach(spec.Value.Name), statuses.Reach(spec.Value.Name)));
-                if (spec.Value.Replication is null) continue;
+                if (spec.Value is { Replication: null, Volume: null }) continue;
             }
 
-            foreach (var instance in spec.Value.Replication is null ? view.Instances(spec.Value) : view.MemberInstancesOf(spec.Value))
+            foreach (var instance in spec.Value.Mode == RoleMode.Everywhere ? view.Instances(spec.Value) : view.MemberInstancesOf(spec.Value))
             {
                 instances.Add(instance.Name);
                 states.Add(Read(view, instance, spec.Revision));

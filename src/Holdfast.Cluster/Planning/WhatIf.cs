@@ -37,6 +37,13 @@ public static class WhatIf
         return Lost(view, seen, lost);
     }
 
+    /// <summary>Returns what would become of the roles if one of them were declared differently.</summary>
+    public static WhatIfOutcome Declared(ClusterView view, Observations seen, RoleSpec role)
+    {
+        var changed = view with { Roles = view.Roles.SetItem(role.Name, new(role, view.Revision + 1)), Revision = view.Revision + 1 };
+        return OutcomeOf(view, AtRest(changed, AllHeard(view, seen), spread: false), StoreQuorum.Of(view));
+    }
+
     /// <summary>
     /// Returns which node would own a role next if its present owner ended now, and that were known where it must be; null when nobody
     /// would. For a role without an owner it is the best candidate.

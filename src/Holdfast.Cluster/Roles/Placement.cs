@@ -58,6 +58,9 @@ public enum ChangeKind
 
     /// <summary>Its database must restart for changed parameters to take effect.</summary>
     Restart,
+
+    /// <summary>Its node could not use a shared volume that it depends on.</summary>
+    SharedVolume,
 }
 
 /// <summary>One move of the role because it failed.</summary>

@@ -123,6 +123,14 @@ public sealed record RoleSpec
     [Upgrades.SinceFormat(2)]
     public RoleName? StandbyOf { get; init; }
 
+    /// <summary>Gets the cluster shared volume that this role attaches; null for any other role.</summary>
+    [Upgrades.SinceFormat(2)]
+    public Volumes.VolumeSpec? Volume { get; init; }
+
+    /// <summary>Gets the cluster shared volumes that must be mounted where it runs.</summary>
+    [Upgrades.SinceFormat(2)]
+    public ImmutableArray<RoleName> SharedVolumes { get; init => field = value.IsDefault ? [] : value; } = [];
+
 #if HOLDFAST_NEXT_FORMAT // A key that only the next build of the tests has.
     /// <summary>Gets what it is for, in the words of who declared it; null when they said nothing.</summary>
     [Upgrades.SinceFormat(3)]
@@ -142,6 +150,7 @@ public sealed record RoleSpec
         && Purpose == other.Purpose
 #endif
         && NeedsConfirmedEnd == other.NeedsConfirmedEnd && FencedByPower == other.FencedByPower && Sync == other.Sync
+        && Volume == other.Volume && SharedVolumes.SequenceEqual(other.SharedVolumes)
         && Replication == other.Replication && StandbyOf == other.StandbyOf && Resources.SequenceEqual(other.Resources);
 
     /// <inheritdoc/>

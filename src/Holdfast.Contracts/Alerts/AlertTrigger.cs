@@ -128,4 +128,12 @@ public enum AlertTrigger
     /// <summary>Nobody has confirmed saving the recovery sheet of a vault with a sealed password.</summary>
     [JsonStringEnumMemberName("recovery-sheet-unsaved")]
     RecoverySheetUnsaved,
+
+    /// <summary>No node has a cluster shared volume attached.</summary>
+    [JsonStringEnumMemberName("volume-unavailable")]
+    VolumeUnavailable,
+
+    /// <summary>A member cannot mount a cluster shared volume.</summary>
+    [JsonStringEnumMemberName("volume-degraded")]
+    VolumeDegraded,
 }

@@ -67,6 +67,9 @@ public sealed record ClusterStatus
     /// <summary>Gets the shared volumes, and which node each is attached to; null when an older build told.</summary>
     public IReadOnlyList<SharedVolumeSummary>? SharedVolumes { get; init; }
 
+    /// <summary>Gets those that every member mounts, in detail; null when an older build told.</summary>
+    public IReadOnlyList<Volumes.ClusterVolume>? ClusterVolumes { get; init; }
+
     /// <summary>Gets whether <c>cluster stop</c> keeps the roles offline.</summary>
     public bool Stopped { get; init; }
 

@@ -14,6 +14,7 @@ namespace Holdfast.Contracts.Nodes;
     Converters =
     [
         typeof(NodeNameConverter), typeof(RoleNameConverter), typeof(ResourceNameConverter), typeof(EpochConverter), typeof(PropertyValueConverter),
+        typeof(CamelCaseEnum<Volumes.VolumeState>), typeof(CamelCaseEnum<Volumes.VolumeMountState>),
         typeof(CamelCaseEnum<PlacementPhase>), typeof(CamelCaseEnum<DesiredState>), typeof(CamelCaseEnum<ChangeKind>), typeof(CamelCaseEnum<NodeKind>), typeof(CamelCaseEnum<NodeIntent>), typeof(CamelCaseEnum<AccessLevel>), typeof(CamelCaseEnum<FindingLevel>), typeof(CamelCaseEnum<JobState>), typeof(CamelCaseEnum<JobStatus>), typeof(CamelCaseEnum<RunStatus>), typeof(CamelCaseEnum<LookKind>), typeof(CamelCaseEnum<SnapshotAct>), typeof(CamelCaseEnum<VaultAct>), typeof(CamelCaseEnum<VaultWorkKind>), typeof(CamelCaseEnum<SharedVolumePlace>),
     ])]
 [JsonSerializable(typeof(ApiProblem))]

@@ -15,7 +15,11 @@ namespace Holdfast.Contracts.Nodes;
 /// <param name="LastBackup">When anybody last did.</param>
 public sealed record SharedVolumeInfo(
     string Id, string Cluster, string Device, string Target, SharedVolumePlace Status, string? Owner, DateTimeOffset? LastOnline, DateTimeOffset? LastAttached, string? Fault,
-    string? BackupState, DateTimeOffset? LastBackupHere, DateTimeOffset? LastBackup);
+    string? BackupState, DateTimeOffset? LastBackupHere, DateTimeOffset? LastBackup)
+{
+    /// <summary>Gets where the attached node mounts the disk of a cluster shared volume; null for any other disk.</summary>
+    public string? DiskTarget { get; init; }
+}
 
 /// <summary>Where a shared volume is, in a list.</summary>
 /// <param name="Id">Its id in the cluster: <c>ROLE/RESOURCE</c>.</param>
@@ -37,6 +41,9 @@ public enum SharedVolumePlace
     /// <summary>Attached to a node, and its role is in maintenance: nothing is done when something fails.</summary>
     Maintenance,
 
-    /// <summary>Attached to no node.</summary>
+    /// <summary>Attached to no node, or a cluster shared volume that is not mounted on that node.</summary>
     Offline,
+
+    /// <summary>A cluster shared volume that is mounted on that node and attached to another.</summary>
+    Online,
 }

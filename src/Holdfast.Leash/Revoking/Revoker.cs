@@ -64,11 +64,13 @@ internal sealed class Revoker(LeashShell shell) : GuardThread("revocations", she
     }
 
     /// <summary>Whether a process of the unit's role is left. It must not see what a detached mount uncovers. Under the gate.</summary>
+    /// <remarks>The mount of an instance, <c>role@node</c>, is there for other roles, and waits for all of them.</remarks>
     private bool IsRoleRunning(ProcessUnit unit, int count)
     {
+        var servesAll = unit.Warrant.Role?.IndexOf('@', StringComparison.Ordinal) > 0;
         for (var i = 0; i < count; i++)
         {
-            if (_units[i] is ProcessUnit { InitFd: >= 0 } other && other.Warrant.Role == unit.Warrant.Role && !other.IsOver()) return true;
+            if (_units[i] is ProcessUnit { InitFd: >= 0 } other && (servesAll ? !other.IsInfrastructure : other.Warrant.Role == unit.Warrant.Role) && !other.IsOver()) return true;
         }
 
         return false;

@@ -19,6 +19,7 @@ internal static class UnmanagedMounts
         "ceph",
         "fuse.ceph-fuse",
         "fuse.glusterfs",
+        "fuse.holdfast-volume",
         "lustre",
         "gfs2",
         "ocfs2",

@@ -46,6 +46,8 @@ public static class DefaultAlertRules
         Rule("database-member-lag", AlertTrigger.DatabaseMemberLag, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(5) },
         Rule("database-data-loss", AlertTrigger.DatabaseDataLoss, AlertSeverity.Critical),
         Rule("database-diverged-wal", AlertTrigger.DatabaseDivergedWal, AlertSeverity.Warning),
+        Rule("volume-unavailable", AlertTrigger.VolumeUnavailable, AlertSeverity.Critical) with { For = TimeSpan.FromSeconds(30) },
+        Rule("volume-degraded", AlertTrigger.VolumeDegraded, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(1) },
         Rule("recovery-sheet-unsaved", AlertTrigger.RecoverySheetUnsaved, AlertSeverity.Warning),
         Rule("history-incomplete", AlertTrigger.HistoryIncomplete, AlertSeverity.Warning) with { For = TimeSpan.FromHours(1) },
     ];

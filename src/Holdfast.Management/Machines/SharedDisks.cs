@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Volumes;
 
 namespace Holdfast.Management.Machines;
 
@@ -27,7 +28,9 @@ internal static class SharedDisks
     {
         var row = told is { ValueKind: JsonValueKind.Object } some ? JsonNode.Parse(some.GetRawText())!.AsObject() : new JsonObject();
         if (row["facts"] is not JsonObject facts) row["facts"] = facts = new JsonObject { ["id"] = volume.Id, ["name"] = volume.Id, ["cluster"] = cluster.Name, ["fileSystemGuid"] = "", ["target"] = volume.Target };
-        (facts["owner"], facts["status"]) = (volume.Owner, volume.Owner is null ? "offline" : volume.Maintenance ? "maintenance" : volume.Owner == node ? "attachedHere" : "onlineElsewhere");
+        (facts["owner"], facts["status"]) = (volume.Owner, volume.Owner is null ? "offline" : volume.Maintenance ? "maintenance" : volume.Owner == node ? "attachedHere"
+            : cluster.ClusterVolumes?.FirstOrDefault(one => one.Id == volume.Id) is not { } shared ? "onlineElsewhere"
+            : shared.Mounts.Any(mount => mount.Node == node && mount.State == VolumeMountState.Online) ? "online" : "offline");
         row["backedUpHere"] = volume.Owner == node && !volume.Maintenance;
         return row;
     }

@@ -21,6 +21,9 @@ public sealed record SharedVolumeFacts
     /// <summary>Gets the folder on which it is mounted where it is attached.</summary>
     public string? Target { get; init; }
 
+    /// <summary>Gets where the attached node mounts the disk of a cluster shared volume; null for any other disk.</summary>
+    public string? DiskTarget { get; init; }
+
     /// <summary>Gets where it is.</summary>
     public required SharedVolumeStatus Status { get; init; }
 

@@ -11,7 +11,7 @@ internal static class SharedVolumePlaces
 
     // Where it is attached the mount says it, also of an image file behind a loop device.
     private static string? ByMount(SharedVolumeFacts facts, IReadOnlyList<BlockDevice> devices, IReadOnlyList<MountedFileSystem> mounts) =>
-        facts.Status is not (SharedVolumeStatus.AttachedHere or SharedVolumeStatus.Maintenance) || mounts.LastOrDefault(mount => mount.Target == facts.Target) is not { } mount ? null
+        facts.Status is not (SharedVolumeStatus.AttachedHere or SharedVolumeStatus.Maintenance) || mounts.LastOrDefault(mount => mount.Target == (facts.DiskTarget ?? facts.Target)) is not { } mount ? null
         : mount.Uuid ?? devices.FirstOrDefault(device => device.Path == mount.Source)?.Uuid;
 
     private static string? ByDevice(SharedVolumeFacts facts, IReadOnlyList<BlockDevice> devices, Func<string, string> realPath) =>

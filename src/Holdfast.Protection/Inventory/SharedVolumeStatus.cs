@@ -14,4 +14,7 @@ public enum SharedVolumeStatus
 
     /// <summary>Attached to no node.</summary>
     Offline,
+
+    /// <summary>A cluster shared volume that this node uses through the attached node.</summary>
+    Online,
 }

@@ -5,6 +5,9 @@ namespace Holdfast.Protection.Inventory;
 /// <summary>Asks the machine for its volumes.</summary>
 public static class VolumeReader
 {
+    // The mount of a cluster shared volume is no volume of this machine, and it waits while no node has the disk.
+    private const string ClusterVolumeType = "fuse.holdfast-volume";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     /// <summary>The volumes of this machine.</summary>
@@ -21,7 +24,7 @@ public static class VolumeReader
             var lsblk = Tool.RunAsync("lsblk", ["--json", "--bytes", "--output-all"], linked.Token);
             // blkid answers 2 when it finds nothing, and findmnt 1: that is no failure.
             var blkid = Tool.TryAsync("blkid", ["-o", "export"], linked.Token);
-            var findmnt = Tool.TryAsync("findmnt", ["--json", "--bytes", "--list", "--real", "--output", "TARGET,SOURCE,FSTYPE,OPTIONS,FSROOT,SIZE,USED,AVAIL,UUID,LABEL"], linked.Token);
+            var findmnt = Tool.TryAsync("findmnt", ["--json", "--bytes", "--list", "--real", "--types", $"no{ClusterVolumeType}", "--output", "TARGET,SOURCE,FSTYPE,OPTIONS,FSROOT,SIZE,USED,AVAIL,UUID,LABEL"], linked.Token);
             var devices = BlockDevices.WithSignatures(BlockDevices.Parse(await lsblk), (await blkid).Output);
             var mounts = MountedFileSystem.Parse((await findmnt).Output);
             return VolumeInventory.Build(devices, mounts, SharedVolumePlaces.Find(shared, devices, mounts, RealPath));

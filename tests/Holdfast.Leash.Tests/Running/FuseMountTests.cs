@@ -72,12 +72,14 @@ public sealed class FuseMountTests
         Assert.False(File.Exists($"{target}/file"));
     }
 
-    [RootFact]
-    public async Task At_expiry_the_mount_outlasts_the_roles_processes_without_counting_as_stuck()
+    [RootTheory]
+    [InlineData(false)]
+    [InlineData(true)] // A shared volume's mount is an instance, and its users are other roles.
+    public async Task At_expiry_the_mount_outlasts_the_roles_processes_without_counting_as_stuck(bool isInstance)
     {
         await using var leash = await (await RunningLeash.StartIsolatedAsync("--kill-time", "2000")).ArmedAsync();
         var target = leash.MakeFile("restored");
-        await ServeAsync(leash, target);
+        await ServeAsync(leash, target, isInstance ? "data@a" : null);
         var writer = await leash.StartShellAsync("orders/writer", "exec sleep 1000");
 
         // The writer's namespace cannot end until this process reaps the child that it has there.
@@ -148,25 +150,25 @@ public sealed class FuseMountTests
         int Mounts() => MountsOf(leash.ProcessId).Count(one => one.Target.StartsWith(target, StringComparison.Ordinal));
     }
 
-    private static Task<int> StartAsync(RunningLeash leash, string script, string target) =>
+    private static Task<int> StartAsync(RunningLeash leash, string script, string target, string? role = null) =>
         leash.Client.StartAsync(
             new()
             {
-                Unit = Server,
-                Warrant = leash.Warrant(),
+                Unit = role is null ? Server : $"{role}/volume",
+                Warrant = role is null ? leash.Warrant() : leash.Warrant() with { Role = role },
                 Command = ["sh", "-c", script, target],
                 Revocations = [Revocations.FuseMounts(target)],
             },
             default
         );
 
-    private static async Task<int> ServeAsync(RunningLeash leash, string target)
+    private static async Task<int> ServeAsync(RunningLeash leash, string target, string? role = null)
     {
         const string Script = """
             mkdir -p "$0" && exec 4<>/dev/fuse &&
             mount -ic -t fuse.test -o fd=4,rootmode=40000,user_id=0,group_id=0 test "$0" && exec sleep 1000
             """;
-        var server = await StartAsync(leash, Script, target);
+        var server = await StartAsync(leash, Script, target, role);
         await RunningLeash.EventuallyAsync(() => IsMounted(leash.ProcessId, target));
         return server;
     }

@@ -112,6 +112,7 @@ public sealed class SuspendedProcessTests
 
     [Theory]
     [InlineData("nfs4", true, true)]
+    [InlineData("fuse.holdfast-volume", true, true)]
     [InlineData("nfs4", false, false)]
     [InlineData("btrfs", true, false)]
     public void Of_the_hosts_mounts_only_writable_network_ones_prevent_suspension(

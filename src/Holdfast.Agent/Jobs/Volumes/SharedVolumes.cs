@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Volumes;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Jobs.Volumes;
@@ -25,7 +27,7 @@ internal static class SharedVolumes
     [
         .. from role in view.Roles.Values.Select(role => role.Value)
            from disk in DisksOf(role)
-           select new SharedVolumeSummary(disk.Id, role.Name.Value, disk.Target, OwnerOf(view, role, disk)?.Value, MaintenanceMode.Of(view, role, now) is not null),
+           select new SharedVolumeSummary(disk.Id, role.Name.Value, disk.Target, OwnerOf(view, role, disk)?.Value, IsInMaintenance(view, role, now)),
     ];
 
     /// <summary>Those that are attached to a node.</summary>
@@ -37,13 +39,20 @@ internal static class SharedVolumes
         var placement = PlacementOf(view, role);
         var owner = OwnerOf(view, role, disk);
         var place = owner is null ? SharedVolumePlace.Offline
-            : MaintenanceMode.Of(view, role, now) is not null ? SharedVolumePlace.Maintenance
-            : owner == self ? SharedVolumePlace.AttachedHere : SharedVolumePlace.OnlineElsewhere;
+            : IsInMaintenance(view, role, now) ? SharedVolumePlace.Maintenance
+            : owner == self ? SharedVolumePlace.AttachedHere
+            : role.Volume is null ? SharedVolumePlace.OnlineElsewhere
+            : view.IsServing(role.Name.On(self)) ? SharedVolumePlace.Online : SharedVolumePlace.Offline;
         var (state, here, anywhere) = backups.Of(role.Name, disk.Target, self);
         return new SharedVolumeInfo(
             disk.Id, view.Settings?.Name ?? "", disk.Device, disk.Target, place, owner?.Value, owner is not null ? now : placement?.History.FirstOrDefault()?.At,
-            placement?.History.FirstOrDefault(decision => decision.Owner == self && decision.Phase == PlacementPhase.Assigned)?.At, FaultOf(view, role, disk, placement), state, here, anywhere);
+            placement?.History.FirstOrDefault(decision => decision.Owner == self && decision.Phase == PlacementPhase.Assigned)?.At, FaultOf(view, role, disk, placement), state, here, anywhere)
+        {
+            DiskTarget = role.Volume is null ? null : VolumeSettings.DiskTargetOf(role.Name),
+        };
     }
+
+    private static bool IsInMaintenance(ClusterView view, RoleSpec role, DateTimeOffset now) => role.Volume is { InMaintenance: true } || MaintenanceMode.Of(view, role, now) is not null;
 
     private static string? FaultOf(ClusterView view, RoleSpec role, Disk disk, Placement? placement) =>
         placement?.Phase == PlacementPhase.Failed ? placement.History.FirstOrDefault()?.Because.Sentence ?? "Its role failed."
@@ -62,7 +71,7 @@ internal static class SharedVolumes
     private static IEnumerable<Disk> DisksOf(RoleSpec role) => role.Mode == RoleMode.Everywhere ? [] :
         from resource in role.Resources
         let device = RoleDisks.DeviceOf(resource)
-        let target = RoleDisks.FolderOf(resource)
+        let target = role.Volume is null ? RoleDisks.FolderOf(resource) : VolumeSettings.Find(role)!.Path
         where device is not null && target is not null
         select new Disk(resource.Name, $"{role.Name}/{resource.Name}", device, target);
 

@@ -41,7 +41,7 @@ internal sealed class DiskTools(ResourceContext context)
 
     /// <summary>Makes the folder that the disk is mounted on.</summary>
     public Task MakeTargetAsync(string target, CancellationToken cancellationToken) =>
-        RunAsync(["mkdir", "-p", target], ShortCommand, "disk-target-missing", $"The directory {target} could not be created", cancellationToken);
+        RunAsync([.. Recoveries.RecoveryMounts.CreateCommand(target, Volumes.VolumeSettings.DiskParent), "true"], ShortCommand, "disk-target-missing", $"The directory {target} could not be created", cancellationToken);
 
     /// <summary>Checks and repairs what can be repaired without asking (e2fsck -p); exit codes 0 and 1 are well (fsck(8)).</summary>
     public async Task RepairAsync(string device, bool evenWhenClean, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Volumes;
 using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Resources.Disks;
@@ -6,8 +7,8 @@ namespace Holdfast.Agent.Resources.Disks;
 /// <summary>The disks of a role, and what is on them: what is on none would not be on the next node.</summary>
 internal static class RoleDisks
 {
-    /// <summary>The folder on which a resource mounts a disk: one of our own, or of an agent such as Filesystem; null when it mounts none.</summary>
-    public static string? FolderOf(ResourceSpec resource) => Of(resource, own: "target", agents: "directory");
+    /// <summary>The folder on which a resource mounts a disk or a shared volume, itself or by an agent such as Filesystem; null when it mounts none.</summary>
+    public static string? FolderOf(ResourceSpec resource) => resource.Type == VolumeSpec.ResourceType ? resource.Text("path") : Of(resource, own: "target", agents: "directory");
 
     /// <summary>The device of that disk, as it was declared; null when it mounts none.</summary>
     public static string? DeviceOf(ResourceSpec resource) => Of(resource, own: "device", agents: "device");

@@ -23,13 +23,13 @@ internal sealed class FileShareType : IResourceType
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
         new("protocol", PropertyShape.Text, Required: true, "The protocol: nfs (version 4, with NFS-Ganesha) or smb (versions 2 and 3, with Samba)."),
-        new("path", PropertyShape.Text, Required: true, "The directory to share. It must be on a disk in depends-on."),
+        new("path", PropertyShape.Text, Required: true, "The directory to share. It must be on a disk in depends-on or, for smb, on one of the role's shared-volumes."),
         new("share", PropertyShape.Text, Required: false, "The name that clients use. The default is the resource's name."),
         new("port", PropertyShape.Text, Required: false, "The TCP port on the addresses in depends-on. The default is 2049 for nfs and 445 for smb."),
         new("read-only", PropertyShape.Text, Required: false, "Whether the share is read-only: yes or no (the default)."),
         new("clients", PropertyShape.List, Required: false, "Required for nfs: the allowed addresses and networks, such as 10.0.0.0/24, or * for all. A client's root is mapped to nobody."),
         new("users", PropertyShape.List, Required: false, "For smb: the allowed accounts. Set each password on the owner with 'smbpasswd -c STATE/smb.conf -a ACCOUNT'. Without accounts, everyone has guest access as nobody."),
-        new("state", PropertyShape.Text, Required: false, "The directory for the server's recovery records and passwords, on the same disk. The default is .holdfast-share/NAME at the top of the disk."),
+        new("state", PropertyShape.Text, Required: false, "The directory for the server's recovery records and passwords, on the same disk. The default is .holdfast-share/NAME at the top of the disk. Required on a shared volume."),
     ];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
@@ -42,7 +42,14 @@ internal sealed class FileShareType : IResourceType
         {
             foreach (var problem in ResourceProperties.CheckAbsolutePath(role, resource, property)) yield return problem;
             if (resource.Text(property) is { } path && !path.All(IsPlain)) yield return new(At(property), $"'{path}' contains an unsupported character; use letters, digits and / . _ - space.");
-            else if (resource.Text(property) is { } folder && folder.StartsWith('/') && RoleDisks.Find(role, resource, folder) is null) yield return new(At(property), $"{folder} is not on a disk in depends-on, so it would be missing after a failover.");
+            else if (resource.Text(property) is { } folder && folder.StartsWith('/') && role.SharedVolumes.IsEmpty && RoleDisks.Find(role, resource, folder) is null) yield return new(At(property), $"{folder} is not on a disk in depends-on, so it would be missing after a failover.");
+        }
+
+        // Which volume the path is on, only the volume's role tells.
+        if (!role.SharedVolumes.IsEmpty && resource.Text("path") is { } shared && RoleDisks.Find(role, resource, shared) is null)
+        {
+            if (resource.Text("protocol") is Nfs) yield return new(At("protocol"), "is nfs, which cannot export a shared volume; use smb, or a disk in depends-on.");
+            if (resource.Text("state") is null) yield return new(At("state"), "is missing; a share on a shared volume needs a directory there for the server's records, outside the share.");
         }
 
         if (resource.Text("share") is { } share && !(share.Length <= 80 && share.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-'))) yield return new(At("share"), $"'{share}' is not a valid share name; use at most 80 letters, digits, '_' and '-'.");

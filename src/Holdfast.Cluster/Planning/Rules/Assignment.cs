@@ -15,6 +15,7 @@ internal static class Assignment
         var chosen = candidates.FirstOrDefault(c => c.Eligible && c.Node == role.Placement.Value.Target && (!role.IsReplicated || c.Replica!.Tier == candidates[0].Replica!.Tier)) ?? candidates.FirstOrDefault(c => c.Eligible);
         if (role.IsReplicated && PromotionWait.TryApply(draft, role, chosen, candidates, Facts(lostOwner))) return;
         if (chosen is null && ComesWithItsNode(draft, role)) return;
+        if (VolumeRule.TryDelayStart(draft, role, candidates, kind)) return;
         if (chosen is null)
         {
             draft.Wait(role, Because.Of("no-candidate", $"No node is currently eligible to run {role.Name}.", [.. Facts(lostOwner), .. CandidateRanking.Evidence(candidates)]));
@@ -74,6 +75,7 @@ internal static class Assignment
         ChangeKind.Affinity => "affinity",
         ChangeKind.NodeUnhealthy => "node-unhealthy",
         ChangeKind.Restart => "rolling-restart",
+        ChangeKind.SharedVolume => "shared-volume",
         _ => "first-start",
     };
 
@@ -93,6 +95,7 @@ internal static class Assignment
             ChangeKind.Failback => $"{to} takes {role.Name} back because it is preferred over {from}.",
             ChangeKind.LoadSpread => $"{to} takes over {role.Name} because {from} had a higher load.",
             ChangeKind.NodeUnhealthy => $"{to} takes over {role.Name} because {from} was unhealthy.",
+            ChangeKind.SharedVolume => $"{to} starts {role.Name} because its shared volumes are mounted there.",
             ChangeKind.Affinity => $"{to} takes over {role.Name} to satisfy affinity or anti-affinity rules.",
             _ => $"{to} starts {role.Name}, which had no owner.",
         };

@@ -30,6 +30,7 @@ internal sealed class ClusterStopRule(PlanDraft draft)
             placement.Phase == PlacementPhase.Assigned
             && role.Spec.StartTier >= HighestRunningTier()
             && !AwaitsPrimary(role)
+            && !VolumeRule.IsInUse(draft.View, role)
         )
         {
             var reason = _isQuorumEnding ? "a node that the quorum needs is shutting down" : "the cluster is stopped";
@@ -49,8 +50,9 @@ internal sealed class ClusterStopRule(PlanDraft draft)
     private int HighestRunningTier() =>
         _highestRunningTier ??= draft.Roles.Where(IsWaitedFor).Max(role => (int?)role.Spec.StartTier) ?? int.MinValue;
 
+    // A shared volume waits for its dependents, which may have a lower tier.
     private bool IsWaitedFor(RoleState role) =>
-        role is { IsWantedOnline: true, IsOfClient: false, Placement.Value.IsFree: false }
+        role is { IsWantedOnline: true, IsOfClient: false, Spec.Volume: null, Placement.Value.IsFree: false }
         && Covers(role)
         && draft.View.WhyFrozen(role.Name) is null
         && draft.Judgement.FateOfOwner(role.Placement.Value) is null;

@@ -44,7 +44,7 @@ internal static class FreeRoleRule
             return;
         }
 
-        if (role.IsInstance || role.IsReplicated) return; // The role is removed as a whole, when it is free everywhere.
+        if (role.IsInstance || role.IsReplicated || role.Spec.Volume is not null) return; // The role is removed as a whole, when it is free everywhere.
         draft.Add(new PlanStep.RemoveRole(role.Name, role.SpecRevision, role.Placement.Revision,
             Because.Of("delete", $"{role.Name} is being deleted and has no owner.")));
     }

@@ -3,6 +3,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Volumes;
 
 namespace Holdfast.Cluster.Planning.Rules;
 
@@ -19,6 +20,7 @@ internal static class OwnedRoleRules
 
         _ = TryStop(draft, role, placement)
             || TryGiveUp(draft, role, placement, owner)
+            || VolumeRule.TryLeave(draft, role, placement, owner)
             || TryKeepMember(draft, role, owner)
             || SwitchoverBackoff.Applies(draft, role)
             || TryMoveAway(draft, role, placement, owner)
@@ -32,9 +34,11 @@ internal static class OwnedRoleRules
     private static bool TryStop(PlanDraft draft, RoleState role, Placement placement)
     {
         if (role.IsWantedOnline) return false;
+        if (VolumeRule.IsInUse(draft.View, role)) return true;
 
         var why = role.SpecRevision == 0 ? "it is no longer configured" : role.Spec.Deleting ? "it is being deleted"
-            : role.IsBound && draft.Judgement[placement.Owner!.Value].Record?.Intent == NodeIntent.Draining ? $"{placement.Owner} is being drained" : "a stop was requested";
+            : role.IsBound && draft.Judgement[placement.Owner!.Value].Record?.Intent == NodeIntent.Draining ? $"{placement.Owner} is being drained"
+            : role is { IsInstance: true, Spec.Volume: not null } ? $"the volume {draft.View.WhyExcluded(role.Name.Role, placement.Owner!.Value) ?? "is not mounted on an evicted node"}" : "a stop was requested";
         draft.Place(role, placement.Releasing(ChangeKind.Stop), Because.Of("stop", $"{role.Name} is taken offline: {why}."));
         return true;
     }

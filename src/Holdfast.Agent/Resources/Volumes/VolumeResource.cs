@@ -1,0 +1,102 @@
+using Holdfast.Agent.Resources.Processes;
+using Holdfast.Agent.Resources.Recoveries;
+using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Mounts;
+
+namespace Holdfast.Agent.Resources.Volumes;
+
+/// <summary>A shared volume's server in the volume's role, or its FUSE mount in an instance of that role.</summary>
+internal sealed class VolumeResource(ResourceContext context, string tag) : IResource
+{
+    // I/O is paused while a server starts, so its marker is polled often and the leash only every twentieth time.
+    private const int PollsPerExitCheck = 20;
+    private const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS=1";
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(5);
+
+    // Peers are pinned, and loading the system's certificates would lengthen the pause in a move.
+    private static readonly string[] NoPublicAuthorities = ["SSL_CERT_FILE=/nonexistent", "SSL_CERT_DIR=/nonexistent"];
+
+    private readonly bool _isMount = context.Role.Name.Node is not null;
+    private readonly string _path = new VolumeSettings(context.Role, context.Resource).Path;
+    private readonly VolumeFiles _files = new(context.RunDirectory, context.Role.Name.Role.Value);
+    private readonly string _logFile = ProgramLog.Of(context.LogDirectory, context.Role.Name, context.Resource.Name);
+
+    public TimeSpan? CheckInterval => _isMount ? TimeSpan.FromSeconds(1) : null;
+
+    public int ProcessId { get; private set; }
+
+    private string Worker => _isMount ? VolumeFiles.Mount : VolumeFiles.Server;
+
+    public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) =>
+        context.Started(held, tag)
+        && held.ProcessId > 0
+        && await TryWaitUntilReadyAsync(held.ProcessId, new(_logFile), cancellationToken);
+
+    public async Task OnlineAsync(CancellationToken cancellationToken)
+    {
+        _files.CreateDirectory();
+        File.Delete(_files.ReadyMarker(Worker));
+        var log = new RecoveryLog(_logFile);
+        var request = new StartRequest
+        {
+            Unit = context.Unit,
+            Warrant = context.Warrant,
+            Command =
+            [
+                .. _isMount ? RecoveryMounts.CreateCommand(_path) : [],
+                Environment.ProcessPath!,
+                "volume-worker",
+                Worker,
+                _files.Volume,
+                _isMount ? _path : VolumeSettings.DiskTargetOf(context.Role.Name),
+                context.Warrant.Epoch.ToString(),
+                $"--run-dir={context.RunDirectory}",
+            ],
+            Environment = _isMount ? [.. NoPublicAuthorities, InlineCompletions] : NoPublicAuthorities,
+            LogFile = _logFile,
+            Tag = tag,
+            Revocations = _isMount ? RecoveryMounts.RevocationsFor([_path], MountTable.Read()) : [],
+        };
+        var processId = await context
+            .Leash.StartAsync(request, cancellationToken)
+            .AsEffectOf("start-failed", $"{context.Unit} could not be started");
+        if (!await TryWaitUntilReadyAsync(processId, log, cancellationToken))
+        {
+            var error = log.LastError() ?? $"its process exited before it was ready; its output is in {log.Path}";
+            throw ResourceFailure.Of("start-failed", error);
+        }
+    }
+
+    public async Task OfflineAsync(CancellationToken cancellationToken)
+    {
+        // Even a dead mount stays for its users. Without it they would write to the directory beneath.
+        while (context.IsVolumeInUse(context.Role.Name))
+            await Task.Delay(Poll * PollsPerExitCheck, context.Time, cancellationToken);
+        await context
+            .Leash.StopAsync(context.Unit, SignalNames.Terminate, context.Resource.StopTimeout, cancellationToken)
+            .AsEffectOf("stop-failed", $"{context.Unit} could not be stopped");
+    }
+
+    public Task<string?> CheckAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(RecoveryMounts.FindMounted([_path]).Count > 0 ? null : $"{_path} is no longer mounted");
+
+    /// <returns>False if the process exited first.</returns>
+    private async Task<bool> TryWaitUntilReadyAsync(int processId, RecoveryLog log, CancellationToken cancellationToken)
+    {
+        string? reported = null;
+        for (var poll = 1; !File.Exists(_files.ReadyMarker(Worker)); poll++)
+        {
+            await Task.Delay(Poll, context.Time, cancellationToken);
+            if (poll % PollsPerExitCheck != 0)
+                continue;
+            var units = (await context.Leash.GetStateAsync(cancellationToken)).Units;
+            if (!units.Any(unit => unit.Unit == context.Unit && unit.ProcessId == processId))
+                return false;
+            if (log.LastWarning() is { } warning && warning != reported)
+                context.ReportWaiting(reported = warning);
+        }
+
+        ProcessId = processId;
+        return true;
+    }
+}
