@@ -17,7 +17,7 @@ declare -A package_of=(
   [libsqlite3.so.0]=libsqlite3-0 [libssl.so.3]=libssl3
   [etcd]=etcd-server [keepalived]=keepalived [postgres]=postgresql [psql]=postgresql-client
   [/usr/lib/ocf/resource.d/heartbeat/IPaddr2]=resource-agents [nginx]=nginx [/lib/systemd/systemd]=systemd
-  [/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1]=faketime [named]=bind9 [nsupdate]=bind9-dnsutils [modprobe]=kmod [curl]=curl [fence_dummy]=fence-agents
+  [/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1]=faketime [named]=bind9 [dnsmasq]=dnsmasq-base [nsupdate]=bind9-dnsutils [modprobe]=kmod [curl]=curl [fence_dummy]=fence-agents
   [mariadbd]=mariadb-server-core [mariadb-install-db]=mariadb-server-core [mariadb-backup]=mariadb-backup [mbstream]=mariadb-backup
   [mariadb]=mariadb-client-core [mariadb-dump]=mariadb-client [mariadb-check]=mariadb-client-core
   [corosync]=corosync [pacemakerd]=pacemaker [crm_mon]=pacemaker-cli-utils [patroni]=patroni [/usr/lib/python3/dist-packages/etcd/__init__.py]=python3-etcd
@@ -33,8 +33,8 @@ declare -A package_of=(
   [ssh]=openssh-client [sshd]=openssh-server [setfattr]=attr [mkfs.exfat]=exfatprogs [mount.exfat-fuse]=exfat-fuse
   [swift-proxy-server]=swift-proxy [swift-account-server]=swift-account [swift-container-server]=swift-container [swift-object-server]=swift-object [memcached]=memcached
 )
-# What the tests of resource types run: cluster agents, a service of systemd's, a name server, file servers and their clients, a power switch's agent.
-type_needs=(/lib/x86_64-linux-gnu/libnss_systemd.so.2 /usr/lib/ocf/resource.d/heartbeat/IPaddr2 modprobe curl nginx /lib/systemd/systemd named nsupdate smbd smbclient ganesha.nfsd /usr/lib/x86_64-linux-gnu/ganesha/libfsalvfs.so nfs-cp /usr/lib/python3/dist-packages/samba/__init__.py fence_dummy)
+# What the tests of resource types run: cluster agents, a service of systemd's, name and DHCP servers, file servers and their clients, a power switch's agent.
+type_needs=(/lib/x86_64-linux-gnu/libnss_systemd.so.2 /usr/lib/ocf/resource.d/heartbeat/IPaddr2 modprobe curl nginx /lib/systemd/systemd named nsupdate dnsmasq busybox smbd smbclient ganesha.nfsd /usr/lib/x86_64-linux-gnu/ganesha/libfsalvfs.so nfs-cp /usr/lib/python3/dist-packages/samba/__init__.py fence_dummy)
 # What the tests of volumes run: file systems that share blocks, and what knows their free blocks.
 volume_needs=(restic mkfs.xfs mkfs.btrfs partclone.extfs fsfreeze)
 # What the tests of vault storage run: rclone and an S3 server.

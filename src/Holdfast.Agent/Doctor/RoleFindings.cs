@@ -4,6 +4,7 @@ using Holdfast.Agent.Status;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Volumes;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Doctor;
@@ -22,7 +23,9 @@ internal sealed class RoleFindings(LocalNode local, ClusterOperations operations
         var risks = WriteRisks.Find(view, seen).Select(risk => new Finding(
             local.Name.Value, "databases", FindingLevel.Warning, $"If {string.Join(" or ", risk)} fails, writes to {risk.Key} block until a standby has caught up.",
             "Repair or add a member, or set 'on-standby-loss: continue'."));
-        return [.. findings, .. view.Replicated().Select(role => DatabaseFinding.Of(local.Name, status.Database(view, seen, role))).OfType<Finding>(), .. risks, .. lost.Count > Most ? [Problem($"{lost.Count - Most} more roles are affected.", "See 'holdfast role list'.")] : (Finding[])[]];
+        var volumes = view.Volumes().Select(role => status.Volume(view, seen, role)).Where(volume => volume.Problems.Count > 0).Select(volume => new Finding(
+            local.Name.Value, "volumes", FindingLevel.Problem, $"Shared volume {volume.Name} is {volume.State.ToString().ToLowerInvariant()}. {string.Join(' ', volume.Problems)}", $"See 'holdfast events --role {volume.Name}'."));
+        return [.. findings, .. volumes, .. view.Replicated().Select(role => DatabaseFinding.Of(local.Name, status.Database(view, seen, role))).OfType<Finding>(), .. risks, .. lost.Count > Most ? [Problem($"{lost.Count - Most} more roles are affected.", "See 'holdfast role list'.")] : (Finding[])[]];
 
         Finding Problem(string what, string todo) => new(local.Name.Value, "roles", FindingLevel.Problem, what, todo);
     }

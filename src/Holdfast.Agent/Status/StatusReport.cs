@@ -302,7 +302,7 @@ internal sealed class StatusReport(
                     )),
             ],
             planner.Waiting.TryGetValue(spec.Name, out var waiting)
-                && waiting.Rule is not ("start-tier" or PowerFencing.Rule),
+                && waiting.Rule is not ("start-tier" or PowerFencing.Rule or VolumeRoles.StartingRule),
             MaintenanceMode.Of(view, spec, seen.Wall)?.Maintenance
         );
     }

@@ -11,6 +11,9 @@ namespace Holdfast.Cluster.Volumes;
 /// </summary>
 public static class VolumeRoles
 {
+    /// <summary>The rule by which a role waits for a volume that is on its way, so that nobody needs to act.</summary>
+    public const string StartingRule = "shared-volume-starting";
+
     /// <summary>The roles that are shared volumes, except those being deleted.</summary>
     public static IEnumerable<RoleSpec> Volumes(this ClusterView view) =>
         view.Roles.Values.Select(role => role.Value).Where(role => role is { Volume: not null, Deleting: false });

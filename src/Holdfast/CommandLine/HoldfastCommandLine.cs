@@ -28,6 +28,7 @@ using Holdfast.Cli.Syncs;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cli.VirtualMachines;
 using Holdfast.Cli.Volumes;
+using Holdfast.Cli.Volumes.Workers;
 using Holdfast.Cli.Workers;
 
 namespace Holdfast.Cli.CommandLine;
@@ -82,6 +83,8 @@ internal static class HoldfastCommandLine
             StatsCommand.Create(),
             TagCommand.Create(),
             VolumesCommand.Create(),
+            VolumeCommands.Create(),
+            Hide(VolumeWorkerCommand.Create()),
             MountCommand.Create(),
             ImageHelperCommand.Create(),
             ExportCommand.Create(),

@@ -43,7 +43,20 @@ internal static class DeleteCommand
         Confirmation.Ask(run, yes, $"{(roles.Count + syncs.Count > 0 ? "Stop and delete" : "Delete")} {string.Join(" and ", what.OfType<string>())}?");
         foreach (var policy in policies) run.Report.Done(await run.Agent.CallAsync(PolicyApi.Delete.At(policy), cancellationToken)); // First: where the management service is away, nothing is deleted.
         foreach (var sync in syncs) run.Report.Done(await run.Agent.CallAsync(SyncApi.Delete.At(sync), cancellationToken)); // Before the roles that their endpoints follow.
-        foreach (var role in roles) run.Report.Done(await run.Agent.CallAsync(RoleApi.Delete.At(role), cancellationToken));
+        List<string> inUse = []; // A shared volume goes after the roles that depend on it.
+        foreach (var role in roles)
+        {
+            try
+            {
+                run.Report.Done(await run.Agent.CallAsync(RoleApi.Delete.At(role), cancellationToken));
+            }
+            catch (HoldfastException error) when (error.Code == "role.in-use" && role != roles[^1])
+            {
+                inUse.Add(role);
+            }
+        }
+
+        foreach (var role in inUse) run.Report.Done(await run.Agent.CallAsync(RoleApi.Delete.At(role), cancellationToken));
     }
 
     private static (IReadOnlyList<string> Roles, IReadOnlyList<string> Syncs, IReadOnlyList<string> Policies) NamesOf(DeclarationFile file)

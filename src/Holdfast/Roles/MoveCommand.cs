@@ -18,18 +18,19 @@ internal static class MoveCommand
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
         return new Verb("move", "Move a role to another node, stopping it first. For a replicated database, this is a switchover.", "holdfast role move web", "holdfast role move web --to b --wait") { role, to, wait, timeout }
-            .Does(async (run, cancellationToken) =>
-            {
-                var name = run.Get(role);
-                var target = NodeName.Normalize(run.Get(to));
-                var before = run.Get(wait) ? Epoch.Parse((await run.Agent.CallAsync(RoleApi.Get.At(name), cancellationToken)).Summary.Epoch) : default;
-                // The first watch compiles code here and in the agent. That must not compete with the move for the processor.
-                if (run.Get(wait)) await StatusStream.FirstAsync(run, cancellationToken);
-                var done = await run.Agent.CallAsync(RoleApi.Move.At(name), new MoveRequest(target), cancellationToken);
-                RoleSummary? last = null;
-                if (run.Get(wait)) await RoleWait.UntilAsync(run, [name], done.Message, run.Get(timeout), r => HasMoved(last = r, before, target), before, cancellationToken, r => Missed(r, before, target));
-                run.Report.Done(last is { Health: not null } ? new Done($"The primary of database {name} is now {last.Owner}. Check its standbys with: holdfast database status {name}") : done);
-            });
+            .Does((run, cancellationToken) => RunAsync(run, run.Get(role), NodeName.Normalize(run.Get(to)), run.Get(wait) ? run.Get(timeout) : null, cancellationToken));
+    }
+
+    /// <param name="wait">How long to wait until it is online there; null not to wait.</param>
+    public static async Task RunAsync(Invocation run, string name, string? target, TimeSpan? wait, CancellationToken cancellationToken)
+    {
+        var before = wait is not null ? Epoch.Parse((await run.Agent.CallAsync(RoleApi.Get.At(name), cancellationToken)).Summary.Epoch) : default;
+        // The first watch compiles code here and in the agent. That must not compete with the move for the processor.
+        if (wait is not null) await StatusStream.FirstAsync(run, cancellationToken);
+        var done = await run.Agent.CallAsync(RoleApi.Move.At(name), new MoveRequest(target), cancellationToken);
+        RoleSummary? last = null;
+        if (wait is { } limit) await RoleWait.UntilAsync(run, [name], done.Message, limit, r => HasMoved(last = r, before, target), before, cancellationToken, r => Missed(r, before, target));
+        run.Report.Done(last is { Health: not null } ? new Done($"The primary of database {name} is now {last.Owner}. Check its standbys with: holdfast database status {name}") : done);
     }
 
     // The epoch, not the owner, shows that it moved when nobody said where to; a role already there needs no move.

@@ -34,11 +34,12 @@ internal static class VolumesCommand
     internal static SharedVolumeFacts FactsOf(SharedVolumeInfo told) => new()
     {
         Id = told.Id, Name = told.Id, Cluster = told.Cluster, FileSystemGuid = told.Device.StartsWith(ByGuid, StringComparison.OrdinalIgnoreCase) ? told.Device[ByGuid.Length..] : "",
-        Device = told.Device.StartsWith('/') ? told.Device : null, Target = told.Target,
+        Device = told.Device.StartsWith('/') ? told.Device : null, Target = told.Target, DiskTarget = told.DiskTarget,
         Status = told.Status switch
         {
             SharedVolumePlace.AttachedHere => SharedVolumeStatus.AttachedHere,
             SharedVolumePlace.OnlineElsewhere => SharedVolumeStatus.OnlineElsewhere,
+            SharedVolumePlace.Online => SharedVolumeStatus.Online,
             SharedVolumePlace.Maintenance => SharedVolumeStatus.Maintenance,
             _ => SharedVolumeStatus.Offline,
         },

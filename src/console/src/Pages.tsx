@@ -18,6 +18,7 @@ const routes: [string, PageOf][] = [
   ['/roles/:role/edit', page(() => import('./pages/RoleEdit'), 'RoleEdit')],
   ['/databases', page(() => import('./pages/Databases'), 'Databases')],
   ['/databases/:role', page(() => import('./pages/Database'), 'Database')],
+  ['/shared-volumes', page(() => import('./pages/SharedVolumes'), 'SharedVolumes')],
   ['/nodes', page(() => import('./pages/Nodes'), 'Nodes')],
   ['/nodes/:node', page(() => import('./pages/Node'), 'Node')],
   ['/machines', page(() => import('./pages/Machines'), 'Machines')],

@@ -24,6 +24,7 @@ export const sections: { title: string; pages: PageEntry[] }[] = [
       { to: '/cluster', text: 'Topology', icon: icons.ClusterIcon, needs: 'GET /cluster' },
       { to: '/roles', text: 'Roles', icon: icons.RolesIcon, needs: 'GET /cluster' },
       { to: '/databases', text: 'Databases', icon: icons.DatabasesIcon, needs: 'GET /replicated-databases' },
+      { to: '/shared-volumes', text: 'Shared volumes', icon: icons.FolderIcon, needs: 'GET /shared-volumes' },
       { to: '/nodes', text: 'Nodes', icon: icons.NodesIcon, needs: 'GET /cluster' },
       { to: '/machines', text: 'Machines', icon: icons.MachinesIcon, needs: 'GET /machines' },
     ],

@@ -53,7 +53,8 @@ public sealed class VolumePlanningTests
         var lost = Running().OnlineOn("app", "a").Lost("a");
 
         Assert.Equal("data", lost.Changed());
-        Assert.Equal("shared-volume", lost.Planned().WaitingOf("app").Rule);
+        Assert.Equal("shared-volume", lost.WaitingOf("app").Rule);
+        Assert.Equal("shared-volume-starting", lost.Planned().WaitingOf("app").Rule);
         Assert.Equal(N("b"), lost.Planned().Says("data", OnlineState.Online).Decided("app").Owner);
     }
 

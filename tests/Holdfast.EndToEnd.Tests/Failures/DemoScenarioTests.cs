@@ -19,6 +19,11 @@ public sealed class DemoScenarioTests
     public Task A_sync_resumes_mid_file_after_its_file_server_loses_power() => AssertLosesNothingAsync("sync-failover");
 
     [ClusterFact]
+    [Trait(Tier.Name, Tier.Long)]
+    public Task A_shared_volume_keeps_every_synced_write_through_a_move_and_a_power_cut() =>
+        AssertLosesNothingAsync("shared-volume");
+
+    [ClusterFact]
     public Task A_replicated_database_keeps_every_commit_through_a_power_cut_a_rejoin_and_a_switchover() =>
         AssertLosesNothingAsync("replicated-database");
 

@@ -35,7 +35,8 @@ internal static class VolumeRule
                 : null;
             if (why is null)
                 continue;
-            draft.Wait(role, Because.Of(Rule, $"{role.Name} waits for shared volume {volume}, which {why}."));
+            var rule = IsOnItsWay(draft.View, volume) ? VolumeRoles.StartingRule : Rule;
+            draft.Wait(role, Because.Of(rule, $"{role.Name} waits for shared volume {volume}, which {why}."));
             return true;
         }
 
@@ -60,6 +61,10 @@ internal static class VolumeRule
 
         return false;
     }
+
+    private static bool IsOnItsWay(ClusterView view, RoleName volume) =>
+        view.IsRunning(volume)
+        && view.Roles.GetValueOrDefault(volume).Value?.Resources.All(one => one.Desired == DesiredState.Online) == true;
 
     private static bool HasUsers(ClusterView view, RoleState role) =>
         role.Name.Node is { } node

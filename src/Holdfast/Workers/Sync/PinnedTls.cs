@@ -6,8 +6,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Holdfast.Cli.Workers;
 
 /// <summary>
-/// Mutual TLS 1.3 between the workers of one sync. The key exists only in this process. A peer is trusted by the
-/// fingerprint that its agent has published in the cluster store, so issuers, names and dates play no part.
+/// Mutual TLS 1.3 between the workers of one sync or shared volume. A peer is trusted by the fingerprint that its agent
+/// has published in the cluster store, so issuers, names and dates play no part.
 /// </summary>
 internal sealed class PinnedTls : IDisposable
 {
@@ -16,13 +16,14 @@ internal sealed class PinnedTls : IDisposable
     private readonly X509Certificate2 _certificate;
     private readonly SslStreamCertificateContext _context;
 
+    /// <summary>Creates a key that exists only in this process.</summary>
     public PinnedTls()
+        : this(CreateCertificate()) { }
+
+    /// <param name="certificate">A certificate with its key, which is disposed with this.</param>
+    public PinnedTls(X509Certificate2 certificate)
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        _certificate = new CertificateRequest($"CN={Name}", key, HashAlgorithmName.SHA256).CreateSelfSigned(
-            DateTimeOffset.UnixEpoch,
-            DateTimeOffset.MaxValue
-        );
+        _certificate = certificate;
         _context = SslStreamCertificateContext.Create(_certificate, additionalCertificates: null, offline: true);
         Fingerprint = FingerprintOf(_certificate);
     }
@@ -32,6 +33,10 @@ internal sealed class PinnedTls : IDisposable
     /// <summary>Authenticates as the client. The result owns the transport.</summary>
     /// <exception cref="AuthenticationException">The server has another fingerprint.</exception>
     public Task<SslStream> ConnectAsync(Stream transport, string server, CancellationToken cancellationToken) =>
+        ConnectAsync(transport, [server], cancellationToken);
+
+    /// <summary>The same for a server that may have any of these fingerprints.</summary>
+    public Task<SslStream> ConnectAsync(Stream transport, IReadOnlyList<string> server, CancellationToken cancellationToken) =>
         HandshakeAsync(transport, tls => tls.AuthenticateAsClientAsync(
                 new SslClientAuthenticationOptions
                 {
@@ -41,7 +46,7 @@ internal sealed class PinnedTls : IDisposable
                     ClientCertificateContext = _context,
                     CertificateChainPolicy = OfflinePolicy(),
                     RemoteCertificateValidationCallback = (_, peer, _, _) =>
-                        peer is not null && FingerprintOf(peer) == server,
+                        peer is not null && server.Contains(FingerprintOf(peer), StringComparer.OrdinalIgnoreCase),
                 },
                 cancellationToken
             ));
@@ -68,6 +73,15 @@ internal sealed class PinnedTls : IDisposable
         Convert.ToHexStringLower(certificate.GetCertHash(HashAlgorithmName.SHA256));
 
     public void Dispose() => _certificate.Dispose();
+
+    private static X509Certificate2 CreateCertificate()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        return new CertificateRequest($"CN={Name}", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            DateTimeOffset.UnixEpoch,
+            DateTimeOffset.MaxValue
+        );
+    }
 
     // URLs in a stranger's certificate are never fetched, and the system's CAs are not loaded.
     private static X509ChainPolicy OfflinePolicy() =>

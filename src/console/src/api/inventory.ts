@@ -32,7 +32,7 @@ export interface SharedVolumeRow {
     name: string;
     cluster: string;
     fileSystemGuid: string;
-    status: 'attachedHere' | 'onlineElsewhere' | 'maintenance' | 'offline' | string;
+    status: 'attachedHere' | 'online' | 'onlineElsewhere' | 'maintenance' | 'offline' | string;
     owner?: string | null;
     lastOnline?: string | null;
     lastAttached?: string | null;

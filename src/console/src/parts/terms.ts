@@ -1,4 +1,5 @@
 const terms = new Map([
+  ['attachedHere', 'attached'],
   ['blocks', 'writes blocked'],
   ['broken', 'not met'],
   ['proof', 'verification'],

@@ -1,0 +1,59 @@
+using Holdfast.Agent.Resources.Volumes;
+using Holdfast.Cli.Workers;
+using Holdfast.Linux.Fuse;
+using Holdfast.Volumes;
+
+namespace Holdfast.Cli.Volumes.Workers;
+
+/// <summary>Mounts a shared volume on this node, and follows its attachment from node to node.</summary>
+internal static class MountWorker
+{
+    public static async Task RunAsync(VolumeWorker worker, CancellationToken stop)
+    {
+        var connector = new ServerConnector(worker, await worker.FollowConfigAsync(stop).FirstAsync(stop));
+        await using var client = await VolumeClient.MountAsync(
+            worker.Directory,
+            connector,
+            new(worker.Files.Volume, worker.Log) { OwnerTimeout = connector.Config.OwnerTimeout, Time = worker.Time }
+        );
+        try
+        {
+            await TaskRace.RunAsync([FollowServerAsync, ServeAsync], stop);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
+
+        try
+        {
+            if (client.Status.State == VolumeClientState.Online)
+                await client.UnmountAsync();
+        }
+        catch (FuseMountException error)
+        {
+            worker.Log($"{error.Message} Detaching it; open files get errors.");
+        }
+
+        async Task ServeAsync(CancellationToken cancellationToken)
+        {
+            await client.WaitUntilOnlineAsync(cancellationToken);
+            worker.MarkReady(VolumeFiles.Mount);
+            await client.Ended.WaitAsync(cancellationToken);
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "volume.unmounted",
+                $"Another program unmounted {worker.Directory}."
+            );
+        }
+
+        async Task FollowServerAsync(CancellationToken cancellationToken)
+        {
+            await foreach (var config in worker.FollowConfigAsync(cancellationToken))
+            {
+                // A node that has lost power closes no connection.
+                var hasMoved = config.Server?.Epoch != connector.Config.Server?.Epoch;
+                (connector.Config, client.OwnerTimeout) = (config, config.OwnerTimeout);
+                if (hasMoved)
+                    client.Reconnect();
+            }
+        }
+    }
+}

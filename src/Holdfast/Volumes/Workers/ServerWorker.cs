@@ -1,0 +1,139 @@
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Holdfast.Agent.Resources.Volumes;
+using Holdfast.Cli.Workers;
+using Holdfast.Linux.Mounts;
+using Holdfast.Volumes;
+
+namespace Holdfast.Cli.Volumes.Workers;
+
+/// <summary>Serves an attached disk to the mounts that the cluster store lists.</summary>
+internal sealed class ServerWorker(VolumeWorker worker, VolumeServer server, VolumeConfig config)
+{
+    private const int MostHandshakes = 128;
+    private static readonly TimeSpan HandshakeLimit = TimeSpan.FromSeconds(5);
+
+    private volatile VolumeConfig _config = config;
+    private int _handshakes;
+
+    public static async Task RunAsync(VolumeWorker worker, CancellationToken stop)
+    {
+        if (MountTable.At(worker.Directory) is null)
+            throw Failure($"No disk is mounted on {worker.Directory}.");
+
+        // An older configuration may lack a mount, which would then lose its locks.
+        var config = await worker.FollowConfigAsync(stop).FirstAsync(one => one.Server?.Epoch == worker.Epoch, stop);
+        using var local = ListenLocally(worker.Files.Socket);
+        using var remote = config.CertificateFile is null ? null : Listen(config.Port);
+        await using var server = VolumeServer.Start(
+            worker.Directory,
+            new(MembersOf(config), worker.Log) { Time = worker.Time }
+        );
+        var host = new ServerWorker(worker, server, config);
+        worker.MarkReady(VolumeFiles.Server);
+        worker.Log($"Serving {worker.Files.Volume} at epoch {worker.Epoch}.");
+        try
+        {
+            await TaskRace.RunAsync(
+                [
+                    host.FollowMembersAsync,
+                    async over => throw Failure($"The disk failed: {(await server.Failed.WaitAsync(over)).Message}"),
+                    .. new[] { local, remote?.Server }.OfType<Socket>().Select(host.Accepting),
+                ],
+                stop
+            );
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
+
+        await server.StopAsync();
+        worker.Log("Stopped.");
+    }
+
+    private static List<VolumeMember> MembersOf(VolumeConfig config) =>
+        [.. config.Mounts.Select(mount => new VolumeMember(mount.Node, mount.Epoch))];
+
+    private static Socket ListenLocally(string path)
+    {
+        File.Delete(path);
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        socket.Bind(new UnixDomainSocketEndPoint(path));
+        socket.Listen();
+        return socket;
+    }
+
+    private static TcpListener Listen(int port)
+    {
+        var listener = TcpListener.Create(port);
+        try
+        {
+            listener.Start();
+            return listener;
+        }
+        catch (SocketException error)
+        {
+            listener.Dispose();
+            throw Failure($"TCP port {port} cannot be used: {error.Message}. Free it, or change the volume's port.");
+        }
+    }
+
+    private static HoldfastException Failure(string message) =>
+        new(ErrorKind.Unavailable, "volume.server-failed", message);
+
+    private async Task FollowMembersAsync(CancellationToken cancellationToken)
+    {
+        await foreach (var next in worker.FollowConfigAsync(cancellationToken))
+        {
+            await server.SetMembersAsync(MembersOf(next));
+            _config = next;
+        }
+    }
+
+    private Func<CancellationToken, Task> Accepting(Socket listener) =>
+        async cancellationToken =>
+        {
+            while (true)
+            {
+                var socket = await listener.AcceptAsync(cancellationToken);
+                _ = Task.Run(() => ServeAsync(socket), CancellationToken.None);
+            }
+        };
+
+    private async Task ServeAsync(Socket socket)
+    {
+        Stream stream = new NetworkStream(socket, ownsSocket: true);
+        VolumeHello hello;
+        try
+        {
+            if (Interlocked.Increment(ref _handshakes) > MostHandshakes)
+                throw new IOException("Too many clients are connecting.");
+            using var limit = new CancellationTokenSource(HandshakeLimit, worker.Time);
+            string? fingerprint = null;
+            if (socket.AddressFamily != AddressFamily.Unix)
+            {
+                socket.NoDelay = true;
+                var tls = await worker.TlsOf(_config).AcceptAsync(stream, limit.Token);
+                (stream, fingerprint) = (tls, PinnedTls.FingerprintOf(tls.RemoteCertificate!));
+            }
+
+            hello = await VolumeHello.ReadAsync(stream, limit.Token);
+            var refusal = hello.WhyRefused(worker.Files.Volume, worker.Epoch, _config, fingerprint);
+            await VolumeHello.ReplyAsync(stream, refusal, limit.Token);
+            if (refusal is not null)
+                throw new IOException(refusal);
+        }
+        catch (Exception error)
+        {
+            // A mount logs why it was refused. Strangers must not be able to fill this log.
+            if (error is not (IOException or SocketException or AuthenticationException or OperationCanceledException))
+                worker.Warn($"A connection failed: {error.Message}");
+            await stream.DisposeAsync();
+            return;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _handshakes);
+        }
+
+        await server.ServeAsync(stream, new(hello.Node, hello.MountEpoch));
+    }
+}
