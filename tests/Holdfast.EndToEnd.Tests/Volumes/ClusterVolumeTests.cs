@@ -124,7 +124,8 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         var printed = await Cluster.CommandAsync(lab["b"], "volume", "maintenance", LabVolume.Name);
 
         Assert.Contains("Role app moves from b to a.", printed, StringComparison.Ordinal);
-        Assert.Equal([true, false, false], await Task.WhenAll(Cluster.Hosts.Select(LabVolume.IsMountedAsync)));
+        var mounted = await Task.WhenAll(Cluster.Hosts.Select(LabVolume.IsMountedAsync));
+        Assert.Equal([true, false, false], mounted);
         Assert.Equal("maintenance", await StatusOnAsync("b"));
         await WriteOnAsync("a");
         await Cluster.CommandAsync(lab["c"], "volume", "maintenance", LabVolume.Name, "--end");
