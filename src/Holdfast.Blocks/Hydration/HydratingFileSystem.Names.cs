@@ -5,7 +5,7 @@ using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
-using static Holdfast.Blocks.Hydration.BackingHandle;
+using static Holdfast.Linux.Fuse.BackingHandle;
 
 namespace Holdfast.Blocks.Hydration;
 

@@ -2,7 +2,7 @@ using Holdfast.Blocks.State;
 using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
-using static Holdfast.Blocks.Hydration.BackingHandle;
+using static Holdfast.Linux.Fuse.BackingHandle;
 
 namespace Holdfast.Blocks.Hydration;
 
@@ -19,9 +19,6 @@ internal sealed partial class HydratingFileSystem(
 ) : FuseFileSystem
 {
     private const int AccessModeAndSync = 3 | 0x101000; // O_ACCMODE | O_SYNC, which includes O_DSYNC
-    private const uint SetUserId = 0x800;
-    private const uint SetGroupId = 0x400;
-    private const uint GroupExecute = 8;
 
     // Nothing changes the backing directory behind the kernel's back.
     private static readonly TimeSpan CacheTime = TimeSpan.FromMinutes(1);
@@ -55,7 +52,7 @@ internal sealed partial class HydratingFileSystem(
         using (BeginChange(node, write.Offset, write.Data.Length))
         {
             if (write.ClearSetId)
-                ClearSetId(file);
+                file.ClearSetId();
             return file.Write(write.Data.Span, write.Offset);
         }
     }
@@ -68,7 +65,7 @@ internal sealed partial class HydratingFileSystem(
         using (BeginChange(node, start, erased))
         {
             if (request.User != 0)
-                ClearSetId(file);
+                file.ClearSetId();
             Check(LibC.fallocate(file.Number, mode, offset, length));
         }
     }
@@ -81,14 +78,6 @@ internal sealed partial class HydratingFileSystem(
             file.Sync(dataOnly);
         clients.NoteUse();
         return default;
-    }
-
-    private static void ClearSetId(BackingHandle file)
-    {
-        uint mode = file.Stat().Mode;
-        var cleared = mode & ~(SetUserId | ((mode & GroupExecute) != 0 ? SetGroupId : 0));
-        if (cleared != mode)
-            file.SetMode(cleared);
     }
 
     private FuseOpened Opened(BackingNode node, BackingHandle file) =>

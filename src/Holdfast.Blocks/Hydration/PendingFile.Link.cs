@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
 

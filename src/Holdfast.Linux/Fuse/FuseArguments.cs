@@ -29,4 +29,20 @@ public readonly record struct FuseChanges
 
 /// <summary>Data to write. The memory is valid until the handler's task completes.</summary>
 /// <param name="ClearSetId">Whether to clear set-ID bits. See <see cref="FuseOptions.ClearsPrivileges"/>.</param>
-public readonly record struct FuseWrite(ulong Handle, long Offset, ReadOnlyMemory<byte> Data, bool ClearSetId);
+public readonly record struct FuseWrite(ulong Handle, long Offset, ReadOnlyMemory<byte> Data, bool ClearSetId)
+{
+    /// <summary>Gets the current flags of the open file, such as <c>O_APPEND</c>. Writeback has none.</summary>
+    public int Flags { get; init; }
+}
+
+/// <summary><c>F_RDLCK</c>, <c>F_WRLCK</c> and <c>F_UNLCK</c>.</summary>
+public enum FuseLockType
+{
+    Shared,
+    Exclusive,
+    Unlocked,
+}
+
+/// <summary>A lock on the bytes from <paramref name="Start"/> to <paramref name="End"/>, inclusive.</summary>
+/// <param name="Owner">A process for a POSIX lock; an open file for <c>flock</c> and open file description locks.</param>
+public readonly record struct FuseLock(ulong Owner, long Start, long End, FuseLockType Type, uint Process, bool IsFlock);

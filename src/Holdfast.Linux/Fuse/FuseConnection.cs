@@ -34,8 +34,11 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
             throw new IOException("The kernel did not start FUSE protocol 7.");
 
         var capabilities = Wanted() & (FuseCapabilities)init.UInt32(12);
+        var more = capabilities.HasFlag(FuseCapabilities.InitExt)
+            ? FuseCapabilities2.DirectIOAllowMmap & (FuseCapabilities2)init.UInt32(16)
+            : 0;
         new FuseReply(device, init.Unique).Value(
-            new FuseInitOut(7, MinorVersion, init.UInt32(8), capabilities, 64, 48, MaxWrite, 1, MaxWrite / 4096)
+            new FuseInitOut(7, MinorVersion, init.UInt32(8), capabilities, 64, 48, MaxWrite, 1, MaxWrite / 4096, 0, more)
         );
         for (var i = 0; i < options.Threads; i++)
         {
@@ -57,11 +60,12 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
     private FuseCapabilities Wanted() =>
         FuseCapabilities.AsyncRead
         | FuseCapabilities.BigWrites
-        | FuseCapabilities.ReadDirPlus
-        | FuseCapabilities.ReadDirPlusAuto
         | FuseCapabilities.AsyncDirectIO
         | FuseCapabilities.ParallelDirOps
         | FuseCapabilities.MaxPages
+        | (options.ReadDirectoryPlus ? FuseCapabilities.ReadDirPlus | FuseCapabilities.ReadDirPlusAuto : 0)
+        | (options.HandlesLocks ? FuseCapabilities.PosixLocks | FuseCapabilities.FlockLocks : 0)
+        | (options.MapsDirectFiles ? FuseCapabilities.InitExt : 0)
         | (options.PosixAcls ? FuseCapabilities.PosixAcl | FuseCapabilities.DontMask : 0)
         | (options.WritebackCache ? FuseCapabilities.WritebackCache : 0)
         | (options.ClearsPrivileges ? FuseCapabilities.HandleKillPrivV2 : 0);
@@ -89,9 +93,10 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
             }
 
             // Only a request that waits needs a token of its own, and only a write needs its buffer.
-            _ = FinishAsync(handling, unique, interrupted, opcode == FuseOpcode.Write ? buffer : null);
+            var keepsBuffer = opcode == FuseOpcode.Write && !options.CopiesWrites;
+            _ = FinishAsync(handling, unique, interrupted, keepsBuffer ? buffer : null);
             interrupted = new();
-            if (opcode == FuseOpcode.Write)
+            if (keepsBuffer)
                 buffer = ArrayPool<byte>.Shared.Rent(BufferSize);
         }
 

@@ -18,6 +18,8 @@ public sealed class FuseDirectoryBuffer
     /// </summary>
     public bool IsPlus { get; }
 
+    public int Capacity => _buffer.Length;
+
     internal ReadOnlySpan<byte> Written => _buffer.AsSpan(0, _length);
 
     private int EntrySize => IsPlus ? FuseEntryOut.Size : 0;

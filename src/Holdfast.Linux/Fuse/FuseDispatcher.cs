@@ -83,10 +83,19 @@ internal sealed class FuseDispatcher(FuseFileSystem files, Action<Exception> onE
             FuseOpcode.Open => Send(reply, files.OpenAsync(request, m.Int32(0))),
             FuseOpcode.Write => Send(
                 reply,
-                files.WriteAsync(request, new(m.UInt64(0), m.Int64(8), m.From(40)[..m.Int32(16)], m.HasFlag(20, 2))),
+                files.WriteAsync(request, m.ToWrite()),
                 static (to, count) => to.Value((long)count)
             ),
-            FuseOpcode.Flush => Send(reply, files.FlushAsync(request, m.UInt64(0))),
+            FuseOpcode.Flush => Send(reply, files.FlushAsync(request, m.UInt64(0), m.UInt64(16))),
+            FuseOpcode.GetLk => Send(
+                reply,
+                files.TestLockAsync(request, m.UInt64(0), m.ToLock()),
+                static (to, held) => to.Value(new FuseLockOut(held.Start, held.End, held.Type, held.Process))
+            ),
+            FuseOpcode.SetLk or FuseOpcode.SetLkW => Send(
+                reply,
+                files.SetLockAsync(request, m.UInt64(0), m.ToLock(), wait: m.Opcode == FuseOpcode.SetLkW)
+            ),
             FuseOpcode.Fsync => Send(reply, files.SyncAsync(request, m.UInt64(0), m.HasFlag(8, 0))),
             FuseOpcode.Fallocate => Send(
                 reply,

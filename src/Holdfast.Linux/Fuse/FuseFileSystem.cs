@@ -62,8 +62,16 @@ public abstract class FuseFileSystem
 
     public virtual ValueTask<int> WriteAsync(FuseRequest request, FuseWrite write) => throw NotImplemented();
 
-    /// <summary>Called for each <c>close</c>, if it is implemented.</summary>
-    public virtual ValueTask FlushAsync(FuseRequest request, ulong handle) => throw NotImplemented();
+    /// <summary>Called for each <c>close</c>, if it is implemented. It must release the owner's POSIX locks.</summary>
+    public virtual ValueTask FlushAsync(FuseRequest request, ulong handle, ulong lockOwner) => throw NotImplemented();
+
+    /// <summary>Returns a lock that conflicts, or one of type <see cref="FuseLockType.Unlocked"/>.</summary>
+    public virtual ValueTask<FuseLock> TestLockAsync(FuseRequest request, ulong handle, FuseLock wanted) =>
+        throw NotImplemented();
+
+    /// <summary>Takes, changes or releases a lock. See <see cref="FuseOptions.HandlesLocks"/>.</summary>
+    public virtual ValueTask SetLockAsync(FuseRequest request, ulong handle, FuseLock wanted, bool wait) =>
+        throw NotImplemented();
 
     /// <summary>Makes a file durable. If it is not implemented, the kernel reports success.</summary>
     public virtual ValueTask SyncAsync(FuseRequest request, ulong handle, bool dataOnly) => throw NotImplemented();

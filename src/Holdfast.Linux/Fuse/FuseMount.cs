@@ -8,7 +8,7 @@ namespace Holdfast.Linux.Fuse;
 /// <summary>A mounted <see cref="FuseFileSystem"/>. The serving process must never use its own mount.</summary>
 public sealed class FuseMount : IAsyncDisposable
 {
-    /// <summary>The type of every Holdfast mount in the mount table.</summary>
+    /// <summary>The type of a Holdfast mount in the mount table, or its start if there is a subtype.</summary>
     public const string FileSystemType = FuseMounter.FileSystemType;
 
     private const int ConnectionAborted = 103;
@@ -54,7 +54,7 @@ public sealed class FuseMount : IAsyncDisposable
         // Unlike stat, statfs is never answered from the kernel's cache.
         var path = Resolve(directory);
         var result = stackalloc long[16];
-        return TopmostAt(path)?.FileSystem == FileSystemType
+        return TopmostAt(path)?.FileSystem.StartsWith(FileSystemType, StringComparison.Ordinal) == true
             && LibC.statfs(path, result) != 0
             && Marshal.GetLastPInvokeError() is Errno.NotConnected or ConnectionAborted;
     }

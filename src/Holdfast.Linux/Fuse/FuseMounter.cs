@@ -24,7 +24,7 @@ internal static class FuseMounter
         var (ours, theirs) = CreateSocketPair();
         try
         {
-            var text = $"{(options.ReadOnly ? "ro" : "rw")},subtype=holdfast,fsname={options.Source}{common}";
+            var text = $"{(options.ReadOnly ? "ro" : "rw")},subtype={options.Subtype},fsname={options.Source}{common}";
             var result = await RunAsync(Helper, ["-o", text, "--", path], theirs);
             return result.ExitCode == 0 && ReceiveDescriptor(ours) is >= 0 and var device
                 ? device
@@ -77,7 +77,7 @@ internal static class FuseMounter
         var device = OpenDevice(options.Source);
         try
         {
-            var text = $"source={options.Source},subtype=holdfast,{KernelOptions(device)}{CommonOptions(options)}";
+            var text = $"source={options.Source},subtype={options.Subtype},{KernelOptions(device)}{CommonOptions(options)}";
             return (DetachedMount.Create("fuse", text.Split(','), options.ReadOnly), device);
         }
         catch (Win32Exception error)
@@ -106,7 +106,7 @@ internal static class FuseMounter
         var device = OpenDevice(path);
         var flags = LibC.MS_NOSUID | LibC.MS_NODEV | (options.ReadOnly ? LibC.MS_RDONLY : 0);
         var text = KernelOptions(device) + common;
-        if (LibC.mount(options.Source, path, FileSystemType, flags, text) == 0)
+        if (LibC.mount(options.Source, path, $"fuse.{options.Subtype}", flags, text) == 0)
             return device;
 
         var cause = Marshal.GetLastPInvokeErrorMessage();

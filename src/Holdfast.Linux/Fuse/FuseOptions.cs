@@ -10,6 +10,9 @@ public sealed record FuseOptions(string Source, Action<Exception> OnError)
             ? Source
             : throw new ArgumentException($"'{Source}' cannot be the source of a mount.", nameof(Source));
 
+    /// <summary>Gets the type in the mount table, after <c>fuse.</c>. It must start with <c>holdfast</c>.</summary>
+    public string Subtype { get; init; } = "holdfast";
+
     public bool ReadOnly { get; init; }
 
     /// <summary>Gets whether other users have access. Only root may set it, unless /etc/fuse.conf allows it.</summary>
@@ -29,6 +32,18 @@ public sealed record FuseOptions(string Source, Action<Exception> OnError)
     /// That saves the kernel a request for <c>security.capability</c> before every write.
     /// </summary>
     public bool ClearsPrivileges { get; init; }
+
+    /// <summary>Gets whether <c>flock</c> and <c>fcntl</c> locks go to the handlers.</summary>
+    public bool HandlesLocks { get; init; }
+
+    /// <summary>Gets whether files opened with <see cref="FuseCaching.DirectIO"/> allow <c>MAP_SHARED</c>. It needs Linux 6.6.</summary>
+    public bool MapsDirectFiles { get; init; }
+
+    /// <summary>Gets whether the write handler is done with the data before it waits, which saves a buffer.</summary>
+    public bool CopiesWrites { get; init; }
+
+    /// <summary>Gets whether a listing may return whole entries. The default is true.</summary>
+    public bool ReadDirectoryPlus { get; init; } = true;
 
     /// <summary>Gets the number of threads that run handlers. The default is 2.</summary>
     public int Threads { get; init; } = 2;

@@ -33,6 +33,9 @@ internal enum FuseOpcode : uint
     ReadDir = 28,
     ReleaseDir = 29,
     FsyncDir = 30,
+    GetLk = 31,
+    SetLk = 32,
+    SetLkW = 33,
     Create = 35,
     Interrupt = 36,
     BatchForget = 42,
@@ -46,8 +49,10 @@ internal enum FuseOpcode : uint
 internal enum FuseCapabilities : uint
 {
     AsyncRead = 1 << 0,
+    PosixLocks = 1 << 1,
     BigWrites = 1 << 5,
     DontMask = 1 << 6,
+    FlockLocks = 1 << 10,
     ReadDirPlus = 1 << 13,
     ReadDirPlusAuto = 1 << 14,
     AsyncDirectIO = 1 << 15,
@@ -56,6 +61,13 @@ internal enum FuseCapabilities : uint
     PosixAcl = 1 << 20,
     MaxPages = 1 << 22,
     HandleKillPrivV2 = 1 << 28,
+    InitExt = 1 << 30,
+}
+
+[Flags]
+internal enum FuseCapabilities2 : uint
+{
+    DirectIOAllowMmap = 1 << 4,
 }
 
 [StructLayout(LayoutKind.Sequential, Size = 64)]
@@ -68,8 +80,13 @@ internal readonly record struct FuseInitOut(
     ushort CongestionThreshold,
     uint MaxWrite,
     uint TimeGranularity,
-    ushort MaxPages
+    ushort MaxPages,
+    ushort MapAlignment,
+    FuseCapabilities2 Capabilities2
 );
+
+[StructLayout(LayoutKind.Sequential)]
+internal readonly record struct FuseLockOut(long Start, long End, FuseLockType Type, uint Process);
 
 [StructLayout(LayoutKind.Sequential)]
 internal readonly record struct FuseOutHeader(int Length, int Error, ulong Unique);

@@ -77,6 +77,9 @@ public enum FuseCaching
     DirectIO = 1,
     KeepCache = 2,
     CacheDirectory = 8,
+
+    /// <summary>Direct writes that do not extend the file may run at the same time. It needs Linux 6.2.</summary>
+    ParallelWrites = 64,
 }
 
 /// <summary>What <c>statfs</c> shows. The layout is that of <c>fuse_kstatfs</c>.</summary>

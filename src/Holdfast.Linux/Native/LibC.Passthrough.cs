@@ -9,6 +9,9 @@ public static unsafe partial class LibC
     public static partial int fdatasync(int fd);
 
     [LibraryImport("libc", SetLastError = true)]
+    public static partial nint preadv2(int fd, BufferVector* buffers, int count, long offset, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
     public static partial int fstatfs(int fd, long* result);
 
     [LibraryImport("libc", SetLastError = true)]

@@ -76,6 +76,7 @@ public static unsafe partial class LibC
     public struct OpenHow
     {
         public const long SystemCall = 437;
+        public const ulong NoMountPoints = 0x01;
         public const ulong NoSymbolicLinks = 0x04;
         public const ulong Beneath = 0x08;
 

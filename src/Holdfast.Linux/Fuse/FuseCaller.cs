@@ -1,11 +1,10 @@
 using System.Globalization;
-using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Native;
 
-namespace Holdfast.Blocks.Hydration;
+namespace Holdfast.Linux.Fuse;
 
 /// <summary>Waits as a disk does: programs do not expect EINTR from a file, so only a fatal signal ends it.</summary>
-internal static class FuseCaller
+public static class FuseCaller
 {
     private const ulong KillSignalBit = 1 << (9 - 1);
 
@@ -28,8 +27,8 @@ internal static class FuseCaller
         await work;
     }
 
-    // The kernel turns a signal that terminates a process into a pending SIGKILL for each of its threads.
-    private static bool IsKilled(uint thread)
+    /// <summary>Tells whether a thread got a fatal signal, which the kernel turns into a pending SIGKILL.</summary>
+    public static bool IsKilled(uint thread)
     {
         try
         {
