@@ -1,0 +1,183 @@
+using Holdfast.Volumes.Protocol;
+
+namespace Holdfast.Volumes.Client;
+
+/// <summary>Keeps a session connected to the current server, until it is disposed.</summary>
+internal sealed class ClientConnection : IAsyncDisposable
+{
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan LongestRetry = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan GoodbyeTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly IVolumeConnector _connector;
+    private readonly CallQueue _calls;
+    private readonly VolumeClientOptions _options;
+    private readonly Task _running;
+    private volatile CancellationTokenSource _attempt = new();
+    private volatile bool _isLeaving;
+    private Hello _hello = new(Guid.NewGuid(), 0);
+    private Welcome? _lastWelcome;
+    private long _lastHeard;
+
+    public ClientConnection(IVolumeConnector connector, CallQueue calls, VolumeClientOptions options)
+    {
+        (_connector, _calls, _options) = (connector, calls, options);
+        Hear();
+        _running = Task.WhenAll(Task.Run(RunAsync), WatchAsync());
+    }
+
+    /// <summary>Gets why the client is not online, if it is not.</summary>
+    public string Reason { get; private set; } = "Connecting to the server.";
+
+    public void Reconnect() => _ = _attempt.CancelAsync();
+
+    /// <summary>Ends the session, so that the next server does not wait for it and its locks are free.</summary>
+    /// <param name="waitForSync">Whether unsynced writes wait for a server as long as any I/O.</param>
+    public async Task LeaveAsync(bool waitForSync)
+    {
+        if (_calls.WithState(state => state.Unsynced.Bytes) > 0)
+        {
+            var synced = _calls.SubmitAsync(new(new(Operation.Checkpoint)));
+            await Task.WhenAny(synced, Delay(waitForSync ? Timeout.InfiniteTimeSpan : GoodbyeTimeout, _stopping.Token));
+        }
+
+        // The server closes the connection instead of a reply. The next attempt finds that the session has ended.
+        _isLeaving = true;
+        if (_lastWelcome is not null)
+            await Task.WhenAny(_calls.SubmitAsync(new(new(Operation.Goodbye))), Delay(GoodbyeTimeout, _stopping.Token));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await _running;
+        LoseSession(refuse: true, "The volume was unmounted.");
+    }
+
+    private Task Delay(TimeSpan time, CancellationToken cancellation) => Task.Delay(time, _options.Time, cancellation);
+
+    private void Hear() => Volatile.Write(ref _lastHeard, _options.Time.GetTimestamp());
+
+    private async Task RunAsync()
+    {
+        var retry = FirstRetry;
+        while (!_stopping.IsCancellationRequested)
+        {
+            Hear();
+            var attempt = _attempt = new();
+            using var stop = _stopping.Token.Register(attempt.Cancel);
+            try
+            {
+                await ServeAsync(attempt.Token);
+            }
+            catch (Exception error)
+            {
+                Reason = attempt.IsCancellationRequested ? "The server has moved or does not answer." : error.Message;
+            }
+
+            var wasOnline = _calls.State == VolumeClientState.Online;
+            _calls.Detach();
+            if (wasOnline && !_isLeaving)
+                _options.Log($"The connection to the server was lost. {Reason}");
+            if (!wasOnline)
+                await Task.WhenAny(Delay(retry, attempt.Token));
+            retry = wasOnline ? FirstRetry : TimeSpan.FromTicks(Math.Min((retry * 1.25).Ticks, LongestRetry.Ticks));
+        }
+    }
+
+    private async Task ServeAsync(CancellationToken cancellation)
+    {
+        var stream = await _connector.ConnectAsync(cancellation);
+        await using var link = new FrameLink<Reply, Request>(stream);
+        using var abort = cancellation.Register(link.Abort);
+        await Handshake.SendAsync(stream, _hello, cancellation);
+        var welcome = await Handshake.ReceiveAsync<Welcome>(stream, cancellation);
+        if (!Accept(welcome))
+            return;
+
+        Reason = "The server waits for the other nodes to reclaim their locks.";
+        _calls.Attach(link, welcome);
+        while (true)
+        {
+            Hear();
+            var (reply, length) = await link.ReceiveAsync();
+            if (_calls.Find(reply.Id) is { } call)
+            {
+                var result = length <= call.Result.Length ? call.Result[..length] : new byte[length];
+                await link.ReceivePayloadAsync(result);
+                call.Result = result;
+            }
+            else if (length > 0)
+            {
+                throw new InvalidDataException("The server sent data that was not requested.");
+            }
+
+            _calls.Complete(reply);
+        }
+    }
+
+    private bool Accept(Welcome welcome)
+    {
+        // A server that was replaced knows neither the current sessions nor the current data.
+        if (welcome.Epoch < _lastWelcome?.Epoch)
+            throw new InvalidDataException("The server has an older state of the volume. If the disk was restored, mount it again.");
+        switch (welcome.Admission)
+        {
+            case Admission.Accepted or Admission.AcceptedForReplay:
+                if (_lastWelcome is { } last && last.Root != welcome.Root)
+                    throw new InvalidDataException("The server exports another disk. If the disk was replaced, mount it again.");
+                (_lastWelcome, _hello) = (welcome, _hello with { IsResuming = 1 });
+                return true;
+            case Admission.NotMember when _hello.IsResuming == 0:
+                Reason = "The server does not list this node's lease.";
+                return false;
+            case Admission.NotMember:
+                LoseSession(refuse: true, "This node's lease has ended.");
+                _hello = new(Guid.NewGuid(), 0);
+                return false;
+            case Admission.SessionEnded:
+                LoseSession(refuse: _isLeaving, "The server has ended this node's session.");
+                _hello = _isLeaving ? _hello : new(Guid.NewGuid(), 0);
+                return false;
+            case Admission.Replaced:
+                LoseSession(refuse: true, "This node has mounted the volume again.");
+                return false;
+            default:
+                throw new InvalidDataException("The volume is mounted on as many nodes as it allows.");
+        }
+    }
+
+    private void LoseSession(bool refuse, string reason)
+    {
+        var isNews = !_isLeaving && _calls.State != VolumeClientState.Unavailable;
+        Reason = reason;
+        if (_calls.LoseSession(refuse) is > 0 and var files)
+            _options.Log($"{reason} Unsynced writes to {files} file(s) may be lost.");
+        else if (isNews)
+            _options.Log($"{reason} Its locks were released.");
+    }
+
+    private async Task WatchAsync()
+    {
+        var (pinged, state) = (_options.Time.GetTimestamp(), VolumeClientState.Connecting);
+        var pingInterval = TimeSpan.FromTicks(Math.Min(TimeSpan.TicksPerSecond, _options.SilenceTimeout.Ticks / 4));
+        while (!_stopping.IsCancellationRequested)
+        {
+            await Task.WhenAny(Delay(WatchInterval, _stopping.Token));
+            if (!_calls.WithdrawExpired() || _options.Time.GetElapsedTime(Volatile.Read(ref _lastHeard)) > _options.SilenceTimeout)
+                Reconnect();
+            if (_options.Time.GetElapsedTime(pinged) >= pingInterval)
+            {
+                _calls.Ping();
+                pinged = _options.Time.GetTimestamp();
+            }
+
+            var before = state;
+            state = _calls.State;
+            if (state != before && state != VolumeClientState.Connecting && !_isLeaving)
+                _options.Log(state == VolumeClientState.Online ? "The volume is online." : $"I/O fails with EIO. {Reason}");
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using Holdfast.Linux.Native;
+using Holdfast.Volumes.Protocol;
+
+namespace Holdfast.Volumes.Client;
+
+/// <summary>What a new server must be told: open files, locks and unsynced changes. It follows the replies.</summary>
+internal sealed class SessionState
+{
+    private readonly Dictionary<ulong, OpenFile> _open = [];
+    private readonly HashSet<FileId> _unreportedLosses = [];
+    private LockTable _locks = new();
+
+    public ReplayLog Unsynced { get; } = new();
+
+    public IEnumerable<(Request Request, Payload Payload)> Reclaims =>
+        _open
+            .Select(open => (new Request(Operation.ReclaimOpen, open.Value.File) { Handle = open.Key }, default(Payload)))
+            .Concat(_locks.All.Select(held => (new Request(Operation.ReclaimLock, held.File), Payload.Of(held.Lock))));
+
+    /// <summary>Tells whether a request uses a file that was open when a lock on it was lost.</summary>
+    public bool IsRevoked(in Request request) => _open.TryGetValue(request.Handle, out var open) && open.IsRevoked;
+
+    public IEnumerable<FileLock> LocksOf(FileId file, FileLock owner) => _locks.On(file).Where(held => held.HasOwnerOf(owner));
+
+    /// <summary>Forgets that a process has locked through an open file, and tells whether it has locks on the file.</summary>
+    public bool Flush(ulong handle, FileId file, FileLock owner)
+    {
+        _open.GetValueOrDefault(handle)?.LockOwners?.Remove(owner);
+        return _locks.On(file).Count > 0 && LocksOf(file, owner).Any();
+    }
+
+    /// <summary>Forgets an open file, and returns the locks that end with it.</summary>
+    public FileLock[] Close(ulong handle) =>
+        _open.Remove(handle, out var open) && open.LockOwners is { } owners
+            ? [.. owners.Where(owner => LocksOf(open.File, owner).Any())]
+            : [];
+
+    /// <summary>Takes over the payload of an answered request, and returns the reply for its caller.</summary>
+    public Reply Apply(in Request request, Payload payload, Reply reply)
+    {
+        if (reply.Error == 0 && request.Operation.ChangesData())
+        {
+            Unsynced.Add(request, payload, reply);
+            return reply;
+        }
+
+        switch (reply.Error == 0 ? request.Operation : default)
+        {
+            case Operation.Open:
+                _open[request.Handle] = new(request.File);
+                break;
+            case Operation.MakeNode when request.Handle != 0:
+                _open[request.Handle] = new(reply.File);
+                break;
+            case Operation.Lock:
+                AddLock(request, Wire.Read<FileLock>(payload.Span));
+                break;
+            case Operation.Unlock:
+                _locks.Remove(request.File, Wire.Read<FileLock>(payload.Span));
+                break;
+            case Operation.Sync:
+                Unsynced.Remove(request.File, reply.Sequence);
+                reply.Error = TakeLoss(request.Handle) ? Errno.InputOutput : 0;
+                break;
+        }
+
+        payload.Release();
+        return reply;
+    }
+
+    /// <summary>Makes the next sync fail on each open file, or on the next one if there is none.</summary>
+    public void LoseWrites(FileId file)
+    {
+        _unreportedLosses.Add(file);
+        foreach (var open in _open.Values.Where(open => open.File == file))
+            open.HasLostWrites = true;
+    }
+
+    /// <summary>Gives up the locks and the unsynced changes. Other nodes may have used the files since.</summary>
+    public void LoseSession()
+    {
+        _unreportedLosses.UnionWith(Unsynced.Files);
+        foreach (var open in _open.Values)
+        {
+            open.HasLostWrites |= Unsynced.Contains(open.File);
+            open.IsRevoked |= _locks.On(open.File).Count > 0;
+        }
+
+        Unsynced.RemoveAll(long.MaxValue);
+        _locks = new();
+    }
+
+    private void AddLock(in Request request, FileLock granted)
+    {
+        _locks.Set(request.File, granted);
+        if (_open.TryGetValue(request.Handle, out var open))
+            (open.LockOwners ??= []).Add(FileLock.WholeFile(granted.Owner, granted.IsFlock));
+    }
+
+    private bool TakeLoss(ulong handle)
+    {
+        if (!_open.TryGetValue(handle, out var open))
+            return false;
+        var isLost = _unreportedLosses.Remove(open.File) | open.HasLostWrites;
+        open.HasLostWrites = false;
+        return isLost;
+    }
+
+    private sealed class OpenFile(FileId file)
+    {
+        public FileId File => file;
+
+        public HashSet<FileLock>? LockOwners { get; set; }
+
+        public bool HasLostWrites { get; set; }
+
+        public bool IsRevoked { get; set; }
+    }
+}

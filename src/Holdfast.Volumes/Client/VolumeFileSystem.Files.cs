@@ -1,0 +1,126 @@
+using Holdfast.Linux.Fuse;
+using Holdfast.Linux.Native;
+using Holdfast.Volumes.Protocol;
+
+namespace Holdfast.Volumes.Client;
+
+internal sealed partial class VolumeFileSystem
+{
+    private const int AppendFlag = 0x400; // O_APPEND
+    private const int DataSyncFlag = 0x1000; // O_DSYNC
+    private const int SyncFlags = 0x101000; // O_SYNC
+
+    private ulong _lastHandle;
+
+    public override async ValueTask<FuseOpened> OpenAsync(FuseRequest request, int flags)
+    {
+        var handle = NewHandle();
+        await RunAsync(request, Through(handle, request, Operation.Open));
+        return Opened(handle);
+    }
+
+    public override async ValueTask<int> ReadAsync(FuseRequest request, ulong handle, long offset, Memory<byte> buffer)
+    {
+        var read = Through(handle, request, Operation.Read) with { Offset = offset, Length = buffer.Length };
+        return (await FetchAsync(request, read, buffer: buffer)).Length;
+    }
+
+    public override async ValueTask<int> WriteAsync(FuseRequest request, FuseWrite write)
+    {
+        var data = Payload.Rent(write.Data.Length);
+        write.Data.CopyTo(data.Memory);
+        var change = Through(write.Handle, request, Operation.Write) with
+        {
+            Offset = write.Offset,
+            Options = ((write.Flags & AppendFlag) != 0 ? RequestOptions.Append : 0) | (write.ClearSetId ? RequestOptions.ClearSetId : 0),
+        };
+        var reply = await RunAsync(request, change, data);
+
+        // For direct I/O, the kernel leaves O_SYNC and O_DSYNC to the file system.
+        if ((write.Flags & DataSyncFlag) != 0)
+            await SyncAsync(request, write.Handle, dataOnly: (write.Flags & SyncFlags) != SyncFlags);
+        return reply.Count;
+    }
+
+    public override async ValueTask SyncAsync(FuseRequest request, ulong handle, bool dataOnly) =>
+        await RunAsync(request, Through(handle, request, Operation.Sync) with { Options = dataOnly ? RequestOptions.DataOnly : 0 });
+
+    public override async ValueTask AllocateAsync(FuseRequest request, ulong handle, int mode, long offset, long length)
+    {
+        var allocation = Through(handle, request, Operation.Allocate) with
+        {
+            Flags = mode,
+            Offset = offset,
+            Length = length,
+            Options = request.User == 0 ? 0 : RequestOptions.ClearSetId,
+        };
+        await RunAsync(request, allocation);
+    }
+
+    public override async ValueTask<long> SeekAsync(FuseRequest request, ulong handle, long offset, int whence) =>
+        (await RunAsync(request, Through(handle, request, Operation.Seek) with { Offset = offset, Flags = whence })).Offset;
+
+    public override async ValueTask FlushAsync(FuseRequest request, ulong handle, ulong lockOwner)
+    {
+        var (file, all) = (_nodes[request.Node], FileLock.WholeFile(lockOwner, isFlock: false));
+        if (calls.WithState(state => state.Flush(handle, file, all)))
+            await UnlockAsync(file, all);
+    }
+
+    public override ValueTask ReleaseAsync(FuseRequest request, ulong handle)
+    {
+        var file = _nodes[request.Node];
+        foreach (var all in calls.WithState(state => state.Close(handle)))
+            _ = UnlockAsync(file, all);
+        _ = calls.SubmitAsync(new(Through(handle, request, Operation.Close)));
+        return default;
+    }
+
+    public override async ValueTask<FuseLock> TestLockAsync(FuseRequest request, ulong handle, FuseLock wanted)
+    {
+        var result = await FetchAsync(request, Through(handle, request, Operation.TestLock), Payload.Of(ToFileLock(wanted)));
+        if (result.IsEmpty)
+            return wanted with { Type = FuseLockType.Unlocked };
+        var held = Wire.Read<FileLock>(result.Span);
+        return new(0, held.Start, held.End, held.IsExclusive ? FuseLockType.Exclusive : FuseLockType.Shared, held.Process, false);
+    }
+
+    public override async ValueTask SetLockAsync(FuseRequest request, ulong handle, FuseLock wanted, bool wait)
+    {
+        var (change, range) = (Through(handle, request, Operation.Lock), ToFileLock(wanted));
+        if (wanted.Type == FuseLockType.Unlocked)
+        {
+            await UnlockAsync(change.File, range);
+            return;
+        }
+
+        // Linux releases a flock before it converts it. Otherwise two holders that upgrade would wait forever.
+        if (range is { IsFlock: true, IsExclusive: true } && calls.WithState(state => state.LocksOf(change.File, range).Any(held => !held.IsExclusive)))
+            await UnlockAsync(change.File, range);
+        while (true)
+        {
+            var reply = await calls.SubmitAsync(new(change, Payload.Of(range), request));
+            if (reply.Error != Errno.WouldBlock || !wait)
+            {
+                Checked(reply);
+                return;
+            }
+
+            var free = calls.SubmitAsync(new(change with { Operation = Operation.WaitForLock }, Payload.Of(range)));
+            Checked(await free.WaitAsync(request.Interrupted));
+            request.Interrupted.ThrowIfCancellationRequested();
+        }
+    }
+
+    private static FuseOpened Opened(ulong handle) => new(handle, FuseCaching.DirectIO | FuseCaching.ParallelWrites);
+
+    private static FileLock ToFileLock(FuseLock wanted) =>
+        new(wanted.Owner, wanted.Start, wanted.End, wanted.Process, 0, wanted.IsFlock, wanted.Type == FuseLockType.Exclusive);
+
+    private ulong NewHandle() => Interlocked.Increment(ref _lastHandle);
+
+    private Request Through(ulong handle, in FuseRequest request, Operation operation) =>
+        new(operation, _nodes[request.Node]) { Handle = handle };
+
+    private Task<Reply> UnlockAsync(FileId file, FileLock range) => calls.SubmitAsync(new(new(Operation.Unlock, file), Payload.Of(range)));
+}

@@ -1,0 +1,93 @@
+using Holdfast.Linux.Fuse;
+using Holdfast.Linux.Native;
+using Holdfast.Volumes.Protocol;
+
+namespace Holdfast.Volumes.Client;
+
+/// <summary>Turns FUSE requests into calls. The kernel checks permissions, and caches no data, name or attribute.</summary>
+internal sealed partial class VolumeFileSystem(CallQueue calls) : FuseFileSystem
+{
+    private const uint SetIdBits = 0xC00;
+
+    private readonly NodeTable _nodes = new();
+
+    public override void Forget(ulong node, ulong lookups) => _nodes.Forget(node, lookups);
+
+    public override async ValueTask<FuseStatus> GetAttributesAsync(FuseRequest request, ulong? handle) =>
+        StatusOf(await RunAsync(request, About(request, Operation.GetAttributes)));
+
+    public override async ValueTask<FuseStatus> SetAttributesAsync(FuseRequest request, FuseChanges changes)
+    {
+        var others = AttributeChanges.From(changes);
+        if (changes.Size is { } size)
+        {
+            var truncation = About(request, Operation.Truncate) with
+            {
+                Handle = changes.Handle ?? 0,
+                Length = size,
+                Options = changes.ClearSetId ? RequestOptions.ClearSetId : 0,
+            };
+            var truncated = await RunAsync(request, truncation);
+            if (changes.Modified is { Nanoseconds: FuseChanges.Now })
+                others = AttributeChanges.From(changes with { Modified = null });
+            if (others.IsEmpty)
+                return StatusOf(truncated);
+        }
+
+        if (others.SetsTimes || (changes.Mode & SetIdBits) > 0)
+            await PreventReplayAsync(request);
+        return StatusOf(await RunAsync(request, About(request, Operation.SetAttributes), Payload.Of(others)));
+    }
+
+    public override async ValueTask<byte[]?> GetXattrAsync(FuseRequest request, byte[] name)
+    {
+        var call = new Call(About(request, Operation.GetXattr), new(name), request);
+        var reply = await calls.SubmitAsync(call);
+        return reply.Error == Errno.NoData ? null : ResultOf(call, reply).ToArray();
+    }
+
+    public override async ValueTask<byte[]> ListXattrsAsync(FuseRequest request) =>
+        (await FetchAsync(request, About(request, Operation.ListXattrs))).ToArray();
+
+    public override async ValueTask SetXattrAsync(FuseRequest request, byte[] name, byte[] value, int flags)
+    {
+        if (name.AsSpan().SequenceEqual("security.capability"u8))
+            await PreventReplayAsync(request);
+        await RunAsync(request, About(request, Operation.SetXattr) with { Flags = flags }, Pair(name, value));
+    }
+
+    public override async ValueTask RemoveXattrAsync(FuseRequest request, byte[] name) =>
+        await RunAsync(request, About(request, Operation.RemoveXattr), new(name));
+
+    public override async ValueTask<FuseSpace> GetSpaceAsync(FuseRequest request) =>
+        Wire.Read<FuseSpace>((await FetchAsync(request, new(Operation.GetSpace))).Span);
+
+    private static FuseStatus StatusOf(in Reply reply) => new(reply.Attributes, TimeSpan.Zero);
+
+    private static Payload Pair(byte[] first, byte[] second) => new((byte[])[.. first, 0, .. second]);
+
+    private static Reply Checked(Reply reply) => reply.Error == 0 ? reply : throw new FuseException(reply.Error);
+
+    private static Memory<byte> ResultOf(Call call, in Reply reply) =>
+        reply.Error == 0 ? call.Result : throw new FuseException(reply.Error);
+
+    private Request About(in FuseRequest request, Operation operation) =>
+        new(operation, _nodes[request.Node]) { User = request.User, Group = request.Group };
+
+    private async ValueTask<Reply> RunAsync(FuseRequest caller, Request request, Payload payload = default) =>
+        Checked(await calls.SubmitAsync(new(request, payload, caller)));
+
+    private async ValueTask<Memory<byte>> FetchAsync(FuseRequest caller, Request request, Payload payload = default, Memory<byte> buffer = default)
+    {
+        var call = new Call(request, payload, caller) { Result = buffer };
+        return ResultOf(call, await calls.SubmitAsync(call));
+    }
+
+    /// <summary>Syncs before a change that a replayed write would undo: times, set-ID bits and capabilities.</summary>
+    private async ValueTask PreventReplayAsync(FuseRequest request)
+    {
+        var sync = About(request, Operation.Sync);
+        if (calls.WithState(state => state.Unsynced.Contains(sync.File)))
+            await RunAsync(request, sync);
+    }
+}

@@ -1,0 +1,49 @@
+using System.Runtime.InteropServices;
+
+namespace Holdfast.Volumes.Protocol;
+
+[Flags]
+internal enum RequestOptions : ushort
+{
+    Append = 1,
+    ClearSetId = 2,
+
+    /// <summary>A data change that an earlier server answered.</summary>
+    Replay = 4,
+    DataOnly = 8,
+}
+
+/// <summary>The header of a request. An operation leaves the fields that it does not use at zero.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal record struct Request(Operation Operation, FileId File = default)
+{
+    /// <summary>The number of changes that a session can have unanswered.</summary>
+    public const int Slots = 8;
+
+    public Operation Operation { get; set; } = Operation;
+    public byte Slot { get; set; }
+    public RequestOptions Options { get; set; }
+
+    /// <summary>Gets or sets the flags of the system call.</summary>
+    public int Flags { get; set; }
+
+    /// <summary>Gets or sets a number that grows within a session. A retry has the same one.</summary>
+    public ulong Id { get; set; }
+
+    /// <summary>Gets or sets the file; for an operation with a name, its directory. Zero is the root.</summary>
+    public FileId File { get; set; } = File;
+
+    /// <summary>Gets or sets the target directory of a rename, or the existing file of a link.</summary>
+    public FileId Other { get; set; }
+
+    /// <summary>Gets or sets the client's number for an open file.</summary>
+    public ulong Handle { get; set; }
+    public long Offset { get; set; }
+    public long Length { get; set; }
+    public uint Mode { get; set; }
+    public uint Umask { get; set; }
+    public uint User { get; set; }
+    public uint Group { get; set; }
+
+    public readonly bool Has(RequestOptions option) => (Options & option) != 0;
+}

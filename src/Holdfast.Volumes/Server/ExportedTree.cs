@@ -1,0 +1,83 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Linux.Fuse;
+using Holdfast.Linux.Native;
+using Holdfast.Volumes.Protocol;
+using static Holdfast.Linux.Fuse.BackingHandle;
+
+namespace Holdfast.Volumes.Server;
+
+/// <summary>Translates between file IDs and descriptors, without memory for any file.</summary>
+/// <remarks>
+/// A kernel file handle can name any inode of the file system. Only files that were reached from the root are signed,
+/// and only signed handles are opened.
+/// </remarks>
+internal sealed unsafe class ExportedTree
+{
+    private const int MaxHandleBytes = 14;
+    private const int HandleHeaderBytes = 8;
+
+    private readonly BackingHandle _root;
+    private readonly byte[] _key;
+
+    public ExportedTree(BackingHandle root, byte[] key)
+    {
+        (_root, _key) = (root, key);
+        Root = Identify(root);
+    }
+
+    /// <summary>Gets the name of the state directory, with a final zero.</summary>
+    public static byte[] StateName { get; } = Encoding.ASCII.GetBytes($"{VolumeServer.StateDirectory}\0");
+
+    public FileId Root { get; }
+
+    public bool IsHidden(FileId directory, ReadOnlySpan<byte> terminatedName) =>
+        directory == Root && terminatedName.StartsWith(StateName);
+
+    public FileId Identify(BackingHandle file)
+    {
+        var handle = stackalloc byte[HandleHeaderBytes + MaxHandleBytes];
+        var header = (int*)handle; // struct file_handle: length, type, bytes.
+        header[0] = MaxHandleBytes;
+        byte empty = 0;
+        int mount;
+        Check(LibC.name_to_handle_at(file.Number, &empty, handle, &mount, LibC.AtEmptyPath));
+
+        Span<byte> packed = stackalloc byte[16];
+        (packed[0], packed[1]) = ((byte)header[0], checked((byte)header[1]));
+        new ReadOnlySpan<byte>(handle + HandleHeaderBytes, header[0]).CopyTo(packed[2..]);
+        return new(MemoryMarshal.Read<ulong>(packed), MemoryMarshal.Read<ulong>(packed[8..]), Sign(packed));
+    }
+
+    /// <summary>Opens a file as a path. A deleted file fails with ESTALE.</summary>
+    public BackingHandle Locate(FileId file)
+    {
+        var packed = MemoryMarshal.AsBytes(new ReadOnlySpan<FileId>(in file))[..16];
+        if (Sign(packed) != file.Signature)
+            throw new FuseException(Errno.Stale);
+
+        var handle = stackalloc byte[HandleHeaderBytes + MaxHandleBytes];
+        var header = (int*)handle;
+        (header[0], header[1]) = (packed[0], packed[1]);
+        packed[2..].CopyTo(new(handle + HandleHeaderBytes, MaxHandleBytes));
+        return new(LibC.open_by_handle_at(_root.Number, handle, LibC.PathOnly | LibC.CloseOnExec));
+    }
+
+    /// <summary>Opens a regular file. A device file would lead out of the volume, and a FIFO would block.</summary>
+    public BackingHandle OpenFile(FileId file, int access)
+    {
+        using var located = Locate(file);
+        return located.Stat().IsRegularFile
+            ? located.Reopen(access | LibC.NoAccessTime)
+            : throw new FuseException(Errno.InvalidArgument);
+    }
+
+    private ulong Sign(ReadOnlySpan<byte> handle)
+    {
+        Span<byte> signature = stackalloc byte[HMACSHA256.HashSizeInBytes];
+        HMACSHA256.HashData(_key, handle, signature);
+        return BinaryPrimitives.ReadUInt64LittleEndian(signature);
+    }
+}

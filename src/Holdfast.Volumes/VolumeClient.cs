@@ -1,0 +1,88 @@
+using Holdfast.Linux.Fuse;
+using Holdfast.Volumes.Client;
+
+namespace Holdfast.Volumes;
+
+/// <summary>A shared volume, mounted on this node. The process must never use its own mount.</summary>
+public sealed class VolumeClient : IAsyncDisposable
+{
+    /// <summary>The type in the mount table.</summary>
+    public const string FileSystemType = $"fuse.{Subtype}";
+
+    private const string Subtype = "holdfast-volume";
+
+    private readonly FuseMount _mount;
+    private readonly CallQueue _calls;
+    private readonly ClientConnection _connection;
+    private readonly TimeProvider _time;
+
+    private VolumeClient(FuseMount mount, CallQueue calls, ClientConnection connection, TimeProvider time) =>
+        (_mount, _calls, _connection, _time) = (mount, calls, connection, time);
+
+    /// <inheritdoc cref="VolumeClientOptions.OwnerTimeout"/>
+    public TimeSpan OwnerTimeout
+    {
+        get => _calls.OwnerTimeout;
+        set => _calls.OwnerTimeout = value;
+    }
+
+    public VolumeClientStatus Status =>
+        _calls.State is var state && state == VolumeClientState.Online ? new(state, null) : new(state, _connection.Reason);
+
+    /// <summary>Gets a task that completes when anyone has unmounted the volume.</summary>
+    public Task Ended => _mount.Ended;
+
+    /// <summary>Mounts at once, even if there is no server yet. It needs root, and replaces a dead mount.</summary>
+    /// <exception cref="FuseMountException">It could not be mounted.</exception>
+    public static async Task<VolumeClient> MountAsync(string directory, IVolumeConnector connector, VolumeClientOptions options)
+    {
+        var fuse = new FuseOptions(options.Name, error => options.Log($"A request failed with EIO: {error}"))
+        {
+            Subtype = Subtype,
+            AllowOther = true,
+            PosixAcls = true,
+            ClearsPrivileges = true,
+            HandlesLocks = true,
+            MapsDirectFiles = true,
+            CopiesWrites = true,
+            ReadDirectoryPlus = false,
+            Threads = 1, // No handler blocks, and the release of a flock must not be overtaken by the next request.
+        };
+        var calls = new CallQueue(options);
+        await FuseMount.ClearDeadAsync(directory);
+        var mount = await FuseMount.MountAsync(directory, new VolumeFileSystem(calls), fuse);
+        return new(mount, calls, new(connector, calls, options), options.Time);
+    }
+
+    public async Task WaitUntilOnlineAsync(CancellationToken cancellation)
+    {
+        while (_calls.State != VolumeClientState.Online)
+            await Task.Delay(TimeSpan.FromMilliseconds(10), _time, cancellation);
+    }
+
+    /// <summary>Drops the connection or attempt, and connects again at once. Call it when the owner changes.</summary>
+    public void Reconnect() => _connection.Reconnect();
+
+    /// <summary>Unmounts, makes the writes durable and ends the session. If it fails, serving continues.</summary>
+    /// <exception cref="FuseMountException">It is in use, or could not be unmounted.</exception>
+    public async Task UnmountAsync()
+    {
+        await _mount.UnmountAsync();
+        await CloseAsync(waitForSync: true);
+    }
+
+    /// <summary>Detaches the mount even if it is in use. Open files get errors.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        // The mount waits for its handlers, which end when the connection is closed.
+        var detaching = _mount.DisposeAsync();
+        await CloseAsync(waitForSync: false);
+        await detaching;
+    }
+
+    private async Task CloseAsync(bool waitForSync)
+    {
+        await _connection.LeaveAsync(waitForSync);
+        await _connection.DisposeAsync();
+    }
+}
