@@ -8,7 +8,6 @@ using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Contracts.Settings;
 using Holdfast.Contracts.Syncs;
-using Holdfast.Contracts.Volumes;
 
 namespace Holdfast.Contracts;
 
@@ -30,7 +29,6 @@ public static class ContractJson
             yield return DeploymentJson.Default;
             yield return SyncJson.Default;
             yield return DatabaseJson.Default;
-            yield return ClusterVolumeJson.Default;
         }
     }
 

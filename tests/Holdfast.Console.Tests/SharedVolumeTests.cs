@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Volumes;
 using Holdfast.Management.Tests.Volumes;
 using Microsoft.Playwright;
 
 namespace Holdfast.Console.Tests;
 
-/// <summary>The service has no shared disk, so the browser answers the requests about an existing volume itself.</summary>
+/// <summary>The service has no shared disk, so the browser itself answers for an existing volume.</summary>
 [Collection(BrowserCollection.Name)]
 public sealed class SharedVolumeTests(Browser browser)
 {
@@ -34,7 +35,9 @@ public sealed class SharedVolumeTests(Browser browser)
 
         await page.RouteAsync(url => url.Contains("/api/v1/shared-volumes", StringComparison.Ordinal), AnswerAsync);
         await window.SeesAsync("<b>no answer</b>");
-        await Assertions.Expect(page.GetByRole(AriaRole.Row).Filter(new() { HasText = "web" })).ToContainTextAsync("Online");
+        await Assertions
+            .Expect(page.GetByRole(AriaRole.Row).Filter(new() { HasText = "web" }))
+            .ToContainTextAsync("Online");
         await window.CheckLayoutAsync("volume-list");
         await window.PressAsync("Start maintenance of data");
         await window.SeesAsync("Role web moves from b to a.");
@@ -58,7 +61,7 @@ public sealed class SharedVolumeTests(Browser browser)
         object answer = route.Request.Url.EndsWith("/maintenance", StringComparison.Ordinal)
             ? new VolumeMaintenance("data", "a", [new("web", "b", "a")])
             : new ClusterVolumeList([_volume]);
-        var body = JsonSerializer.Serialize(answer, answer.GetType(), ClusterVolumeJson.Default);
+        var body = JsonSerializer.Serialize(answer, answer.GetType(), ApiJson.Default);
         return route.FulfillAsync(new() { ContentType = "application/json", Body = body });
     }
 }

@@ -82,7 +82,9 @@ internal sealed class SyncRelations(ClusterView view, IReadOnlyDictionary<RoleNa
         where
             endpoint.Role is { } name
             && roles.TryGetValue(name, out var role)
-            && !Folders(role).Concat(VolumeRelations.PathsOf(role, roles)).Any(folder => RoleDisks.IsWithin(endpoint.Path, folder))
+            && !Folders(role)
+                .Concat(VolumeRelations.PathsOf(role, roles))
+                .Any(folder => RoleDisks.IsWithin(endpoint.Path, folder))
         select $"{PathOf(sync, endpoint)}: {endpoint.Path} is not on a disk of role {endpoint.Role}. "
             + "Unless all nodes mount it from shared storage, a failover switches the sync to a different directory.";
 

@@ -13,8 +13,11 @@ namespace Holdfast.Agent.Declarations;
 internal static class VolumeRelations
 {
     /// <param name="isComplete">False if roles that are not in <paramref name="all"/> may exist in the cluster.</param>
-    public static IEnumerable<SpecProblem> Validate(RoleSpec role, Dictionary<RoleName, RoleSpec> all, bool isComplete) =>
-        [.. CheckNames(role, all, isComplete), .. CheckShares(role, all), .. CheckConflicts(role, all.Values)];
+    public static IEnumerable<SpecProblem> Validate(
+        RoleSpec role,
+        Dictionary<RoleName, RoleSpec> all,
+        bool isComplete
+    ) => [.. CheckNames(role, all, isComplete), .. CheckShares(role, all), .. CheckConflicts(role, all.Values)];
 
     /// <summary>A role cannot become or cease to be a volume while it runs or other roles depend on it.</summary>
     public static IEnumerable<SpecProblem> ValidateChange(
@@ -28,7 +31,10 @@ internal static class VolumeRelations
             yield break;
         var (name, at) = (after.Name, $"roles.{after.Name}.resources");
         if (view.Placements.Values.Any(placement => placement.Value.Role.Role == name && !placement.Value.IsFree))
-            yield return new(at, $"adds, renames or removes a shared-volume; first run 'holdfast role stop {name} --wait'.");
+            yield return new(
+                at,
+                $"adds, renames or removes a shared-volume; first run 'holdfast role stop {name} --wait'."
+            );
         if (after.Volume is null && all.FirstOrDefault(other => other.SharedVolumes.Contains(name)) is { } dependent)
             yield return new(at, $"removes the shared-volume that role {dependent.Name} depends on.");
     }
@@ -42,7 +48,9 @@ internal static class VolumeRelations
             .. declared.Select(role =>
                 role.Volume is null || PortOf(role) is not null
                     ? role
-                    : VolumeSettings.Find(role)!.WithPort(PortOf(view.Roles.GetValueOrDefault(role.Name).Value) ?? Next())
+                    : VolumeSettings
+                        .Find(role)!
+                        .WithPort(PortOf(view.Roles.GetValueOrDefault(role.Name).Value) ?? Next())
             ),
         ];
 
@@ -64,12 +72,20 @@ internal static class VolumeRelations
 
     /// <summary>The mount points of the volumes that a role depends on.</summary>
     public static IEnumerable<string> PathsOf(RoleSpec role, IReadOnlyDictionary<RoleName, RoleSpec> all) =>
-        role.SharedVolumes.Select(name => all.TryGetValue(name, out var other) ? VolumeSettings.Find(other)?.Path : null)
+        role
+            .SharedVolumes.Select(name =>
+                all.TryGetValue(name, out var other) ? VolumeSettings.Find(other)?.Path : null
+            )
             .OfType<string>();
 
-    private static int? PortOf(RoleSpec? role) => role?.Volume is null ? null : VolumeSettings.Find(role)?.Resource.Port();
+    private static int? PortOf(RoleSpec? role) =>
+        role?.Volume is null ? null : VolumeSettings.Find(role)?.Resource.Port();
 
-    private static IEnumerable<SpecProblem> CheckNames(RoleSpec role, Dictionary<RoleName, RoleSpec> all, bool isComplete)
+    private static IEnumerable<SpecProblem> CheckNames(
+        RoleSpec role,
+        Dictionary<RoleName, RoleSpec> all,
+        bool isComplete
+    )
     {
         var at = $"roles.{role.Name}.shared-volumes";
         if (role is { Replication: not null, SharedVolumes.IsEmpty: false })
@@ -79,7 +95,10 @@ internal static class VolumeRelations
             if (all.TryGetValue(name, out var named) ? named is { Volume: not null, Deleting: false } : !isComplete)
                 continue;
             var volumes = all.Values.Where(other => other is { Volume: not null, Deleting: false });
-            yield return new(at, NearestName.Sentence("shared volume", name.Value, volumes.Select(one => one.Name.Value)));
+            yield return new(
+                at,
+                NearestName.Sentence("shared volume", name.Value, volumes.Select(one => one.Name.Value))
+            );
         }
     }
 
@@ -94,7 +113,7 @@ internal static class VolumeRelations
             where !PathsOf(role, all).Any(volume => RoleDisks.IsWithin(path, volume))
             select new SpecProblem(
                 ResourceProperties.PathOf(role, share, key),
-                $"{path} is not on a disk in depends-on or a volume in shared-volumes, so it would be missing after a failover."
+                $"{path} is not on a disk in depends-on or a volume in shared-volumes; move it to one of them."
             );
 
     private static IEnumerable<SpecProblem> CheckConflicts(RoleSpec role, IEnumerable<RoleSpec> all)

@@ -12,7 +12,12 @@ namespace Holdfast.Agent.Status;
 
 /// <summary>Describes a cluster shared volume from one view of the store.</summary>
 /// <param name="summarize">Describes the volume's role or one of its mount instances.</param>
-internal sealed class VolumeStatus(ClusterView view, Observations seen, RoleSpec role, Func<RoleSpec, RoleSummary> summarize)
+internal sealed class VolumeStatus(
+    ClusterView view,
+    Observations seen,
+    RoleSpec role,
+    Func<RoleSpec, RoleSummary> summarize
+)
 {
     private const string Unmounting = "it is being unmounted";
 
@@ -50,7 +55,11 @@ internal sealed class VolumeStatus(ClusterView view, Observations seen, RoleSpec
             InMaintenance = role.Volume!.InMaintenance,
             AttachedNode = _attached?.Value,
             Mounts = mounts,
-            Dependents = [.. view.DependentsOf(role.Name).Select(one => new VolumeDependent(one.Name.Value, [.. running[one.Name]]))],
+            Dependents =
+            [
+                .. view.DependentsOf(role.Name)
+                    .Select(one => new VolumeDependent(one.Name.Value, [.. running[one.Name]])),
+            ],
             Problems = problems,
         };
     }
@@ -63,9 +72,11 @@ internal sealed class VolumeStatus(ClusterView view, Observations seen, RoleSpec
             !Planner.IsUp(view, seen, node) ? (VolumeMountState.Offline, "the node is down")
             : view.IsServing(mount.Name) ? (node == _attached ? VolumeMountState.Attached : VolumeMountState.Online, "")
             : summary.Phase == PlacementPhase.Releasing ? (VolumeMountState.Pending, Unmounting)
-            : role.Desired == DesiredState.Offline || ClusterStop.Covers(view, role.Name) ? (VolumeMountState.Offline, "the volume is stopped")
+            : role.Desired == DesiredState.Offline || ClusterStop.Covers(view, role.Name)
+                ? (VolumeMountState.Offline, "the volume is stopped")
             : intent == NodeIntent.Draining ? (VolumeMountState.Offline, "the node is drained")
-            : mount.Desired == DesiredState.Offline ? (VolumeMountState.Maintenance, "only the attached node can use it")
+            : mount.Desired == DesiredState.Offline
+                ? (VolumeMountState.Maintenance, "only the attached node can use it")
             : intent == NodeIntent.Paused && summary.Owner is null ? (VolumeMountState.Offline, "the node is paused")
             : (VolumeMountState.Pending, ReasonOf(summary));
         return new(node.Value, state, reason);
@@ -73,7 +84,8 @@ internal sealed class VolumeStatus(ClusterView view, Observations seen, RoleSpec
 
     private static string WhyNotServed(RoleSummary volume) =>
         volume.State != "online" ? volume.Reason
-        : volume.Resources.FirstOrDefault(one => one.State != "online") is { } down ? $"its resource {down.Name} is {down.State}"
+        : volume.Resources.FirstOrDefault(one => one.State != "online") is { } down
+            ? $"its resource {down.Name} is {down.State}"
         : $"{volume.Owner} has lost its lease";
 
     private static string ReasonOf(RoleSummary mount) =>

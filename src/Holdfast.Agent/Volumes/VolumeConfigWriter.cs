@@ -50,7 +50,9 @@ internal sealed class VolumeConfigWriter(NodeName self, NodeKeys? keys, string r
                 node.Name.Value,
                 node.Address,
                 placement.Epoch.ToString(),
-                node.FormerFingerprint is { } former ? [node.CertificateFingerprint, former] : [node.CertificateFingerprint]
+                node.FormerFingerprint is { } former
+                    ? [node.CertificateFingerprint, former]
+                    : [node.CertificateFingerprint]
             )
             : null;
 

@@ -9,7 +9,8 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Agent.Volumes;
 
 /// <summary>Serves the operations on cluster shared volumes, and configures their processes on this node.</summary>
-internal sealed class VolumeFeature(NodeContext node, OperationsFeature operations, StatusFeature status) : IAgentFeature
+internal sealed class VolumeFeature(NodeContext node, OperationsFeature operations, StatusFeature status)
+    : IAgentFeature
 {
     public void AddLoops(NodeLoops loops) =>
         loops.Add(

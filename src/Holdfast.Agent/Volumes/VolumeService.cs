@@ -77,7 +77,11 @@ internal sealed class VolumeService(ClusterOperations cluster, Declaring declari
         );
     }
 
-    public async Task<VolumeCreation> CreateAsync(VolumeCreateRequest request, bool dryRun, CancellationToken cancellationToken)
+    public async Task<VolumeCreation> CreateAsync(
+        VolumeCreateRequest request,
+        bool dryRun,
+        CancellationToken cancellationToken
+    )
     {
         var (role, view) = (Declare(request), cluster.Situation().View);
         if (view.Roles.ContainsKey(role.Name))
@@ -138,6 +142,10 @@ internal sealed class VolumeService(ClusterOperations cluster, Declaring declari
             Type = type,
             Properties = properties
                 .Where(property => property.Text is not null)
-                .ToImmutableSortedDictionary(one => one.Key, one => PropertyValue.Of(one.Text!), StringComparer.Ordinal),
+                .ToImmutableSortedDictionary(
+                    one => one.Key,
+                    one => PropertyValue.Of(one.Text!),
+                    StringComparer.Ordinal
+                ),
         };
 }

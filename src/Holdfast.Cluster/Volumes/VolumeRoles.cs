@@ -46,7 +46,7 @@ public static class VolumeRoles
     public static Placement? AttachmentOf(this ClusterView view, RoleName volume) =>
         view.LiveOwnerOf(volume) is null ? null : view.PlacementOf(volume);
 
-    /// <summary>Whether a volume, or its mount <c>volume@node</c>, is assigned and all of it is reported as online.</summary>
+    /// <summary>Whether a volume, or its mount <c>volume@node</c>, is assigned and reported as fully online.</summary>
     public static bool IsServing(this ClusterView view, RoleName name) =>
         view.CurrentStatusOf(name) is { State: OnlineState.Online, GivenUp: false } status
         && status.Resources.All(resource => resource.State == OnlineState.Online);
@@ -56,7 +56,8 @@ public static class VolumeRoles
     {
         foreach (var volume in role.SharedVolumes)
         {
-            var why = view.WhyExcluded(volume, node) ?? (view.IsServing(volume.On(node)) ? null : "is not mounted there");
+            var why = view.WhyExcluded(volume, node)
+                ?? (view.IsServing(volume.On(node)) ? null : "is not mounted there");
             if (why is not null)
                 return $"cannot use shared volume {volume}, which {why}";
         }

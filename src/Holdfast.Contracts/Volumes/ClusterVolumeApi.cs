@@ -35,5 +35,11 @@ public static class ClusterVolumeApi
         );
 
     public static Contract<Done> EndMaintenance =>
-        new(Group, "DELETE /shared-volumes/{role}/maintenance", Operator, [], "Ends a shared volume's maintenance mode.");
+        new(
+            Group,
+            "DELETE /shared-volumes/{role}/maintenance",
+            Operator,
+            [],
+            "Ends a shared volume's maintenance mode."
+        );
 }

@@ -62,14 +62,18 @@ internal static class VolumeCommands
     {
         if (volumes.Count == 0)
         {
-            report.Line("No cluster shared volumes. Create one: holdfast volume create NAME --device DEVICE --path PATH");
+            report.Line(
+                "No cluster shared volumes. Create one: holdfast volume create NAME --device DEVICE --path PATH"
+            );
             return;
         }
 
         var table = new TextTable("VOLUME", "STATE", "PATH", "ATTACHED TO", "MOUNTED ON", "USED BY");
         foreach (var volume in volumes)
         {
-            var mounted = volume.Mounts.Where(mount => mount.State is VolumeMountState.Attached or VolumeMountState.Online);
+            var mounted = volume.Mounts.Where(mount =>
+                mount.State is VolumeMountState.Attached or VolumeMountState.Online
+            );
             table.Row(
                 volume.Name,
                 Phrases.Word(volume.State),

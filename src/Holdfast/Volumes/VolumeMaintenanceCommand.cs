@@ -48,14 +48,18 @@ internal static class VolumeMaintenanceCommand
                 var begun = await run.Agent.CallAsync(ClusterVolumeApi.StartMaintenance.At(volume), stop);
                 await VolumeWait.UntilAsync(run, volume, $"Unmounting {volume}…", run.Get(timeout), IsRestricted, stop);
                 run.Report.Result(begun, _ =>
-                    run.Report.Line($"Shared volume {volume} is in maintenance mode: only {begun.AttachedNode} can use it.")
+                    run.Report.Line(
+                        $"Shared volume {volume} is in maintenance mode: only {begun.AttachedNode} can use it."
+                    )
                 );
             }
         );
     }
 
     private static bool IsRestricted(ClusterVolume volume) =>
-        volume.Mounts.All(mount => mount.Node == volume.AttachedNode || mount.State is VolumeMountState.Maintenance or VolumeMountState.Offline);
+        volume.Mounts.All(mount =>
+            mount.Node == volume.AttachedNode || mount.State is VolumeMountState.Maintenance or VolumeMountState.Offline
+        );
 
     private static IEnumerable<string> Describe(VolumeMaintenance preview) =>
         preview.Affected.Count == 0

@@ -18,8 +18,7 @@ internal static class VolumeWait
         TimeSpan limit,
         Func<ClusterVolume, bool> isReached,
         CancellationToken cancellationToken
-    ) =>
-        ProgressView.RunAsync(run.Report, title, async say =>
+    ) => ProgressView.RunAsync(run.Report, title, async say =>
         {
             var time = run.Surroundings.Time;
             HashSet<string> shown = [];
@@ -32,7 +31,8 @@ internal static class VolumeWait
                     return;
                 if (time.GetElapsedTime(begun) > limit)
                 {
-                    var problems = volume.Problems.Count > 0 ? string.Join(' ', volume.Problems) : string.Join("; ", states);
+                    var problems =
+                        volume.Problems.Count > 0 ? string.Join(' ', volume.Problems) : string.Join("; ", states);
                     throw new WaitTimeoutException(
                         $"Timed out after {Durations.Format(limit)}. {problems}",
                         "The operation continues in the background; see 'holdfast volume list'."

@@ -21,7 +21,8 @@ public sealed class ClusterVolumeTests
     private const string Disk = "disk: { type: disk, device: /dev/x, fence: lease }";
     private const string Volume = "volume: { type: shared-volume, path: /srv/data }";
     private const string Data = $"data: {{ resources: {{ {Disk}, {Volume} }} }}";
-    private const string Share = "ip: { type: ip-address, address: 10.0.0.9/24 }, share: { type: file-share, depends-on: [ip]";
+    private const string Share =
+        "ip: { type: ip-address, address: 10.0.0.9/24 }, share: { type: file-share, depends-on: [ip]";
 
     private static Scene Running => VolumeScene.Running(VolumeScene.Declared().Role("data", _ => Read(Data)[0]));
 
@@ -33,23 +34,53 @@ public sealed class ClusterVolumeTests
         Assert.Equal("/run/holdfast-volumes/data", roles[0].Resources[0].Text("target"));
         Assert.Equal("disk", Assert.Single(roles[0].Resources[1].DependsOn).Value);
         Assert.Equal(roles, DeclarationReader.Read(DeclarationWriter.Write(roles), "f", null).Roles);
-        Assert.Equal(roles[0], SpecCompiler.Complete(VolumeService.Declare(new("data", "/dev/x", "/srv/data", Fence: "lease"))));
+        Assert.Equal(
+            roles[0],
+            SpecCompiler.Complete(VolumeService.Declare(new("data", "/dev/x", "/srv/data", Fence: "lease")))
+        );
     }
 
     [Theory]
     [InlineData($"data: {{ resources: {{ {Volume} }} }}", "has one disk and one shared-volume")]
-    [InlineData($"data: {{ resources: {{ {Volume}, disk: {{ type: disk, device: /dev/x, target: /mnt }} }} }}", "cannot be set")]
-    [InlineData($"data: {{ resources: {{ {Disk}, v: {{ type: shared-volume, path: / }} }} }}", "must be an absolute path")]
-    [InlineData($"data: {{ resources: {{ {Disk}, v: {{ type: shared-volume, path: /srv/../etc }} }} }}", "must be an absolute path")]
-    [InlineData($"data: {{ resources: {{ {Disk}, v: {{ type: shared-volume, path: /var }} }} }}", "overlaps /var/lib/holdfast")]
-    [InlineData($"data: {{ resources: {{ {Disk}, v: {{ type: shared-volume, path: /d, owner-timeout: 0s }} }} }}", "from 1s to 1d")]
+    [InlineData(
+        $"data: {{ resources: {{ {Volume}, disk: {{ type: disk, device: /dev/x, target: /mnt }} }} }}",
+        "cannot be set"
+    )]
+    [InlineData(
+        $"data: {{ resources: {{ {Disk}, v: {{ type: shared-volume, path: / }} }} }}",
+        "must be an absolute path"
+    )]
+    [InlineData(
+        $"data: {{ resources: {{ {Disk}, v: {{ type: shared-volume, path: /srv/../etc }} }} }}",
+        "must be an absolute path"
+    )]
+    [InlineData(
+        $"data: {{ resources: {{ {Disk}, v: {{ type: shared-volume, path: /var }} }} }}",
+        "overlaps /var/lib/holdfast"
+    )]
+    [InlineData(
+        $"data: {{ resources: {{ {Disk}, v: {{ type: shared-volume, path: /d, owner-timeout: 0s }} }} }}",
+        "from 1s to 1d"
+    )]
     [InlineData($"data: {{ mode: everywhere, resources: {{ {Disk}, {Volume} }} }}", "runs everywhere")]
     [InlineData($"{Data}, app: {{ shared-volumes: [date] }}", "did you mean 'data'")]
     [InlineData("web: {}, app: { shared-volumes: [web] }", "shared volume")]
-    [InlineData($"{Data}, db: {{ resources: {{ d: {{ type: disk, device: /dev/y, target: /srv }} }} }}", "/srv overlaps /srv/data")]
-    [InlineData($"{Data}, app: {{ shared-volumes: [data], resources: {{ {Share}, protocol: smb, path: /srv/data/a }} }} }}", "state: is missing")]
-    [InlineData($"{Data}, app: {{ shared-volumes: [data], resources: {{ {Share}, protocol: smb, path: /srv/a, state: /srv/data/s }} }} }}", "/srv/a is not on")]
-    [InlineData($"{Data}, app: {{ shared-volumes: [data], resources: {{ {Share}, protocol: nfs, path: /srv/data/a }} }} }}", "cannot export")]
+    [InlineData(
+        $"{Data}, db: {{ resources: {{ d: {{ type: disk, device: /dev/y, target: /srv }} }} }}",
+        "/srv overlaps /srv/data"
+    )]
+    [InlineData(
+        $"{Data}, app: {{ shared-volumes: [data], resources: {{ {Share}, protocol: smb, path: /srv/data/a }} }} }}",
+        "state: is missing"
+    )]
+    [InlineData(
+        $"{Data}, app: {{ shared-volumes: [data], resources: {{ {Share}, protocol: smb, path: /srv/a, state: /srv/data/s }} }} }}",
+        "/srv/a is not on"
+    )]
+    [InlineData(
+        $"{Data}, app: {{ shared-volumes: [data], resources: {{ {Share}, protocol: nfs, path: /srv/data/a }} }} }}",
+        "cannot export"
+    )]
     public void A_mistake_is_reported(string roles, string expected)
     {
         var read = DeclarationReader.Read($"roles: {{ {roles} }}", "f", null);
@@ -80,7 +111,10 @@ public sealed class ClusterVolumeTests
         var roles = Read($"{Data}, app: {{ shared-volumes: [data] }}, web: {{}}");
 
         Assert.All(roles[..2], role =>
-            Assert.Equal("format.not-yet", Assert.Throws<HoldfastException>(() => RecordFormat.Require(role, 1, "It")).Code)
+            Assert.Equal(
+                "format.not-yet",
+                Assert.Throws<HoldfastException>(() => RecordFormat.Require(role, 1, "It")).Code
+            )
         );
         var stored = roles.Select(role => RegistryJson.Encode(role, RegistryJson.Default.RoleSpec)).ToList();
         Assert.Equal(roles, stored.Select(bytes => RegistryJson.Decode(bytes, RegistryJson.Default.RoleSpec)));
@@ -134,7 +168,12 @@ public sealed class ClusterVolumeTests
         var preview = VolumeService.Preview(scene.View, scene.Seen, R("data"));
 
         Assert.Equal([new AffectedRole("app", "b", "a"), new("bound", "c", null)], preview.Affected);
-        var frozen = scene.Role("app", role => role with { Maintenance = Maintenance.Begin(Noon, TimeSpan.FromHours(1), null) });
+        var frozen = scene.Role("app", role =>
+            role with
+            {
+                Maintenance = Maintenance.Begin(Noon, TimeSpan.FromHours(1), null),
+            }
+        );
         var error = Assert.Throws<HoldfastException>(() => VolumeService.Preview(frozen.View, frozen.Seen, R("data")));
         Assert.Equal("role.in-maintenance", error.Code);
     }
@@ -151,8 +190,14 @@ public sealed class ClusterVolumeTests
             [SharedVolumePlace.AttachedHere, SharedVolumePlace.Online, SharedVolumePlace.Offline],
             scene.View.Nodes.Keys.Select(node => Assert.Single(SharedVolumes.Of(scene.View, node, Noon)).Status)
         );
-        Assert.Equal(SharedVolumePlace.Maintenance, SharedVolumes.Of(scene.InMaintenance().View, N("b"), Noon)[0].Status);
-        Assert.Equal(new("data/disk", "/srv/data", "/dev/x"), Assert.Single(SharedVolumes.AttachedTo(scene.View, N("a"))));
+        Assert.Equal(
+            SharedVolumePlace.Maintenance,
+            SharedVolumes.Of(scene.InMaintenance().View, N("b"), Noon)[0].Status
+        );
+        Assert.Equal(
+            new("data/disk", "/srv/data", "/dev/x"),
+            Assert.Single(SharedVolumes.AttachedTo(scene.View, N("a")))
+        );
         Assert.Empty(SharedVolumes.AttachedTo(scene.View, N("b")));
     }
 

@@ -35,7 +35,12 @@ public sealed class VolumeHelloTests
         bool isServed
     )
     {
-        var refusal = new VolumeHello(volume, serverEpoch, node, mountEpoch).WhyRefused("data", "1.7", Config, fingerprint);
+        var refusal = new VolumeHello(volume, serverEpoch, node, mountEpoch).WhyRefused(
+            "data",
+            "1.7",
+            Config,
+            fingerprint
+        );
 
         Assert.Equal(isServed, refusal is null);
     }

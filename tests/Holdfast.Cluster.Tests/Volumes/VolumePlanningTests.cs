@@ -105,7 +105,10 @@ public sealed class VolumePlanningTests
     {
         var scene = Running().Role("data", role => role with { StartTier = 5 });
         scene = wholeCluster
-            ? scene with { View = scene.View with { Settings = scene.View.Settings! with { Stopped = true } } }
+            ? scene with
+            {
+                View = scene.View with { Settings = scene.View.Settings! with { Stopped = true } },
+            }
             : scene.Role("data", role => role with { Desired = DesiredState.Offline });
 
         Assert.Equal("app data@a data@c", scene.Changed());

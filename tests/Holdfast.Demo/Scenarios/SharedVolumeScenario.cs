@@ -78,7 +78,9 @@ internal sealed class SharedVolumeScenario : IScenario
         Check(lines.Distinct().Count() == lines.Length, "a write was applied twice");
         Check(acknowledged.DistinctBy(line => line.Split('/')[1]).Count() == 3, "a writer was restarted");
         var lost = acknowledged.Except(lines).Count();
-        site.Say($"{acknowledged.Count - lost} of {acknowledged.Count} synced writes are there. No writer had an error.");
+        site.Say(
+            $"{acknowledged.Count - lost} of {acknowledged.Count} synced writes are there. No writer had an error."
+        );
         return new(outage, lost, observer.DoubleActive(Volume))
         {
             Figures = new Dictionary<string, double> { ["moveMs"] = Math.Round(movePause.TotalMilliseconds, 1) },

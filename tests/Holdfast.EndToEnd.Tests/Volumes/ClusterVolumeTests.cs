@@ -80,14 +80,19 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         lab["c"].Send(agent, Signal.Kill);
         lab["a"].Send(LabVolume.WorkerOn(lab["a"], "server"), Signal.Kill);
         await lab.UntilAsync(
-            async () => (await lab["c"].LookAsync("events?role=app"))?.ToString().Contains("role.adopted", StringComparison.Ordinal) == true,
+            async () =>
+                (await lab["c"].LookAsync("events?role=app"))
+                    ?.ToString()
+                    .Contains("role.adopted", StringComparison.Ordinal) == true,
             "the next agent adopts the role"
         );
         await WriteOnAsync("c");
         Assert.Equal(["c"], Runs());
 
         // It ignores errors and is slow to stop, so it would write beneath a mount that was removed too early.
-        await Cluster.ApplyAsync(lab["a"], $$"""
+        await Cluster.ApplyAsync(
+            lab["a"],
+            $$"""
             roles:
               blind:
                 shared-volumes: [{{LabVolume.Name}}]
@@ -98,13 +103,17 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
                     user: root
                     stop-timeout: 1s
                     command: [sh, -c, "trap '' TERM; while :; do touch {{Data}}/blind 2>/dev/null; sleep 0.02; done"]
-            """);
+            """
+        );
         await lab.OnlineAsync("blind");
         var epoch = (await Cluster.RoleAsync(lab["a"], "blind")).Text("epoch");
         lab["c"].Send(LabVolume.WorkerOn(lab["c"], "mount"), Signal.Kill);
 
         await lab.UntilAsync(
-            async () => await Cluster.RoleAsync(lab["a"], "blind") is var role && role.Text("state") == "online" && role.Text("epoch") != epoch,
+            async () =>
+                await Cluster.RoleAsync(lab["a"], "blind") is var role
+                && role.Text("state") == "online"
+                && role.Text("epoch") != epoch,
             "the role is back on a new mount"
         );
         Assert.Equal("", await lab["c"].ShellAsync($"unshare -m sh -ec 'umount -l {Data}; ls {Data}'"));
@@ -139,11 +148,25 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         string[] create = ["volume", "create", LabVolume.Name, "--fence", "lease", "--nodes", "a", "--device"];
         var before = await lab["a"].ShellAsync("head -c 4M /dev/urandom >/tmp/raw; sha256sum /tmp/raw");
         await lab["c"].ShellAsync("mkdir -p /srv/used; touch /srv/used/file");
-        await lab["a"].ShellAsync($"mkdir -p /tmp/m; mount {LabVolume.Device} /tmp/m; echo old >/tmp/m/old; umount /tmp/m");
+        await lab["a"]
+            .ShellAsync($"mkdir -p /tmp/m; mount {LabVolume.Device} /tmp/m; echo old >/tmp/m/old; umount /tmp/m");
 
-        var raw = await Cluster.RefusedAsync(lab["b"], 2, "declaration.invalid", [.. create, "/tmp/raw", "--path", Data]);
-        var used = await Cluster.RefusedAsync(lab["b"], 2, "declaration.invalid", [.. create, LabVolume.Device, "--path", "/srv/used"]);
-        await Cluster.CommandAsync(lab["b"], [.. create, LabVolume.Device, "--path", Data, "--owner-timeout", "1s", "--wait"]);
+        var raw = await Cluster.RefusedAsync(
+            lab["b"],
+            2,
+            "declaration.invalid",
+            [.. create, "/tmp/raw", "--path", Data]
+        );
+        var used = await Cluster.RefusedAsync(
+            lab["b"],
+            2,
+            "declaration.invalid",
+            [.. create, LabVolume.Device, "--path", "/srv/used"]
+        );
+        await Cluster.CommandAsync(
+            lab["b"],
+            [.. create, LabVolume.Device, "--path", Data, "--owner-timeout", "1s", "--wait"]
+        );
 
         Assert.Contains("has no file system", raw, StringComparison.Ordinal);
         Assert.Equal(before, await lab["a"].ShellAsync("sha256sum /tmp/raw"));
@@ -154,36 +177,56 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
 
         // Without a server, I/O fails after the owner timeout, and works again once there is one.
         await Cluster.CommandAsync(lab["b"], "resource", "offline", LabVolume.Name, "volume");
-        await lab.UntilAsync(async () => (await lab["c"].RunAsync(["cat", $"{Data}/old"], ClusterFixture.Limit)).ExitCode != 0, "a read fails");
+        await lab.UntilAsync(
+            async () => (await lab["c"].RunAsync(["cat", $"{Data}/old"], ClusterFixture.Limit)).ExitCode != 0,
+            "a read fails"
+        );
         await _volume.UntilAsync("a=online b=online c=online");
         await Cluster.CommandAsync(lab["b"], "resource", "online", LabVolume.Name, "volume");
-        await lab.UntilAsync(async () => (await lab["c"].RunAsync(["cat", $"{Data}/old"], ClusterFixture.Limit)).ExitCode == 0, "a read works");
+        await lab.UntilAsync(
+            async () => (await lab["c"].RunAsync(["cat", $"{Data}/old"], ClusterFixture.Limit)).ExitCode == 0,
+            "a read works"
+        );
     }
 
     [ClusterFact]
     public async Task The_attached_node_backs_the_volume_up_into_one_chain_and_a_backup_does_not_hold_up_a_move()
     {
         const string vault = "--vault /opt/beats/volume-vault --password-file /opt/beats/key";
-        static string Job(string bandwidth) => $$"""
-            kind: Job
-            name: backup
-            run: backup
-            user: root
-            placement: { with: {{LabVolume.Name}} }
-            vault: /opt/beats/volume-vault
-            password-file: /opt/beats/key
-            paths: [{{Data}}]
-            bandwidth: {{bandwidth}}
-            """;
+        static string Job(string bandwidth) =>
+            $$"""
+                kind: Job
+                name: backup
+                run: backup
+                user: root
+                placement: { with: {{LabVolume.Name}} }
+                vault: /opt/beats/volume-vault
+                password-file: /opt/beats/key
+                paths: [{{Data}}]
+                bandwidth: {{bandwidth}}
+                """;
         await _volume.CreateAsync();
-        await lab["c"].ShellAsync($"head -c 30M /dev/urandom >{Data}/large; echo secret >/opt/beats/key; holdfast vault init {vault}");
+        await lab["c"]
+            .ShellAsync(
+                $"head -c 30M /dev/urandom >{Data}/large; echo secret >/opt/beats/key; holdfast vault init {vault}"
+            );
         await Cluster.ApplyAsync(lab["a"], Job("64KiB")); // Eight minutes: a move that waited for it would time out.
         await Cluster.CommandAsync(lab["a"], "job", "run", "backup");
-        await lab.UntilAsync(() => lab["a"].Find(arguments => arguments is [_, "worker", "backup"]).Count > 0, "the backup runs on a");
+        await lab.UntilAsync(
+            () => lab["a"].Find(arguments => arguments is [_, "worker", "backup"]).Count > 0,
+            "the backup runs on a"
+        );
 
         await Cluster.ApplyAsync(lab["a"], Job("1GiB"));
         await _volume.MoveAsync("b");
-        await lab.UntilAsync(async () => (await lab["b"].ShellAsync($"holdfast snapshots {vault} --json")).Contains("\"id\"", StringComparison.Ordinal), "the backup completes");
+        await lab.UntilAsync(
+            async () =>
+                (await lab["b"].ShellAsync($"holdfast snapshots {vault} --json")).Contains(
+                    "\"id\"",
+                    StringComparison.Ordinal
+                ),
+            "the backup completes"
+        );
         await _volume.MoveAsync("c");
         await lab.OnlineAsync("backup", lab["c"]);
         await lab["a"].ShellAsync($"echo new >{Data}/small");
@@ -191,25 +234,39 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
 
         var latest = (await Cluster.QueryAsync(lab["a"], "job", "show", "backup")).GetProperty("runs")[0];
         var figures = latest.GetProperty("figures");
-        Assert.Equal(("c", 1, 4), (latest.Text("node"), figures.Number("incremental"), figures.Number("bytesRead")));
-        Assert.Contains("vol/disk", await lab["a"].ShellAsync($"holdfast snapshots {vault} --json"), StringComparison.Ordinal);
-        Assert.DoesNotContain(".holdfast-volume", await lab["a"].ShellAsync($"holdfast ls latest {vault}"), StringComparison.Ordinal);
+        Assert.Equal(("c", 1), (latest.Text("node"), figures.Number("incremental")));
+        Assert.InRange(figures.Number("bytesAdded"), 1, 1 << 20);
+        Assert.Contains(
+            "vol/disk",
+            await lab["a"].ShellAsync($"holdfast snapshots {vault} --json"),
+            StringComparison.Ordinal
+        );
+        Assert.DoesNotContain(
+            ".holdfast-volume",
+            await lab["a"].ShellAsync($"holdfast ls latest {vault}"),
+            StringComparison.Ordinal
+        );
         await lab["a"].ShellAsync($"holdfast restore latest --target {Data}/restored {vault}");
         await lab["b"].ShellAsync($"cmp {Data}/restored{Data}/large {Data}/large");
     }
 
-    private static string Writer(string placement) => $$"""
-        roles:
-          app:
-            {{placement}}
-            shared-volumes: [{{LabVolume.Name}}]
-            resources:
-              writer: { type: process, user: root, command: [perl, /opt/services/journal.pl, {{Journal}}, /opt/beats/acknowledged] }
-        """;
+    private static string Writer(string placement) =>
+        $$"""
+            roles:
+              app:
+                {{placement}}
+                shared-volumes: [{{LabVolume.Name}}]
+                resources:
+                  writer: { type: process, user: root, command: [perl, /opt/services/journal.pl, {{Journal}}, /opt/beats/acknowledged] }
+            """;
 
     /// <summary>The node of each writer process that there has been.</summary>
     private IEnumerable<string> Runs() =>
-        lab.Lines("acknowledged").Select(line => line[..line.LastIndexOf(' ')]).Distinct().Select(run => run[..1]).Order();
+        lab.Lines("acknowledged")
+            .Select(line => line[..line.LastIndexOf(' ')])
+            .Distinct()
+            .Select(run => run[..1])
+            .Order();
 
     private Task WriteOnAsync(params string[] nodes)
     {

@@ -4,7 +4,7 @@ using Holdfast.Lab.Hosts;
 
 namespace Holdfast.EndToEnd.Tests.Volumes;
 
-/// <summary>A cluster shared volume on the lab's disk. Its name sorts last, so its dependents are deleted first.</summary>
+/// <summary>A shared volume on the lab's disk. Its name sorts last, so that its dependents are deleted first.</summary>
 internal sealed class LabVolume(ClusterFixture lab)
 {
     public const string Name = "vol";
@@ -14,14 +14,17 @@ internal sealed class LabVolume(ClusterFixture lab)
     /// <summary>Creates it, attached to a, and removes the files of earlier tests.</summary>
     public async Task CreateAsync(string properties = "", string owners = "preferred-owners: [a]")
     {
-        await lab.Cluster.ApplyAsync(lab["a"], $$"""
+        await lab.Cluster.ApplyAsync(
+            lab["a"],
+            $$"""
             roles:
               {{Name}}:
                 {{owners}}
                 resources:
                   disk: { type: disk, device: {{Device}}, fence: lease }
                   volume: { type: shared-volume, path: {{Path}}, {{properties}} }
-            """);
+            """
+        );
         await UntilAsync("a=attached b=online c=online");
         await lab["b"].ShellAsync($"find {Path} -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {{}} +");
     }
@@ -29,11 +32,14 @@ internal sealed class LabVolume(ClusterFixture lab)
     /// <summary>Waits for the states of all mounts, such as <c>a=attached b=online c=online</c>.</summary>
     public Task UntilAsync(string states, LabHost? asked = null) =>
         lab.UntilAsync(
-            async () => await (asked ?? lab["b"]).LookAsync($"shared-volumes/{Name}") is { } volume && StatesOf(volume) == states,
+            async () =>
+                await (asked ?? lab["b"]).LookAsync($"shared-volumes/{Name}") is { } volume
+                && StatesOf(volume) == states,
             $"the volume is {states}"
         );
 
-    public Task MoveAsync(string to) => lab.Cluster.CommandAsync(lab["b"], "volume", "move", Name, "--to", to, "--wait");
+    public Task MoveAsync(string to) =>
+        lab.Cluster.CommandAsync(lab["b"], "volume", "move", Name, "--to", to, "--wait");
 
     public static async Task<bool> IsMountedAsync(LabHost host) =>
         (await host.ShellAsync("cat /proc/self/mountinfo")).Contains($" {Path} ", StringComparison.Ordinal);
@@ -43,5 +49,8 @@ internal sealed class LabVolume(ClusterFixture lab)
         host.Find(arguments => arguments is [_, "volume-worker", var found, ..] && found == kind).Single();
 
     private static string StatesOf(JsonElement volume) =>
-        string.Join(' ', volume.GetProperty("mounts").EnumerateArray().Select(one => $"{one.Text("node")}={one.Text("state")}"));
+        string.Join(
+            ' ',
+            volume.GetProperty("mounts").EnumerateArray().Select(one => $"{one.Text("node")}={one.Text("state")}")
+        );
 }

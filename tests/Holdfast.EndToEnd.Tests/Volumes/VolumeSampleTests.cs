@@ -50,10 +50,13 @@ public sealed class VolumeSampleTests(ThreeNodesWithDisk lab) : IAsyncLifetime
     {
         const string vault = "--vault /opt/beats/files-vault --password-file /opt/beats/key";
         await _volume.CreateAsync();
-        await lab["c"].ShellAsync($"""
-            install -d -o nobody {LabVolume.Path}/public; mkdir -p /srv/mirror
-            echo secret >/opt/beats/key; holdfast vault init {vault}
-            """);
+        await lab["c"]
+            .ShellAsync(
+                $"""
+                install -d -o nobody {LabVolume.Path}/public; mkdir -p /srv/mirror
+                echo secret >/opt/beats/key; holdfast vault init {vault}
+                """
+            );
         await ApplyAsync("file-server");
         await GatherOnAAsync("files");
         await SaveAsync("before");
@@ -63,12 +66,16 @@ public sealed class VolumeSampleTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         await SaveAsync("after");
 
         await lab.UntilAsync(
-            async () => await lab["c"].ShellAsync("cat /srv/mirror/before /srv/mirror/after 2>&1 || true") == "before\nafter\n",
+            async () =>
+                await lab["c"].ShellAsync("cat /srv/mirror/before /srv/mirror/after 2>&1 || true") == "before\nafter\n",
             "the mirror has both files"
         );
         await Cluster.CommandAsync(lab["b"], "job", "run", "backup-files", "--wait");
         foreach (var name in (string[])["before", "after"])
-            Assert.Equal($"{name}\n", await lab["b"].ShellAsync($"holdfast dump latest {LabVolume.Path}/public/{name} {vault}"));
+            Assert.Equal(
+                $"{name}\n",
+                await lab["b"].ShellAsync($"holdfast dump latest {LabVolume.Path}/public/{name} {vault}")
+            );
     }
 
     private async Task ApplyAsync(string sample)

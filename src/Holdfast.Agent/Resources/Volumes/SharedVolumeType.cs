@@ -39,7 +39,13 @@ internal sealed class SharedVolumeType : IResourceType
         [
             .. CheckPath(role, resource),
             .. ResourceProperties.CheckPort(role, resource),
-            .. ResourceProperties.CheckDuration(role, resource, OwnerTimeoutKey, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)),
+            .. ResourceProperties.CheckDuration(
+                role,
+                resource,
+                OwnerTimeoutKey,
+                TimeSpan.FromSeconds(1),
+                TimeSpan.FromDays(1)
+            ),
             .. CheckRole(new(role, resource)),
         ];
 
@@ -76,7 +82,11 @@ internal sealed class SharedVolumeType : IResourceType
     private static IEnumerable<SpecProblem> CheckPath(RoleSpec role, ResourceSpec resource)
     {
         var (path, at) = (resource.Text(PathKey) ?? "", ResourceProperties.PathOf(role, resource, PathKey));
-        if (path.Split('/') is not ["", _, ..] parts || parts[1..].Any(part => part is "" or "." or "..") || path.Any(char.IsControl))
+        if (
+            path.Split('/') is not ["", _, ..] parts
+            || parts[1..].Any(part => part is "" or "." or "..")
+            || path.Any(char.IsControl)
+        )
             yield return new(at, $"is '{path}'; it must be an absolute path such as /srv/data, without a final slash.");
         else if (Array.Find(SystemPaths, system => RoleDisks.Overlap(path, system)) is { } system)
             yield return new(at, $"overlaps {system}, which the node itself needs; choose another directory.");
@@ -119,7 +129,8 @@ internal sealed class SharedVolumeType : IResourceType
         try
         {
             return await BlockDevices.FindAsync(disk.RequiredText("device"), cancellationToken) is { } device
-                ? DiskHeader.Read(device).FileSystem ?? await BlockDevices.FileSystemTypeAsync(device, cancellationToken)
+                ? DiskHeader.Read(device).FileSystem
+                    ?? await BlockDevices.FileSystemTypeAsync(device, cancellationToken)
                 : null;
         }
         catch (Win32Exception)

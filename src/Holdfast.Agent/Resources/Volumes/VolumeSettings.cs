@@ -32,7 +32,9 @@ internal sealed record VolumeSettings(RoleSpec Role, ResourceSpec Resource)
 
     /// <summary>Returns null unless the role has a <c>shared-volume</c> resource.</summary>
     public static VolumeSettings? Find(RoleSpec role) =>
-        role.Resources.FirstOrDefault(one => one.Type == VolumeSpec.ResourceType) is { } found ? new(role, found) : null;
+        role.Resources.FirstOrDefault(one => one.Type == VolumeSpec.ResourceType) is { } found
+            ? new(role, found)
+            : null;
 
     public static string DiskTargetOf(RoleName volume) => $"{DiskParent}/{volume.Role}";
 

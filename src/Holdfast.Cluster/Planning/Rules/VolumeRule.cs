@@ -18,24 +18,25 @@ internal static class VolumeRule
     private static readonly TimeSpan MountPatience = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether an attachment or a mount must not stop yet, because something still uses it.</summary>
-    public static bool IsInUse(ClusterView view, RoleState role) => role.Spec.Volume is not null && HasUsers(view, role);
+    public static bool IsInUse(ClusterView view, RoleState role) =>
+        role.Spec.Volume is not null && HasUsers(view, role);
 
     /// <summary>Holds back a mount or a dependent role until its volumes can serve it.</summary>
     public static bool TryDelayStart(PlanDraft draft, RoleState role, ImmutableArray<Contender> ranked, ChangeKind kind)
     {
         if (role is { IsInstance: true, Spec.Volume: not null })
-            return !draft.View.IsServing(role.Name.Role);
+            return !IsOnline(draft, role.Name.Role);
 
         foreach (var volume in role.Spec.SharedVolumes)
         {
             // Otherwise the node that mounts it first would get every role, whatever their preferred owners.
             var why =
-                !draft.View.IsServing(volume) ? "is not online"
+                !IsOnline(draft, volume) ? "is not online"
                 : kind == ChangeKind.FirstStart && IsBeingMounted(draft, role, volume, ranked) ? "is being mounted"
                 : null;
             if (why is null)
                 continue;
-            var rule = IsOnItsWay(draft.View, volume) ? VolumeRoles.StartingRule : Rule;
+            var rule = IsOnItsWay(draft, volume) ? VolumeRoles.StartingRule : Rule;
             draft.Wait(role, Because.Of(rule, $"{role.Name} waits for shared volume {volume}, which {why}."));
             return true;
         }
@@ -48,8 +49,7 @@ internal static class VolumeRule
     {
         foreach (var volume in role.Spec.SharedVolumes)
         {
-            var why =
-                draft.View.WhyExcluded(volume, owner)
+            var why = draft.View.WhyExcluded(volume, owner)
                 ?? (draft.View.IsMountLost(volume, owner) ? "is not mounted there" : null);
             if (why is null)
                 continue;
@@ -62,16 +62,29 @@ internal static class VolumeRule
         return false;
     }
 
-    private static bool IsOnItsWay(ClusterView view, RoleName volume) =>
-        view.IsRunning(volume)
-        && view.Roles.GetValueOrDefault(volume).Value?.Resources.All(one => one.Desired == DesiredState.Online) == true;
+    private static bool IsOnline(PlanDraft draft, RoleName volume) =>
+        HasOwner(draft, volume) && draft.View.IsServing(volume);
+
+    // The view does not show a lease that this plan ends.
+    private static bool HasOwner(PlanDraft draft, RoleName volume) =>
+        draft.View.IsRunning(volume) && draft.Judgement.FateOfOwner(draft.View.PlacementOf(volume)!) is null;
+
+    private static bool IsOnItsWay(PlanDraft draft, RoleName volume) =>
+        HasOwner(draft, volume)
+        && draft.View.Roles.GetValueOrDefault(volume).Value?.Resources.All(one => one.Desired == DesiredState.Online)
+            == true;
 
     private static bool HasUsers(ClusterView view, RoleState role) =>
         role.Name.Node is { } node
             ? view.RunningDependentsOf(role.Name.Role).Any(dependent => dependent.Owner == node)
             : view.RunningMountsOf(role.Name).Any();
 
-    private static bool IsBeingMounted(PlanDraft draft, RoleState role, RoleName volume, ImmutableArray<Contender> ranked) =>
+    private static bool IsBeingMounted(
+        PlanDraft draft,
+        RoleState role,
+        RoleName volume,
+        ImmutableArray<Contender> ranked
+    ) =>
         ranked.Any(contender =>
             volume.On(contender.Node) is var mount
             && CandidateRanking.IsPossible(role.Spec, contender.Node)

@@ -36,8 +36,11 @@ internal sealed class PinnedTls : IDisposable
         ConnectAsync(transport, [server], cancellationToken);
 
     /// <summary>The same for a server that may have any of these fingerprints.</summary>
-    public Task<SslStream> ConnectAsync(Stream transport, IReadOnlyList<string> server, CancellationToken cancellationToken) =>
-        HandshakeAsync(transport, tls => tls.AuthenticateAsClientAsync(
+    public Task<SslStream> ConnectAsync(
+        Stream transport,
+        IReadOnlyList<string> server,
+        CancellationToken cancellationToken
+    ) => HandshakeAsync(transport, tls => tls.AuthenticateAsClientAsync(
                 new SslClientAuthenticationOptions
                 {
                     TargetHost = Name,

@@ -7,7 +7,11 @@ import { told } from '../told';
 import { useCluster } from '../useCluster';
 
 const fences = [
-  { value: '', label: 'Automatic', description: 'A reservation if the disk supports it, otherwise manual confirmation.' },
+  {
+    value: '',
+    label: 'Automatic',
+    description: 'A reservation if the disk supports it, otherwise manual confirmation.',
+  },
   { value: 'power', label: 'Power', description: "The lost node's fence device switches it off." },
   { value: 'lease', label: 'Lease only', description: 'A hung kernel or paused virtual machine can corrupt the disk.' },
 ];
@@ -40,7 +44,12 @@ export function CreateVolumeDialog({ onClose }: { onClose: () => void }) {
         placeholder="/dev/mapper/data"
         {...field('device')}
       />
-      <TextInput label="Mount point" description="The same on every member." placeholder="/srv/data" {...field('path')} />
+      <TextInput
+        label="Mount point"
+        description="The same on every member."
+        placeholder="/srv/data"
+        {...field('path')}
+      />
       <Checkbox.Group
         label="Nodes that can attach the disk"
         description="Select none for all members."

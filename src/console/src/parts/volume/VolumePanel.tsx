@@ -13,8 +13,7 @@ import { MoveVolumeDialog } from './MoveVolumeDialog';
 import { VolumeMaintenanceDialog } from './VolumeMaintenanceDialog';
 
 export function VolumePanel({ volume }: { volume: ClusterVolume }) {
-  const rolesOn = (node: string) =>
-    volume.dependents.filter((one) => one.nodes.includes(node)).map((one) => one.role);
+  const rolesOn = (node: string) => volume.dependents.filter((one) => one.nodes.includes(node)).map((one) => one.role);
   const stopped = volume.dependents.filter((one) => one.nodes.length === 0).map((one) => one.role);
   return (
     <Panel title={volume.name} flush>
@@ -23,8 +22,8 @@ export function VolumePanel({ volume }: { volume: ClusterVolume }) {
           <Group gap="xs">
             <State of={volume.state} tone={volume.state === 'unavailable' ? 'bad' : undefined} />
             <Text size="sm">
-              <span className="mono">{volume.device}</span> on <span className="mono">{volume.path}</span> · backup
-              name <span className="mono">{volume.id}</span> · <Link to={path`/roles/${volume.name}`}>Show role</Link>
+              <span className="mono">{volume.device}</span> on <span className="mono">{volume.path}</span> · backup name{' '}
+              <span className="mono">{volume.id}</span> · <Link to={path`/roles/${volume.name}`}>Show role</Link>
             </Text>
           </Group>
           <VolumeActions volume={volume} />
