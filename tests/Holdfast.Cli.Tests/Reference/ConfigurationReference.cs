@@ -50,6 +50,7 @@ internal static class ConfigurationReference
             | `preferred-owners` | Preferred nodes, best first. | none |
             | `affinity` | Roles to run with: `[db]` is required, `[prefer db]` is a preference. | none |
             | `anti-affinity` | Roles to stay apart from, in the same form. | none |
+            | `shared-volumes` | [Cluster shared volumes](../guides/shared-volumes.md) that must be mounted where the role runs. | none |
             | `standby-of` | A [replicated database](../guides/replicated-postgresql.md). The role runs on one of its standbys, or on its primary while there is none. | none |
             | `failback` | `never`, `at-once` (alias `immediate`), `window 02:00-04:00` (UTC), `when-idle` or `ask` (alias `manual`). | `{PolicyText.Format(
                 role.Failback

@@ -91,7 +91,7 @@ internal sealed class SharedVolumeScenario : IScenario
     {
         var since = BootClock.Now;
         return Waiting.UntilAsync(
-            () => hosts.All(host => TimesOf(host).Count(time => time > since) >= 100),
+            () => Task.FromResult(hosts.All(host => TimesOf(host).Count(time => time > since) >= 100)),
             Limit,
             "the writers make progress",
             TimeSpan.FromMilliseconds(200)

@@ -143,6 +143,36 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
     }
 
     [ClusterFact]
+    public async Task A_shutdown_of_the_attached_node_and_a_cluster_stop_end_the_writers_before_their_mounts()
+    {
+        await _volume.CreateAsync(owners: "preferred-owners: [a, b]");
+        await Cluster.ApplyAsync(lab["a"], Writer("mode: everywhere"));
+        await WriteOnAsync("a", "b", "c");
+
+        await lab["a"].StopProductAsync();
+        lab["a"].StartProduct();
+        await _volume.UntilAsync("a=online b=attached c=online");
+        await WriteOnAsync("a", "b", "c");
+        Assert.Equal(["a", "a", "b", "c"], Runs());
+
+        try
+        {
+            await Cluster.CommandAsync(lab["b"], "cluster", "stop", "--yes");
+            await _volume.UntilAsync("a=offline b=offline c=offline");
+            Assert.DoesNotContain(true, await Task.WhenAll(Cluster.Hosts.Select(LabVolume.IsMountedAsync)));
+        }
+        finally
+        {
+            await Cluster.CommandAsync(lab["b"], "cluster", "start");
+        }
+
+        await WriteOnAsync("a", "b", "c");
+        await AssertJournalAsync(lab["c"]);
+        foreach (var host in Cluster.Hosts)
+            Assert.Equal("", await host.ShellAsync("find /var/lib/holdfast/log -path '*app@*' -type f -exec cat {} +"));
+    }
+
+    [ClusterFact]
     public async Task Creating_a_volume_changes_no_disk_and_hides_no_file()
     {
         string[] create = ["volume", "create", LabVolume.Name, "--fence", "lease", "--nodes", "a", "--device"];
