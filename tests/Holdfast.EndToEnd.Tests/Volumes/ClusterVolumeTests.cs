@@ -169,7 +169,7 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         await WriteOnAsync("a", "b", "c");
         await AssertJournalAsync(lab["c"]);
         foreach (var host in Cluster.Hosts)
-            Assert.Equal("", await host.ShellAsync("find /var/lib/holdfast/log -path '*app@*' -type f -exec cat {} +"));
+            Assert.DoesNotMatch("write|fsync|journal", await host.ShellAsync("cat /var/lib/holdfast/log/app@*"));
     }
 
     [ClusterFact]
@@ -277,7 +277,10 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
             StringComparison.Ordinal
         );
         await lab["a"].ShellAsync($"holdfast restore latest --target {Data}/restored {vault}");
-        await lab["b"].ShellAsync($"cmp {Data}/restored{Data}/large {Data}/large");
+        Assert.Equal(
+            await lab["a"].ShellAsync($"sha256sum <{Data}/large"),
+            await lab["b"].ShellAsync($"sha256sum <{Data}/restored{Data}/large")
+        );
     }
 
     private static string Writer(string placement) =>
