@@ -29,7 +29,7 @@ declare -A package_of=(
   [qemu-storage-daemon]=qemu-system-common [qemu-img]=qemu-utils [/usr/share/OVMF/OVMF_CODE_4M.fd]=ovmf [/usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so]=qemu-block-extra
   [iscsi-test-cu]=libiscsi-bin [fio]=fio [fusermount3]=fuse3 [sfdisk]=fdisk [mkfs.fat]=dosfstools [mcopy]=mtools [pgbackrest]=pgbackrest
   [setfacl]=acl [setcap]=libcap2-bin [objcopy]=binutils [/usr/lib/grub/i386-pc/boot.img]=grub-pc-bin [busybox]=busybox-static
-  [systemd-nspawn]=systemd-container
+  [systemd-nspawn]=systemd-container [stress-ng]=stress-ng [dbench]=dbench [sqlite3]=sqlite3
   [ssh]=openssh-client [sshd]=openssh-server [setfattr]=attr [mkfs.exfat]=exfatprogs [mount.exfat-fuse]=exfat-fuse
   [swift-proxy-server]=swift-proxy [swift-account-server]=swift-account [swift-container-server]=swift-container [swift-object-server]=swift-object [memcached]=memcached
 )
@@ -37,6 +37,8 @@ declare -A package_of=(
 type_needs=(/lib/x86_64-linux-gnu/libnss_systemd.so.2 /usr/lib/ocf/resource.d/heartbeat/IPaddr2 modprobe curl nginx /lib/systemd/systemd named nsupdate smbd smbclient ganesha.nfsd /usr/lib/x86_64-linux-gnu/ganesha/libfsalvfs.so nfs-cp /usr/lib/python3/dist-packages/samba/__init__.py fence_dummy)
 # What the tests of volumes run: file systems that share blocks, and what knows their free blocks.
 volume_needs=(restic mkfs.xfs mkfs.btrfs partclone.extfs fsfreeze)
+# What checks a shared volume.
+shared_volume_needs=(mkfs.xfs fio stress-ng dbench sqlite3 setfacl setfattr)
 # What the tests of vault storage run: rclone and an S3 server.
 s3_needs=(rclone swift-proxy-server swift-account-server swift-container-server swift-object-server memcached)
 # What the tests of databases run beside PostgreSQL: another engine's server and tools.

@@ -1,0 +1,77 @@
+using Holdfast.Linux.Processes;
+using static Holdfast.Volumes.Tests.Support.PosixFile;
+
+namespace Holdfast.Volumes.Tests;
+
+public sealed class AvailabilityTests
+{
+    [RootFact]
+    public async Task IO_fails_after_the_owner_timeout_and_works_again_with_an_owner()
+    {
+        await using var lab = await VolumeLab.StartAsync(nodes: 1, ownerTimeout: TimeSpan.FromMilliseconds(300));
+        await Wait.UntilAsync(() => ErrorOf(() => lab.A.Open("f").Dispose()) == 0, "the first connection");
+        using var file = lab.A.Open("f");
+        file.Write("kept");
+
+        await lab.StopServerAsync(Fault.PowerCut);
+        Assert.Equal(Errno.InputOutput, ErrorOf(() => file.Write("fail")));
+        lab.StartServer();
+
+        await Wait.UntilAsync(() => ErrorOf(file.Sync) == 0, "the new server");
+        Assert.Equal("kept", file.Text);
+    }
+
+    [RootFact]
+    public async Task A_server_that_falls_silent_is_given_up()
+    {
+        await using var lab = await VolumeLab.StartAsync(nodes: 1, silenceTimeout: TimeSpan.FromSeconds(1));
+        await lab.RunAsync("ls a");
+
+        lab.A.LoseReplies();
+
+        await lab.RunAsync("mkdir a/d");
+    }
+
+    [RootFact]
+    public async Task During_a_pause_a_killed_program_exits_and_a_handled_signal_fails_nothing()
+    {
+        await using var lab = await VolumeLab.StartAsync(nodes: 1, ownerTimeout: TimeSpan.FromHours(1));
+        await lab.RunAsync("touch a/f");
+        await lab.StopServerAsync(Fault.Move);
+        const string Script = """exec perl -e '$SIG{TERM} = sub {}; stat("a/f") or die $!'""";
+        using var killed = ChildProcess.Start(Shell.Of(lab.Disk.Workspace, Script));
+        using var signalled = ChildProcess.Start(Shell.Of(lab.Disk.Workspace, Script));
+        await Wait.UntilAsync(() => IsWaiting(killed) && IsWaiting(signalled), "the programs to wait");
+
+        signalled.Terminate();
+        killed.Kill();
+        await killed.WaitForExitAsync(default).WaitAsync(Wait.Limit);
+        lab.StartServer();
+
+        await signalled.WaitForExitAsync(default).WaitAsync(Wait.Limit);
+        Assert.Equal(0, signalled.ExitCode);
+
+        static bool IsWaiting(ChildProcess program) => File.ReadAllText($"/proc/{program.Id}/wchan") == "request_wait_answer";
+    }
+
+    [RootFact]
+    public async Task Maintenance_admits_one_node_and_the_others_lose_nothing()
+    {
+        await using var lab = await VolumeLab.StartAsync();
+        using var other = lab.B.Open("f");
+        other.Write("before");
+
+        await lab.Server.SetMaintenanceAsync("a");
+
+        Assert.Equal(Errno.Busy, ErrorOf(() => other.Write("during")));
+        Assert.Equal(Errno.Busy, ErrorOf(() => other.Read(0, 1)));
+        Assert.Equal(Errno.Busy, ErrorOf(() => other.Flock(Shared)));
+        Assert.Equal(Errno.Busy, ErrorOf(() => lab.B.Open("new").Dispose()));
+        other.Sync();
+        Assert.Equal("before", await lab.RunAsync("touch a/g; cat a/f"));
+
+        await lab.Server.SetMaintenanceAsync(null);
+        other.Write("after!");
+        Assert.Equal("after!", TextOf(lab.A["f"]));
+    }
+}

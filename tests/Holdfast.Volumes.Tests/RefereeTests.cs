@@ -1,0 +1,71 @@
+namespace Holdfast.Volumes.Tests;
+
+/// <summary>Programs that check a file system themselves, while its server moves, crashes and loses power.</summary>
+public sealed class RefereeTests
+{
+    [RootFact]
+    public Task Fio_verifies_on_one_node_what_it_wrote_on_another() =>
+        RefereeAsync(
+            """
+            job() { fio --filename=$1/image --size=$2 --rw=$3 --bsrange=$4 --ioengine=$5 --iodepth=16 --direct=1 \
+              --name=job --verify=crc32c --verify_fatal=1 --verify_state_save=0 --randseed=$round "${@:6}" > fio.log; }
+            job a 4M randwrite 4k-64k libaio --do_verify=0; job b 4M randwrite 4k-64k libaio --verify_only
+            job b 40M write 1M-1M psync --do_verify=0 --end_fsync=1; job c 40M write 1M-1M psync --verify_only
+            """
+        );
+
+    [RootFact]
+    public Task The_file_system_stressors_of_stress_ng_pass() =>
+        RefereeAsync(
+            $$"""
+            node=$(echo a b c | cut -d' ' -f $((round % 3 + 1)))
+            stressors='chmod chown dentry fallocate flock hdd lockf lockofd rename seek xattr'
+            stressors+=' {{(Tier.IsLong ? "access copy-file dir fcntl filename fpunch link locka mknod symlink touch utime" : "")}}'
+            stress-ng --temp-path $node --verify --timeout 1 --dentries 32 --hdd-bytes 2M --fallocate-bytes 2M --seek-size 2M \
+              $(printf -- '--%s 1 ' $stressors) 2>&1 | tee stress.log
+            if grep -E 'fail:|error:' stress.log; then exit 1; fi
+            """
+        );
+
+    [RootFact]
+    public Task Dbench_runs_on_two_nodes_without_an_error() =>
+        RefereeAsync(
+            $$"""
+            bench() { mkdir -p $1/$1; dbench --directory $1/$1 --timelimit {{(Tier.IsLong ? 20 : 1)}} --skip-cleanup 1 > $1.log 2>&1; rm -r $1/$1; }
+            bench a & first=$!; bench b; wait $first
+            if grep -iE 'error|failed' a.log b.log | grep -v 'barrier semaphore'; then exit 1; fi
+            """
+        );
+
+    [RootFact]
+    public Task One_SQLite_database_stays_consistent_when_three_nodes_write_it() =>
+        RefereeAsync(
+            """
+            sql() { sqlite3 -bail -cmd '.timeout 170000' $1/db "${@:2}"; }
+            sql a 'create table if not exists counter as select 0 n; create table if not exists log(n primary key, filler)'
+            write() {
+              for i in $(seq 8); do echo 'begin immediate; update counter set n = n + 1;
+                insert into log select n, randomblob(3000) from counter; commit;'; done | sql $1
+            }
+            write a & first=$!; write b & second=$!; write c; wait $first; wait $second
+            [ "$(sql b 'pragma integrity_check')" = ok ]
+            [ "$(sql c 'select n, (select count(*) from log) from counter')" = "$((round * 24))|$((round * 24))" ]
+            """
+        );
+
+    /// <summary>Repeats a script until it has met enough faults.</summary>
+    private static async Task RefereeAsync(string script)
+    {
+        await using var lab = await VolumeLab.StartAsync(nodes: 3, megabytes: 1000);
+        var faults = 0;
+
+        async Task RepeatAsync()
+        {
+            for (var round = 1; round == 1 || Volatile.Read(ref faults) < (Tier.IsLong ? 50 : 3); round++)
+                await lab.RunAsync($"round={round}\n{script}");
+        }
+
+        await lab.InjectDuringAsync(RepeatAsync(), seed: 3, 700, count => Volatile.Write(ref faults, count));
+        Assert.DoesNotContain(lab.Log, line => line.Contains("EIO", StringComparison.Ordinal));
+    }
+}

@@ -1,0 +1,9 @@
+namespace Holdfast.Volumes.Tests.Support;
+
+public enum Fault
+{
+    Disconnect,
+    Move,
+    Crash,
+    PowerCut,
+}

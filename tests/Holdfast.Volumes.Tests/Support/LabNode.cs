@@ -1,0 +1,88 @@
+using System.Net.Sockets;
+using Holdfast.Linux.Fuse;
+using Holdfast.Linux.Processes;
+
+namespace Holdfast.Volumes.Tests.Support;
+
+/// <summary>A node with the volume mounted by a process of its own. Its socket proves its identity.</summary>
+internal sealed class LabNode : IAsyncDisposable
+{
+    private readonly Socket _listener;
+    private readonly string _path;
+    private readonly Action<string> _log;
+    private volatile LossyStream? _stream;
+    private volatile bool _isCutOff;
+    private ChildProcess? _process;
+
+    public LabNode(string workspace, string name, Func<VolumeServer?> server, Action<string> log)
+    {
+        (Member, _path, _log) = (new(name, "1"), Directory.CreateDirectory($"{workspace}/{name}").FullName, log);
+        _listener = UnixSockets.Listen(
+            $"{_path}.sock",
+            stream =>
+            {
+                if (!_isCutOff && server() is { } current)
+                    _ = current.ServeAsync(_stream = new(stream), Member);
+                else
+                    stream.Dispose();
+            }
+        );
+    }
+
+    public VolumeMember Member { get; }
+
+    public string this[string name] => $"{_path}/{name}";
+
+    public static ChildProcess StartProgram(params string[] arguments) =>
+        ChildProcess.Start(new("dotnet", [typeof(Program).Assembly.Location, .. arguments]));
+
+    public async Task MountAsync(TimeSpan ownerTimeout, TimeSpan silenceTimeout)
+    {
+        var process = _process = StartProgram("mount", _path, $"{_path}.sock", $"{ownerTimeout}", $"{silenceTimeout}");
+        _ = Shell.InBackground(() =>
+        {
+            while (process.StandardError.ReadLine() is { } line)
+                _log($"{Member.Node}: {line}");
+        });
+        Assert.Equal("mounted", await process.StandardOutput.ReadLineAsync());
+    }
+
+    public PosixFile Open(string name, int flags = LibC.ReadWrite | LibC.Create) => new(this[name], flags);
+
+    public void LoseReplies() => _stream!.LoseReplies();
+
+    public void Disconnect() => _stream?.Dispose();
+
+    public void CutOff()
+    {
+        _isCutOff = true;
+        Disconnect();
+    }
+
+    public void Rejoin() => _isCutOff = false;
+
+    public async Task UnmountAsync()
+    {
+        await _process!.StandardInput.WriteAsync("unmount");
+        _process.StandardInput.Close();
+        await _process.WaitForExitAsync(default).WaitAsync(Wait.Limit);
+        Assert.Equal(0, _process.ExitCode);
+    }
+
+    public async Task KillAsync()
+    {
+        if (_process is null)
+            return;
+        _process.Kill();
+        await _process.WaitForExitAsync(default);
+        _process.Dispose();
+        _process = null;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await KillAsync();
+        _listener.Dispose();
+        await FuseMount.ClearDeadAsync(_path);
+    }
+}

@@ -1,0 +1,73 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using Holdfast.Linux.Fuse;
+
+namespace Holdfast.Volumes.Tests.Support;
+
+/// <summary>An open file without the locks and buffers of .NET. A failure is a <see cref="FuseException"/>.</summary>
+internal sealed unsafe class PosixFile(string path, int flags = LibC.ReadWrite | LibC.Create) : IDisposable
+{
+    public const int Append = 0x400;
+    public const int DataSync = 0x1000;
+    public const int Shared = 1;
+    public const int Exclusive = 2;
+    public const int Unlocked = 8;
+
+    public BackingHandle Handle { get; } = new(LibC.open(path, flags | LibC.CloseOnExec, 0x1A4));
+
+    public string Text => Encoding.ASCII.GetString(Read(0, 1 << 16));
+
+    /// <summary>Returns the errno of a call, or 0.</summary>
+    public static int ErrorOf(Action call)
+    {
+        try
+        {
+            call();
+            return 0;
+        }
+        catch (FuseException error)
+        {
+            return error.Number;
+        }
+    }
+
+    public static string TextOf(string path)
+    {
+        using var file = new PosixFile(path, LibC.ReadOnly);
+        return file.Text;
+    }
+
+    public byte[] Read(long offset, int length)
+    {
+        var buffer = new byte[length];
+        return buffer[..Handle.Read(buffer, offset)];
+    }
+
+    public void Write(string text, long offset = 0) =>
+        Assert.Equal(text.Length, Handle.Write(Encoding.ASCII.GetBytes(text), offset));
+
+    public void Sync() => Handle.Sync(dataOnly: false);
+
+    public bool Flock(int type, bool wait = false) => Succeeded(LibC.flock(Handle.Number, type | (wait ? 0 : 4)));
+
+    /// <summary>Sets a lock of the open file description, or of the process. A length of 0 means to the end.</summary>
+    public bool Lock(int type, long start = 0, long length = 0, bool wait = false, bool ofProcess = false)
+    {
+        var range = stackalloc long[] { LockType(type), start, length, 0 };
+        return Succeeded(LibC.fcntl_lock(Handle.Number, (ofProcess ? 6 : 37) + (wait ? 1 : 0), range));
+    }
+
+    public (long Start, long Length)? FindConflict(int type, long start = 0, long length = 0)
+    {
+        var range = stackalloc long[] { LockType(type), start, length, 0 };
+        BackingHandle.Check(LibC.fcntl_lock(Handle.Number, 36, range));
+        return (short)range[0] == LockType(Unlocked) ? null : (range[1], range[2]);
+    }
+
+    public void Dispose() => Handle.Dispose();
+
+    private static int LockType(int type) => type == Unlocked ? 2 : type - 1;
+
+    private static bool Succeeded(int result) =>
+        result == 0 || (Marshal.GetLastPInvokeError() == Errno.WouldBlock ? false : throw FuseException.Last());
+}

@@ -1,0 +1,53 @@
+using System.Globalization;
+using System.Net.Sockets;
+
+// A program that one test starts would briefly inherit the descriptors of another, and keep its disk or its locks.
+[assembly: CollectionBehavior(DisableTestParallelization = true)]
+
+namespace Holdfast.Volumes.Tests.Support;
+
+/// <summary>Runs a client or a server as a process, until its input ends.</summary>
+internal static class Program
+{
+    public static async Task Main(string[] args)
+    {
+        var inputEnded = Task.Factory.StartNew(Console.In.ReadToEnd, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        if (args is ["serve", var disk, var listening, var node])
+        {
+            var member = new VolumeMember(node, "1");
+            await using var server = VolumeServer.Start(disk, new([member], Console.Error.WriteLine));
+            using var listener = UnixSockets.Listen(listening, stream => _ = server.ServeAsync(stream, member));
+            await inputEnded;
+        }
+        else if (args is ["mount", var directory, var socket, var ownerTimeout, var silenceTimeout])
+        {
+            var options = new VolumeClientOptions("test", Console.Error.WriteLine)
+            {
+                OwnerTimeout = TimeSpan.Parse(ownerTimeout, CultureInfo.InvariantCulture),
+                SilenceTimeout = TimeSpan.Parse(silenceTimeout, CultureInfo.InvariantCulture),
+            };
+            await using var client = await VolumeClient.MountAsync(directory, new Connector(socket), options);
+            Console.WriteLine("mounted");
+            if (await inputEnded == "unmount")
+                await client.UnmountAsync();
+        }
+    }
+
+    private sealed class Connector(string path) : IVolumeConnector
+    {
+        public async Task<Stream> ConnectAsync(CancellationToken cancellation)
+        {
+            var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            try
+            {
+                await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellation);
+                return new NetworkStream(socket, ownsSocket: true);
+            }
+            catch
+            {
+                socket.Dispose();
+                throw;
+            }
+        }
+    }
+}

@@ -1,0 +1,120 @@
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Linux.Fuse;
+using Holdfast.Volumes.Server;
+
+namespace Holdfast.Volumes.Tests.Support;
+
+/// <summary>Runs seeded operations. Users with the same seed must see the same results on every file system.</summary>
+/// <param name="roots">The same directory on each of three nodes.</param>
+internal sealed class RandomUser(int seed, string[] roots) : IDisposable
+{
+    private static readonly string[] Directories = [".", ".", ".", "x", "y", "x/y"];
+    private static readonly string[] Entries = ["f", "g", "h", "i", "x", "y"];
+    private static readonly int[] LockTypes = [PosixFile.Shared, PosixFile.Exclusive, PosixFile.Unlocked];
+
+    private readonly Random _random = new(seed);
+    private readonly PosixFile?[] _files = new PosixFile?[6];
+
+    /// <summary>Runs one operation, and describes its result.</summary>
+    public string Step()
+    {
+        var (kind, root, slot) = (_random.Next(34), Pick(roots), _random.Next(_files.Length));
+        try
+        {
+            return $"{kind}: {(kind < 14 || _files[slot] is null ? UseName(kind, root, slot) : UseFile(kind, _files[slot]!))}";
+        }
+        catch (FuseException error)
+        {
+            return $"{kind}: {error.Message}";
+        }
+    }
+
+    public void Dispose() => Array.ForEach(_files, file => file?.Dispose());
+
+    private static byte[] Terminated(string name) => Encoding.ASCII.GetBytes($"{name}\0");
+
+    private static string Describe(LibC.Statx status) =>
+        $"{status.Mode:x} {status.User} {(status.IsRegularFile ? (status.Links, status.Size) : default)}";
+
+    private T Pick<T>(T[] choices) => choices[_random.Next(choices.Length)];
+
+    private object? UseName(int kind, string root, int slot)
+    {
+        var (name, other) = ($"{Pick(Directories)}/{Pick(Entries)}", $"{Pick(Directories)}/{Pick(Entries)}");
+        using var top = new PosixFile(root, LibC.Directory);
+        switch (kind)
+        {
+            case 0:
+                top.Handle.MakeDirectory(Terminated($"{Pick(Directories)}/{Pick(Entries[4..])}"), 0x1ED);
+                return null;
+            case 1:
+                top.Handle.Remove(Terminated(name), LibC.AtRemoveDirectory);
+                return null;
+            case 2 or 3:
+                top.Handle.Remove(Terminated(name));
+                return null;
+            case 4 or 5:
+                top.Handle.Rename(Terminated(name), top.Handle, Terminated(other), Pick([0, 0, 1, 2]));
+                return null;
+            case 6:
+                return BackingHandle.Check(LibC.link($"{root}/{name}", $"{root}/{other}"));
+            case 7:
+                top.Handle.Symlink(Terminated(name), Encoding.ASCII.GetBytes(Pick(Entries[..4])));
+                return null;
+            case 8:
+                BackingHandle.Check(LibC.statx(LibC.AtCurrentDirectory, $"{root}/{name}", LibC.AtNoFollow, LibC.BasicStats, out var status));
+                return Describe(status);
+            case 9:
+                return string.Join(' ', Directory.GetFileSystemEntries(root).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+            default:
+                // Another node learns of a close a little later, so the locks are released first.
+                _files[slot]?.Flock(PosixFile.Unlocked);
+                _files[slot]?.Lock(PosixFile.Unlocked);
+                _files[slot]?.Dispose();
+                _files[slot] = null;
+                var flags = Pick([0, LibC.Create, LibC.Create, LibC.Create | LibC.Exclusive, LibC.Create | LibC.Truncate]);
+                _files[slot] = new($"{root}/{name}", LibC.ReadWrite | flags | Pick([0, 0, PosixFile.Append]));
+                return null;
+        }
+    }
+
+    private object? UseFile(int kind, PosixFile file)
+    {
+        var (offset, length) = (_random.Next(200_000), 1 + _random.Next(Pick([100, 10_000, 200_000])));
+        var attribute = Encoding.ASCII.GetBytes($"user.{Pick(Entries[..2])}");
+        switch (kind)
+        {
+            case < 20:
+                var data = new byte[length];
+                _random.NextBytes(data);
+                return file.Handle.Write(data, offset);
+            case < 24:
+                return Convert.ToHexString(SHA256.HashData(file.Read(0, 2 << 20)));
+            case 24:
+                return BackingHandle.Check(LibC.ftruncate(file.Handle.Number, offset));
+            case 25:
+                return BackingHandle.Check(LibC.fallocate(file.Handle.Number, Pick([0, LibC.KeepSize | LibC.PunchHole]), offset, length));
+            case 26:
+                file.Handle.Sync(dataOnly: offset % 2 == 0);
+                return null;
+            case 27:
+                file.Handle.SetMode((uint)offset % 0x200);
+                file.Handle.SetOwner((uint)length % 3, null);
+                return Describe(file.Handle.Stat());
+            case 28:
+                file.Handle.SetXattr(attribute, BitConverter.GetBytes(offset), _random.Next(3));
+                return null;
+            case 29:
+                var value = file.Handle.GetXattr(attribute);
+                file.Handle.RemoveXattr(attribute);
+                return Convert.ToHexString(value!);
+            case 30:
+                return file.Flock(Pick(LockTypes));
+            case 31 or 32:
+                return file.Lock(Pick(LockTypes), offset % 20, length % 8);
+            default:
+                return Describe(file.Handle.Stat());
+        }
+    }
+}
