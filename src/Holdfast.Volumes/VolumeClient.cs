@@ -27,14 +27,20 @@ public sealed class VolumeClient : IAsyncDisposable
     }
 
     public VolumeClientStatus Status =>
-        _calls.State is var state && state == VolumeClientState.Online ? new(state, null) : new(state, _connection.Reason);
+        _calls.State is var state && state == VolumeClientState.Online
+            ? new(state, null)
+            : new(state, _connection.Reason);
 
     /// <summary>Gets a task that completes when anyone has unmounted the volume.</summary>
     public Task Ended => _mount.Ended;
 
     /// <summary>Mounts at once, even if there is no server yet. It needs root, and replaces a dead mount.</summary>
     /// <exception cref="FuseMountException">It could not be mounted.</exception>
-    public static async Task<VolumeClient> MountAsync(string directory, IVolumeConnector connector, VolumeClientOptions options)
+    public static async Task<VolumeClient> MountAsync(
+        string directory,
+        IVolumeConnector connector,
+        VolumeClientOptions options
+    )
     {
         var fuse = new FuseOptions(options.Name, error => options.Log($"A request failed with EIO: {error}"))
         {

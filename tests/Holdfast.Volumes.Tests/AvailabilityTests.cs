@@ -21,6 +21,39 @@ public sealed class AvailabilityTests
         Assert.Equal("kept", file.Text);
     }
 
+    [RootTheory]
+    [InlineData(0, "another disk")]
+    [InlineData(1, "an older state")]
+    public async Task A_client_refuses_a_disk_that_is_not_the_one_it_knew(int moves, string reason)
+    {
+        await using var lab = await VolumeLab.StartAsync(nodes: 1);
+        if (moves > 0)
+            await lab.InjectAsync(Fault.Move);
+        await lab.RunAsync("touch a/f");
+
+        await lab.StopServerAsync(Fault.Move);
+        await lab.RunAsync($"rm -r disk/{VolumeServer.StateDirectory}");
+        lab.StartServer();
+
+        await Wait.UntilAsync(
+            async () => (await lab.A.GetStatusAsync()).Contains(reason, StringComparison.Ordinal),
+            "the refusal"
+        );
+    }
+
+    [RootFact]
+    public async Task Reconnect_leaves_a_silent_server_at_once()
+    {
+        await using var lab = await VolumeLab.StartAsync(nodes: 1, silenceTimeout: TimeSpan.FromHours(1));
+        var applied = lab.AfterNextChange(lab.A.LoseReplies);
+        var creating = lab.RunAsync("mkdir a/d");
+        await applied;
+
+        await lab.A.ReconnectAsync();
+
+        await creating;
+    }
+
     [RootFact]
     public async Task A_server_that_falls_silent_is_given_up()
     {
@@ -51,7 +84,8 @@ public sealed class AvailabilityTests
         await signalled.WaitForExitAsync(default).WaitAsync(Wait.Limit);
         Assert.Equal(0, signalled.ExitCode);
 
-        static bool IsWaiting(ChildProcess program) => File.ReadAllText($"/proc/{program.Id}/wchan") == "request_wait_answer";
+        static bool IsWaiting(ChildProcess program) =>
+            File.ReadAllText($"/proc/{program.Id}/wchan") == "request_wait_answer";
     }
 
     [RootFact]

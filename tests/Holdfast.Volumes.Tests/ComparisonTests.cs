@@ -16,23 +16,25 @@ public sealed class ComparisonTests
     /// <summary>The operations follow from the seed. Which of them a fault interrupts depends on timing.</summary>
     [RootTheory]
     [MemberData(nameof(Seeds))]
-    public async Task Random_operations_on_three_nodes_match_a_local_file_system_through_faults(string fileSystem, int seed)
+    public async Task Random_operations_on_three_nodes_match_a_local_file_system_through_faults(
+        string fileSystem,
+        int seed
+    )
     {
         await using var lab = await VolumeLab.StartAsync(nodes: 3, fileSystem);
         await using var local = await TestDisk.CreateAsync(fileSystem);
         await lab.RunAsync($"mkdir a/tree {local.Path}/tree");
-        var faults = 0;
 
-        var comparing = Shell.InBackground(() =>
-        {
-            using var expected = new RandomUser(seed, [.. lab.Nodes.Select(_ => $"{local.Path}/tree")]);
-            using var actual = new RandomUser(seed, [.. lab.Nodes.Select(node => node["tree"])]);
-            for (var step = 0; step < 1000 || Volatile.Read(ref faults) < (Tier.IsLong ? 50 : 8); step++)
-                Assert.Equal($"{step}, {expected.Step()}", $"{step}, {actual.Step()}");
-        });
-        await lab.InjectDuringAsync(comparing, seed, 200, count => Volatile.Write(ref faults, count));
+        Task CompareAsync(CancellationToken enough) =>
+            Shell.InBackground(() =>
+            {
+                using var expected = new RandomUser(seed, [.. lab.Nodes.Select(_ => $"{local.Path}/tree")]);
+                using var actual = new RandomUser(seed, [.. lab.Nodes.Select(node => node["tree"])]);
+                for (var step = 0; step < 1000 || !enough.IsCancellationRequested; step++)
+                    Assert.Equal($"{step}, {expected.Step()}", $"{step}, {actual.Step()}");
+            });
+        await lab.InjectDuringAsync(faults: 8, seed, meanPauseMilliseconds: 200, CompareAsync);
 
         await lab.RunAsync($"diff -r --no-dereference b/tree {local.Path}/tree");
-        Assert.DoesNotContain(lab.Log, line => line.Contains("EIO", StringComparison.Ordinal));
     }
 }

@@ -11,7 +11,9 @@ public sealed class LockTests
         var holder = lab.A.Open("f");
         using var other = lab.B.Open("f");
 
-        Assert.True(holder.Flock(Exclusive) && holder.Lock(Exclusive, 10, 10) && holder.Lock(Shared, 30, 10, ofProcess: true));
+        Assert.True(
+            holder.Flock(Exclusive) && holder.Lock(Exclusive, 10, 10) && holder.Lock(Shared, 30, 10, ofProcess: true)
+        );
         Assert.False(other.Flock(Shared) || other.Lock(Shared, 19, 1) || other.Lock(Exclusive, 39, 5, ofProcess: true));
         Assert.Equal((10, 10), other.FindConflict(Shared));
         Assert.True(other.Lock(Exclusive, 20, 10) && other.Lock(Shared, 30, 10));
@@ -33,12 +35,17 @@ public sealed class LockTests
         using var other = lab.B.Open("f");
         using var waiter = lab.B.Open("f");
         Assert.True(holder.Flock(Exclusive) && holder.Lock(Exclusive));
-        var waiting = Shell.InBackground(() => Assert.True(waiter.Flock(Exclusive, wait: true) && waiter.Lock(Exclusive, wait: true)));
+        var waiting = Shell.InBackground(() =>
+            Assert.True(waiter.Flock(Exclusive, wait: true) && waiter.Lock(Exclusive, wait: true))
+        );
 
         foreach (var fault in Enum.GetValues<Fault>())
         {
             await lab.InjectAsync(fault);
-            Assert.False(other.Flock(Shared) || other.Lock(Shared) || waiting.IsCompleted, $"A lock was lost in a {fault}.");
+            Assert.False(
+                other.Flock(Shared) || other.Lock(Shared) || waiting.IsCompleted,
+                $"A lock was lost in a {fault}."
+            );
         }
 
         Assert.True(holder.Flock(Unlocked) && holder.Lock(Unlocked));

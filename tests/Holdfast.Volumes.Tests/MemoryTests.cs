@@ -11,7 +11,9 @@ public sealed class MemoryTests(Xunit.Abstractions.ITestOutputHelper output)
     public async Task Client_and_server_together_stay_under_200_MB_after_walking_500000_files()
     {
         await using var disk = await TestDisk.CreateAsync(megabytes: 2000, inodes: 520_000);
-        await disk.RunAsync("""mkdir a; cd disk; perl -e 'for $d (1..500) { mkdir $d; open(F, ">$d/$_") or die for 1..1000 }'""");
+        await disk.RunAsync(
+            """mkdir a; cd disk; perl -e 'for $d (1..500) { mkdir $d; open(F, ">$d/$_") or die for 1..1000 }'"""
+        );
         var (socket, mount) = ($"{disk.Workspace}/a.sock", $"{disk.Workspace}/a");
         using var server = LabNode.StartProgram("serve", disk.Path, socket, "a");
         using var client = LabNode.StartProgram("mount", mount, socket, $"{Wait.Limit}", $"{Wait.Limit}");
@@ -34,5 +36,6 @@ public sealed class MemoryTests(Xunit.Abstractions.ITestOutputHelper output)
     }
 
     private static long ResidentBytes(ChildProcess process) =>
-        long.Parse(File.ReadAllText($"/proc/{process.Id}/statm").Split(' ')[1], CultureInfo.InvariantCulture) * Environment.SystemPageSize;
+        long.Parse(File.ReadAllText($"/proc/{process.Id}/statm").Split(' ')[1], CultureInfo.InvariantCulture)
+        * Environment.SystemPageSize;
 }

@@ -194,6 +194,27 @@ public sealed class RecoveryTests
         Assert.Equal("data", file.Text);
     }
 
+    [RootFact]
+    public async Task A_new_name_is_durable_before_another_node_sees_it()
+    {
+        await using var lab = await VolumeLab.StartAsync();
+        var isSeen = false;
+
+        var cut = lab.AfterNextChange(() =>
+        {
+            isSeen = Directory.Exists(lab.B["d"]);
+            lab.Disk.CutPower();
+        });
+        var creating = lab.RunAsync("mkdir a/d");
+        await cut;
+        await lab.StopServerAsync(Fault.Crash);
+        await lab.Disk.RemountAsync();
+
+        Assert.True(isSeen && Directory.Exists($"{lab.Disk.Path}/d"));
+        lab.StartServer();
+        await creating;
+    }
+
     private static async Task FailOverWithoutAsync(VolumeLab lab, LabNode node)
     {
         await node.KillAsync();

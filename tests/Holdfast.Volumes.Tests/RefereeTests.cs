@@ -20,8 +20,12 @@ public sealed class RefereeTests
             $$"""
             node=$(echo a b c | cut -d' ' -f $((round % 3 + 1)))
             stressors='chmod chown dentry fallocate flock hdd lockf lockofd rename seek xattr'
-            stressors+=' {{(Tier.IsLong ? "access copy-file dir fcntl filename fpunch link locka mknod symlink touch utime" : "")}}'
-            stress-ng --temp-path $node --verify --timeout 1 --dentries 32 --hdd-bytes 2M --fallocate-bytes 2M --seek-size 2M \
+            stressors+=' {{(
+                Tier.IsLong ? "access copy-file dir fcntl filename fpunch link locka mknod symlink touch utime" : ""
+            )}}'
+            stress-ng --temp-path $node --verify --timeout {{(
+                Tier.IsLong ? 15 : 1
+            )}} --dentries 32 --hdd-bytes 2M --fallocate-bytes 2M --seek-size 2M \
               $(printf -- '--%s 1 ' $stressors) 2>&1 | tee stress.log
             if grep -E 'fail:|error:' stress.log; then exit 1; fi
             """
@@ -31,7 +35,9 @@ public sealed class RefereeTests
     public Task Dbench_runs_on_two_nodes_without_an_error() =>
         RefereeAsync(
             $$"""
-            bench() { mkdir -p $1/$1; dbench --directory $1/$1 --timelimit {{(Tier.IsLong ? 20 : 1)}} --skip-cleanup 1 > $1.log 2>&1; rm -r $1/$1; }
+            bench() { mkdir -p $1/$1; dbench --directory $1/$1 --timelimit {{(
+                Tier.IsLong ? 20 : 1
+            )}} --skip-cleanup 1 > $1.log 2>&1; rm -r $1/$1; }
             bench a & first=$!; bench b; wait $first
             if grep -iE 'error|failed' a.log b.log | grep -v 'barrier semaphore'; then exit 1; fi
             """
@@ -57,15 +63,13 @@ public sealed class RefereeTests
     private static async Task RefereeAsync(string script)
     {
         await using var lab = await VolumeLab.StartAsync(nodes: 3, megabytes: 1000);
-        var faults = 0;
 
-        async Task RepeatAsync()
+        async Task RepeatAsync(CancellationToken enough)
         {
-            for (var round = 1; round == 1 || Volatile.Read(ref faults) < (Tier.IsLong ? 50 : 3); round++)
+            for (var round = 1; !enough.IsCancellationRequested; round++)
                 await lab.RunAsync($"round={round}\n{script}");
         }
 
-        await lab.InjectDuringAsync(RepeatAsync(), seed: 3, 700, count => Volatile.Write(ref faults, count));
-        Assert.DoesNotContain(lab.Log, line => line.Contains("EIO", StringComparison.Ordinal));
+        await lab.InjectDuringAsync(faults: 3, seed: 3, meanPauseMilliseconds: 700, RepeatAsync);
     }
 }

@@ -23,7 +23,11 @@ public sealed class RetryTests
     public async Task A_change_is_applied_once_if_the_server_dies_before_recording_it(string fileSystem)
     {
         await using var lab = await VolumeLab.StartAsync(nodes: 1, fileSystem);
-        await ChangeEverythingAsync(lab, () => throw new FuseException(Errno.InputOutput), () => lab.InjectAsync(Fault.Crash));
+        await ChangeEverythingAsync(
+            lab,
+            () => throw new FuseException(Errno.InputOutput),
+            () => lab.InjectAsync(Fault.Crash)
+        );
     }
 
     [RootFact]
@@ -46,7 +50,9 @@ public sealed class RetryTests
 
     private static async Task ChangeEverythingAsync(VolumeLab lab, Action afterChange, Func<Task> recover)
     {
-        await lab.RunAsync("printf left > a/left; printf right > a/right; mkdir a/empty; touch a/doomed; setfattr -n user.old a/left");
+        await lab.RunAsync(
+            "printf left > a/left; printf right > a/right; mkdir a/empty; touch a/doomed; setfattr -n user.old a/left"
+        );
         using var root = lab.A.Open(".", LibC.Directory);
         using var left = lab.A.Open("left", LibC.ReadWrite | PosixFile.Append);
         var directory = root.Handle;

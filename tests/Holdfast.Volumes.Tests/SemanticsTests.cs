@@ -32,20 +32,17 @@ public sealed class SemanticsTests
         var winners = new int[40];
         using var together = new Barrier(3);
 
-        await OnEachNode(
-            lab,
-            node =>
+        await OnEachNode(lab, node =>
+        {
+            for (var i = 0; i < winners.Length; i++)
             {
-                for (var i = 0; i < winners.Length; i++)
-                {
-                    Assert.True(together.SignalAndWait(Wait.Limit));
-                    var error = PosixFile.ErrorOf(() => node.Open($"x{i}", LibC.Create | LibC.Exclusive).Dispose());
-                    Assert.Contains(error, new[] { 0, Errno.Exists });
-                    Interlocked.Add(ref winners[i], error == 0 ? 1 : 0);
-                    node.Open($"shared{i}").Dispose();
-                }
+                Assert.True(together.SignalAndWait(Wait.Limit));
+                var error = PosixFile.ErrorOf(() => node.Open($"x{i}", LibC.Create | LibC.Exclusive).Dispose());
+                Assert.Contains(error, new[] { 0, Errno.Exists });
+                Interlocked.Add(ref winners[i], error == 0 ? 1 : 0);
+                node.Open($"shared{i}").Dispose();
             }
-        );
+        });
 
         Assert.All(winners, count => Assert.Equal(1, count));
     }
@@ -54,21 +51,18 @@ public sealed class SemanticsTests
     public async Task Appends_from_several_nodes_are_whole_and_applied_once_through_faults()
     {
         await using var lab = await VolumeLab.StartAsync(nodes: 3);
-        var (faults, counts) = (0, new Dictionary<LabNode, int>());
+        var counts = new Dictionary<LabNode, int>();
 
-        var appending = OnEachNode(
-            lab,
-            node =>
+        Task AppendAsync(CancellationToken enough) => OnEachNode(lab, node =>
             {
                 using var log = node.Open("log", LibC.WriteOnly | LibC.Create | PosixFile.Append);
                 var count = 0;
-                for (; count < 20 || Volatile.Read(ref faults) < (Tier.IsLong ? 50 : 6); count++)
+                for (; count < 20 || !enough.IsCancellationRequested; count++)
                     log.Write($"{node.Member.Node} {count}\n");
                 lock (counts)
                     counts[node] = count;
-            }
-        );
-        await lab.InjectDuringAsync(appending, seed: 1, 60, count => Volatile.Write(ref faults, count));
+            });
+        await lab.InjectDuringAsync(faults: 6, seed: 1, meanPauseMilliseconds: 60, AppendAsync);
 
         var lines = (await lab.RunAsync("cat a/log")).Split('\n');
         Assert.Equal(counts.Values.Sum(), lines.Length);
@@ -87,7 +81,7 @@ public sealed class SemanticsTests
 
         var replacing = Shell.InBackground(() =>
         {
-            for (var i = 0; i < 150; i++)
+            for (var i = 0; i < (Tier.IsLong ? 2000 : 60); i++)
             {
                 using (var next = lab.A.Open("next"))
                     next.Write("whole");

@@ -62,8 +62,14 @@ public sealed class ServerGuardTests : IAsyncLifetime
     public async Task The_server_follows_no_symlink_opens_no_special_file_and_crosses_no_mount()
     {
         foreach (var name in new[] { "link", "null", "pipe" })
-            Assert.Equal(Errno.InvalidArgument, await _client.ErrorOfAsync(new(Operation.Write, await _client.LookUpAsync(name)), "x"));
-        Assert.Equal(Errno.NotAFolder, await _client.ErrorOfAsync(new(Operation.Lookup, await _client.LookUpAsync("up")), "outside"));
+            Assert.Equal(
+                Errno.InvalidArgument,
+                await _client.ErrorOfAsync(new(Operation.Write, await _client.LookUpAsync(name)), "x")
+            );
+        Assert.Equal(
+            Errno.NotAFolder,
+            await _client.ErrorOfAsync(new(Operation.Lookup, await _client.LookUpAsync("up")), "outside")
+        );
         await _client.CallAsync(new(Operation.SetXattr, await _client.LookUpAsync("link")), "trusted.k\0v");
         Assert.Equal("private", await _disk.RunAsync("getfattr -m - disk/outside; cat disk/outside"));
 
@@ -78,13 +84,19 @@ public sealed class ServerGuardTests : IAsyncLifetime
 
         Assert.Equal(Errno.NoSuchFile, await _client.ErrorOfAsync(new(Operation.Lookup), Name));
         Assert.Equal(Errno.NotPermitted, await _client.ErrorOfAsync(new(Operation.Rename), $"{Name}\0visible"));
-        Assert.Equal(Errno.NotPermitted, await _client.ErrorOfAsync(new(Operation.Rename) { Flags = 2 }, $"file\0{Name}"));
+        Assert.Equal(
+            Errno.NotPermitted,
+            await _client.ErrorOfAsync(new(Operation.Rename) { Flags = 2 }, $"file\0{Name}")
+        );
     }
 
     [RootFact]
     public async Task A_replay_after_the_grace_period_ends_the_connection_and_changes_nothing()
     {
-        var replay = new Request(Operation.Write, await _client.LookUpAsync("file")) { Options = RequestOptions.Replay };
+        var replay = new Request(Operation.Write, await _client.LookUpAsync("file"))
+        {
+            Options = RequestOptions.Replay,
+        };
 
         await Assert.ThrowsAnyAsync<IOException>(() => _client.CallAsync(replay, "stale"));
 
@@ -96,8 +108,13 @@ public sealed class ServerGuardTests : IAsyncLifetime
     {
         Assert.Equal(Errno.NotSupported, await _client.ErrorOfAsync(new((Operation)200)));
         Assert.Equal(Errno.InvalidArgument, await _client.ErrorOfAsync(new(Operation.SetAttributes), "short"));
-        Assert.Equal(Errno.InvalidArgument, await _client.ErrorOfAsync(new(Operation.ReadDirectory) { Length = long.MaxValue }));
-        await Assert.ThrowsAnyAsync<IOException>(() => _client.CallAsync(new(Operation.Unlink) { Slot = Request.Slots }, "file"));
+        Assert.Equal(
+            Errno.InvalidArgument,
+            await _client.ErrorOfAsync(new(Operation.ReadDirectory) { Length = long.MaxValue })
+        );
+        await Assert.ThrowsAnyAsync<IOException>(() =>
+            _client.CallAsync(new(Operation.Unlink) { Slot = Request.Slots }, "file")
+        );
 
         await using var next = await RawClient.ConnectAsync(_disk, _server, RawClient.Member);
         Assert.Equal(0, await next.ErrorOfAsync(new(Operation.Lookup), "file"));
@@ -106,7 +123,14 @@ public sealed class ServerGuardTests : IAsyncLifetime
     [RootFact]
     public async Task Only_a_live_incarnation_is_admitted_and_an_ended_session_cannot_return()
     {
-        await using var other = await RawClient.ConnectAsync(_disk, _server, RawClient.Member with { Incarnation = "0" });
+        await using var other = await RawClient.ConnectAsync(
+            _disk,
+            _server,
+            RawClient.Member with
+            {
+                Incarnation = "0",
+            }
+        );
         await using var ended = await RawClient.ConnectAsync(_disk, _server, RawClient.Member, new(Guid.NewGuid(), 1));
 
         Assert.Equal((Admission.NotMember, Admission.Replaced), (other.Welcome.Admission, ended.Welcome.Admission));
@@ -122,7 +146,9 @@ public sealed class ServerGuardTests : IAsyncLifetime
 
         Assert.Equal(default, await Handshake.ReceiveAsync<Welcome>(stream, default));
         using var newer = new MemoryStream([.. "HFVOLUME"u8, 2, 0, 0, 0]);
-        var error = await Assert.ThrowsAsync<InvalidDataException>(() => Handshake.ReceiveAsync<Welcome>(newer, default));
+        var error = await Assert.ThrowsAsync<InvalidDataException>(() =>
+            Handshake.ReceiveAsync<Welcome>(newer, default)
+        );
         Assert.Contains("version 2", error.Message, StringComparison.Ordinal);
     }
 
@@ -132,15 +158,20 @@ public sealed class ServerGuardTests : IAsyncLifetime
         Assert.Equal("shared-volume.cannot-export", CodeOfStart(Exported));
 
         await _server.StopAsync();
-        await _disk.RunAsync($"setfattr -n trusted.volume -v 0x02{new string('0', 62)} {Exported}/{VolumeServer.StateDirectory}/state");
+        await _disk.RunAsync(
+            $"setfattr -n trusted.volume -v 0x02{new string('0', 62)} {Exported}/{VolumeServer.StateDirectory}/state"
+        );
         Assert.Equal("shared-volume.unknown-state", CodeOfStart(Exported));
 
         await _disk.RunAsync("mkdir disk/memory; mount -t tmpfs tmpfs disk/memory");
         Assert.Equal("shared-volume.unsupported-file-system", CodeOfStart($"{_disk.Path}/memory"));
 
-        await _disk.RunAsync("mkdir disk/plain; mkfs.ext4 -q -O ^has_journal plain.img 8M; mount -o loop plain.img disk/plain");
+        await _disk.RunAsync(
+            "mkdir disk/plain; mkfs.ext4 -q -O ^has_journal plain.img 8M; mount -o loop plain.img disk/plain"
+        );
         Assert.Equal("shared-volume.unsupported-file-system", CodeOfStart($"{_disk.Path}/plain"));
 
-        string CodeOfStart(string directory) => Assert.Throws<HoldfastException>(() => VolumeServer.Start(directory, _options)).Code;
+        string CodeOfStart(string directory) =>
+            Assert.Throws<HoldfastException>(() => VolumeServer.Start(directory, _options)).Code;
     }
 }

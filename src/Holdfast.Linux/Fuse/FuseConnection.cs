@@ -38,7 +38,19 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
             ? FuseCapabilities2.DirectIOAllowMmap & (FuseCapabilities2)init.UInt32(16)
             : 0;
         new FuseReply(device, init.Unique).Value(
-            new FuseInitOut(7, MinorVersion, init.UInt32(8), capabilities, 64, 48, MaxWrite, 1, MaxWrite / 4096, 0, more)
+            new FuseInitOut(
+                7,
+                MinorVersion,
+                init.UInt32(8),
+                capabilities,
+                64,
+                48,
+                MaxWrite,
+                1,
+                MaxWrite / 4096,
+                0,
+                more
+            )
         );
         for (var i = 0; i < options.Threads; i++)
         {

@@ -81,16 +81,12 @@ internal sealed class FuseDispatcher(FuseFileSystem files, Action<Exception> onE
                 static (to, created) => to.Value(new FuseCreateOut(new(created.Entry), new(created.Opened)))
             ),
             FuseOpcode.Open => Send(reply, files.OpenAsync(request, m.Int32(0))),
-            FuseOpcode.Write => Send(
-                reply,
-                files.WriteAsync(request, m.ToWrite()),
-                static (to, count) => to.Value((long)count)
+            FuseOpcode.Write => Send(reply, files.WriteAsync(request, m.ToWrite()), static (to, count) =>
+                to.Value((long)count)
             ),
             FuseOpcode.Flush => Send(reply, files.FlushAsync(request, m.UInt64(0), m.UInt64(16))),
-            FuseOpcode.GetLk => Send(
-                reply,
-                files.TestLockAsync(request, m.UInt64(0), m.ToLock()),
-                static (to, held) => to.Value(new FuseLockOut(held.Start, held.End, held.Type, held.Process))
+            FuseOpcode.GetLk => Send(reply, files.TestLockAsync(request, m.UInt64(0), m.ToLock()), static (to, held) =>
+                to.Value(new FuseLockOut(held.Start, held.End, held.Type, held.Process))
             ),
             FuseOpcode.SetLk or FuseOpcode.SetLkW => Send(
                 reply,

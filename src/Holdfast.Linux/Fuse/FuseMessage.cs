@@ -56,7 +56,8 @@ internal readonly struct FuseMessage(byte[] buffer, int length)
         new(UInt64(0), Int64(8), From(40)[..Int32(16)], HasFlag(20, 2)) { Flags = HasFlag(20, 0) ? 0 : Int32(32) };
 
     /// <summary>Reads <c>fuse_lk_in</c>.</summary>
-    public FuseLock ToLock() => new(UInt64(8), Int64(16), Int64(24), (FuseLockType)Int32(32), UInt32(36), HasFlag(40, 0));
+    public FuseLock ToLock() =>
+        new(UInt64(8), Int64(16), Int64(24), (FuseLockType)Int32(32), UInt32(36), HasFlag(40, 0));
 
     private LibC.Timespec Time(int seconds, int nanoseconds, bool isNow) =>
         new() { Seconds = Int64(seconds), Nanoseconds = isNow ? FuseChanges.Now : UInt32(nanoseconds) };

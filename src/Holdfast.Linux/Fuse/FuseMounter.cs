@@ -77,7 +77,8 @@ internal static class FuseMounter
         var device = OpenDevice(options.Source);
         try
         {
-            var text = $"source={options.Source},subtype={options.Subtype},{KernelOptions(device)}{CommonOptions(options)}";
+            var text =
+                $"source={options.Source},subtype={options.Subtype},{KernelOptions(device)}{CommonOptions(options)}";
             return (DetachedMount.Create("fuse", text.Split(','), options.ReadOnly), device);
         }
         catch (Win32Exception error)

@@ -5,7 +5,8 @@ namespace Holdfast.Volumes.Client;
 
 /// <summary>A request until its reply, through any number of connections. It owns its payload.</summary>
 /// <remarks>Continuations run on the receiving loop, and must not block.</remarks>
-internal sealed class Call(Request request, Payload payload = default, FuseRequest caller = default) : TaskCompletionSource<Reply>
+internal sealed class Call(Request request, Payload payload = default, FuseRequest caller = default)
+    : TaskCompletionSource<Reply>
 {
     public Request Request { get; set; } = request;
 

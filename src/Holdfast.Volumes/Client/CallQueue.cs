@@ -97,7 +97,11 @@ internal sealed class CallQueue(VolumeClientOptions options)
             _state.Unsynced.AdvanceTo(welcome.Checkpoint);
             foreach (var (request, payload) in _state.Reclaims)
                 link.Enqueue(request, payload);
-            foreach (var (request, payload) in welcome.Admission == Admission.AcceptedForReplay ? _state.Unsynced.Replays : [])
+            foreach (
+                var (request, payload) in welcome.Admission == Admission.AcceptedForReplay
+                    ? _state.Unsynced.Replays
+                    : []
+            )
             {
                 _replaying[++_lastId] = request.File;
                 link.Enqueue(request with { Id = _lastId }, payload);
@@ -170,7 +174,13 @@ internal sealed class CallQueue(VolumeClientOptions options)
         {
             if (IsOnline)
                 return true;
-            expired = [.. _sent.Values.Concat(_waitingForSlot).Select(call => (call, ErrorOf(call))).Where(pair => pair.Item2 != 0)];
+            expired =
+            [
+                .. _sent
+                    .Values.Concat(_waitingForSlot)
+                    .Select(call => (call, ErrorOf(call)))
+                    .Where(pair => pair.Item2 != 0),
+            ];
             if (expired.Count == 0 || _link is not null)
                 return expired.Count == 0;
             Withdraw([.. expired.Select(pair => pair.Call)]);
@@ -190,7 +200,11 @@ internal sealed class CallQueue(VolumeClientOptions options)
         lock (_lock)
         {
             (calls, files, _isRefused) = ([.. _sent.Values, .. _waitingForSlot], _state.Unsynced.Files.Count, refuse);
-            foreach (var unlock in calls.Where(call => call.Request.Operation == Operation.Unlock).OrderBy(call => call.Request.Id))
+            foreach (
+                var unlock in calls
+                    .Where(call => call.Request.Operation == Operation.Unlock)
+                    .OrderBy(call => call.Request.Id)
+            )
                 _state.Apply(unlock.Request, unlock.Payload.Borrow(), default);
             Withdraw(calls);
             _state.LoseSession();
@@ -201,7 +215,8 @@ internal sealed class CallQueue(VolumeClientOptions options)
         return files;
     }
 
-    private bool IsOfflineFor(TimeSpan time) => _offlineSince is { } since && options.Time.GetElapsedTime(since) >= time;
+    private bool IsOfflineFor(TimeSpan time) =>
+        _offlineSince is { } since && options.Time.GetElapsedTime(since) >= time;
 
     private int ErrorOf(Call call)
     {
@@ -242,7 +257,9 @@ internal sealed class CallQueue(VolumeClientOptions options)
         if (error is not (0 or Errno.Stale) && _failedReplays.Add(file))
         {
             _state.LoseWrites(file);
-            options.Log($"Unsynced writes to a file were lost: {Marshal.GetPInvokeErrorMessage(error)}. Its next fsync fails.");
+            options.Log(
+                $"Unsynced writes to a file were lost: {Marshal.GetPInvokeErrorMessage(error)}. Its next fsync fails."
+            );
         }
 
         ResumeAfterReplays();

@@ -122,12 +122,16 @@ internal sealed class ClientConnection : IAsyncDisposable
     {
         // A server that was replaced knows neither the current sessions nor the current data.
         if (welcome.Epoch < _lastWelcome?.Epoch)
-            throw new InvalidDataException("The server has an older state of the volume. If the disk was restored, mount it again.");
+            throw new InvalidDataException(
+                "The server has an older state of the volume. If the disk was restored, mount it again."
+            );
         switch (welcome.Admission)
         {
             case Admission.Accepted or Admission.AcceptedForReplay:
                 if (_lastWelcome is { } last && last.Root != welcome.Root)
-                    throw new InvalidDataException("The server exports another disk. If the disk was replaced, mount it again.");
+                    throw new InvalidDataException(
+                        "The server exports another disk. If the disk was replaced, mount it again."
+                    );
                 (_lastWelcome, _hello) = (welcome, _hello with { IsResuming = 1 });
                 return true;
             case Admission.NotMember when _hello.IsResuming == 0:
@@ -166,7 +170,10 @@ internal sealed class ClientConnection : IAsyncDisposable
         while (!_stopping.IsCancellationRequested)
         {
             await Task.WhenAny(Delay(WatchInterval, _stopping.Token));
-            if (!_calls.WithdrawExpired() || _options.Time.GetElapsedTime(Volatile.Read(ref _lastHeard)) > _options.SilenceTimeout)
+            if (
+                !_calls.WithdrawExpired()
+                || _options.Time.GetElapsedTime(Volatile.Read(ref _lastHeard)) > _options.SilenceTimeout
+            )
                 Reconnect();
             if (_options.Time.GetElapsedTime(pinged) >= pingInterval)
             {
@@ -177,7 +184,9 @@ internal sealed class ClientConnection : IAsyncDisposable
             var before = state;
             state = _calls.State;
             if (state != before && state != VolumeClientState.Connecting && !_isLeaving)
-                _options.Log(state == VolumeClientState.Online ? "The volume is online." : $"I/O fails with EIO. {Reason}");
+                _options.Log(
+                    state == VolumeClientState.Online ? "The volume is online." : $"I/O fails with EIO. {Reason}"
+                );
         }
     }
 }

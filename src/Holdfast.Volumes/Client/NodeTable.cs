@@ -39,7 +39,10 @@ internal sealed class NodeTable : IEqualityComparer<int>, IAlternateEqualityComp
     {
         lock (_lock)
         {
-            if (node == FuseFileSystem.RootNode || (CollectionsMarshal.AsSpan(_nodes)[(int)node].Lookups -= lookups) > 0)
+            if (
+                node == FuseFileSystem.RootNode
+                || (CollectionsMarshal.AsSpan(_nodes)[(int)node].Lookups -= lookups) > 0
+            )
                 return;
             _byFile.Set.Remove((int)node);
             _free.Push((int)node);

@@ -34,7 +34,9 @@ internal sealed class ReplayLog
         var options = (request.Options & ~RequestOptions.Append) | RequestOptions.Replay;
         if (!_files.TryGetValue(request.File, out var entries))
             _files[request.File] = entries = [];
-        entries.Add(new(request with { Options = options, Offset = reply.Offset }, payload.Take(reply.Count), reply.Sequence));
+        entries.Add(
+            new(request with { Options = options, Offset = reply.Offset }, payload.Take(reply.Count), reply.Sequence)
+        );
         Bytes += payload.Capacity + EntryOverheadBytes;
     }
 

@@ -14,13 +14,16 @@ internal sealed class SessionState
 
     public IEnumerable<(Request Request, Payload Payload)> Reclaims =>
         _open
-            .Select(open => (new Request(Operation.ReclaimOpen, open.Value.File) { Handle = open.Key }, default(Payload)))
+            .Select(open =>
+                (new Request(Operation.ReclaimOpen, open.Value.File) { Handle = open.Key }, default(Payload))
+            )
             .Concat(_locks.All.Select(held => (new Request(Operation.ReclaimLock, held.File), Payload.Of(held.Lock))));
 
     /// <summary>Tells whether a request uses a file that was open when a lock on it was lost.</summary>
     public bool IsRevoked(in Request request) => _open.TryGetValue(request.Handle, out var open) && open.IsRevoked;
 
-    public IEnumerable<FileLock> LocksOf(FileId file, FileLock owner) => _locks.On(file).Where(held => held.HasOwnerOf(owner));
+    public IEnumerable<FileLock> LocksOf(FileId file, FileLock owner) =>
+        _locks.On(file).Where(held => held.HasOwnerOf(owner));
 
     /// <summary>Forgets that a process has locked through an open file, and tells whether it has locks on the file.</summary>
     public bool Flush(ulong handle, FileId file, FileLock owner)

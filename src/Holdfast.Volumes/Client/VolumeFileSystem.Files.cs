@@ -32,7 +32,9 @@ internal sealed partial class VolumeFileSystem
         var change = Through(write.Handle, request, Operation.Write) with
         {
             Offset = write.Offset,
-            Options = ((write.Flags & AppendFlag) != 0 ? RequestOptions.Append : 0) | (write.ClearSetId ? RequestOptions.ClearSetId : 0),
+            Options =
+                ((write.Flags & AppendFlag) != 0 ? RequestOptions.Append : 0)
+                | (write.ClearSetId ? RequestOptions.ClearSetId : 0),
         };
         var reply = await RunAsync(request, change, data);
 
@@ -43,7 +45,13 @@ internal sealed partial class VolumeFileSystem
     }
 
     public override async ValueTask SyncAsync(FuseRequest request, ulong handle, bool dataOnly) =>
-        await RunAsync(request, Through(handle, request, Operation.Sync) with { Options = dataOnly ? RequestOptions.DataOnly : 0 });
+        await RunAsync(
+            request,
+            Through(handle, request, Operation.Sync) with
+            {
+                Options = dataOnly ? RequestOptions.DataOnly : 0,
+            }
+        );
 
     public override async ValueTask AllocateAsync(FuseRequest request, ulong handle, int mode, long offset, long length)
     {
@@ -58,7 +66,9 @@ internal sealed partial class VolumeFileSystem
     }
 
     public override async ValueTask<long> SeekAsync(FuseRequest request, ulong handle, long offset, int whence) =>
-        (await RunAsync(request, Through(handle, request, Operation.Seek) with { Offset = offset, Flags = whence })).Offset;
+        (
+            await RunAsync(request, Through(handle, request, Operation.Seek) with { Offset = offset, Flags = whence })
+        ).Offset;
 
     public override async ValueTask FlushAsync(FuseRequest request, ulong handle, ulong lockOwner)
     {
@@ -78,11 +88,22 @@ internal sealed partial class VolumeFileSystem
 
     public override async ValueTask<FuseLock> TestLockAsync(FuseRequest request, ulong handle, FuseLock wanted)
     {
-        var result = await FetchAsync(request, Through(handle, request, Operation.TestLock), Payload.Of(ToFileLock(wanted)));
+        var result = await FetchAsync(
+            request,
+            Through(handle, request, Operation.TestLock),
+            Payload.Of(ToFileLock(wanted))
+        );
         if (result.IsEmpty)
             return wanted with { Type = FuseLockType.Unlocked };
         var held = Wire.Read<FileLock>(result.Span);
-        return new(0, held.Start, held.End, held.IsExclusive ? FuseLockType.Exclusive : FuseLockType.Shared, held.Process, false);
+        return new(
+            0,
+            held.Start,
+            held.End,
+            held.IsExclusive ? FuseLockType.Exclusive : FuseLockType.Shared,
+            held.Process,
+            false
+        );
     }
 
     public override async ValueTask SetLockAsync(FuseRequest request, ulong handle, FuseLock wanted, bool wait)
@@ -95,7 +116,10 @@ internal sealed partial class VolumeFileSystem
         }
 
         // Linux releases a flock before it converts it. Otherwise two holders that upgrade would wait forever.
-        if (range is { IsFlock: true, IsExclusive: true } && calls.WithState(state => state.LocksOf(change.File, range).Any(held => !held.IsExclusive)))
+        if (
+            range is { IsFlock: true, IsExclusive: true }
+            && calls.WithState(state => state.LocksOf(change.File, range).Any(held => !held.IsExclusive))
+        )
             await UnlockAsync(change.File, range);
         while (true)
         {
@@ -115,12 +139,21 @@ internal sealed partial class VolumeFileSystem
     private static FuseOpened Opened(ulong handle) => new(handle, FuseCaching.DirectIO | FuseCaching.ParallelWrites);
 
     private static FileLock ToFileLock(FuseLock wanted) =>
-        new(wanted.Owner, wanted.Start, wanted.End, wanted.Process, 0, wanted.IsFlock, wanted.Type == FuseLockType.Exclusive);
+        new(
+            wanted.Owner,
+            wanted.Start,
+            wanted.End,
+            wanted.Process,
+            0,
+            wanted.IsFlock,
+            wanted.Type == FuseLockType.Exclusive
+        );
 
     private ulong NewHandle() => Interlocked.Increment(ref _lastHandle);
 
     private Request Through(ulong handle, in FuseRequest request, Operation operation) =>
         new(operation, _nodes[request.Node]) { Handle = handle };
 
-    private Task<Reply> UnlockAsync(FileId file, FileLock range) => calls.SubmitAsync(new(new(Operation.Unlock, file), Payload.Of(range)));
+    private Task<Reply> UnlockAsync(FileId file, FileLock range) =>
+        calls.SubmitAsync(new(new(Operation.Unlock, file), Payload.Of(range)));
 }

@@ -40,16 +40,27 @@ internal sealed partial class VolumeFileSystem
     public override async ValueTask<FuseEntry> MakeNodeAsync(FuseRequest request, byte[] name, FuseCreation creation) =>
         EntryOf(await RunAsync(request, Creation(request, Operation.MakeNode, creation), new(name)));
 
-    public override async ValueTask<FuseEntry> MakeDirectoryAsync(FuseRequest request, byte[] name, FuseCreation creation) =>
-        EntryOf(await RunAsync(request, Creation(request, Operation.MakeDirectory, creation), new(name)));
+    public override async ValueTask<FuseEntry> MakeDirectoryAsync(
+        FuseRequest request,
+        byte[] name,
+        FuseCreation creation
+    ) => EntryOf(await RunAsync(request, Creation(request, Operation.MakeDirectory, creation), new(name)));
 
     public override async ValueTask<FuseEntry> SymlinkAsync(FuseRequest request, byte[] name, byte[] target) =>
         EntryOf(await RunAsync(request, About(request, Operation.Symlink), Pair(name, target)));
 
     public override async ValueTask<FuseEntry> LinkAsync(FuseRequest request, byte[] name, ulong existingNode) =>
-        EntryOf(await RunAsync(request, About(request, Operation.Link) with { Other = _nodes[existingNode] }, new(name)));
+        EntryOf(
+            await RunAsync(request, About(request, Operation.Link) with { Other = _nodes[existingNode] }, new(name))
+        );
 
-    public override async ValueTask RenameAsync(FuseRequest request, byte[] name, ulong newDirectory, byte[] newName, uint flags)
+    public override async ValueTask RenameAsync(
+        FuseRequest request,
+        byte[] name,
+        ulong newDirectory,
+        byte[] newName,
+        uint flags
+    )
     {
         var rename = About(request, Operation.Rename) with { Other = _nodes[newDirectory], Flags = (int)flags };
         await RunAsync(request, rename, Pair(name, newName));
@@ -61,7 +72,12 @@ internal sealed partial class VolumeFileSystem
     public override async ValueTask RemoveDirectoryAsync(FuseRequest request, byte[] name) =>
         await RunAsync(request, About(request, Operation.RemoveDirectory), new(name));
 
-    public override async ValueTask ReadDirectoryAsync(FuseRequest request, ulong handle, long offset, FuseDirectoryBuffer entries)
+    public override async ValueTask ReadDirectoryAsync(
+        FuseRequest request,
+        ulong handle,
+        long offset,
+        FuseDirectoryBuffer entries
+    )
     {
         var listing = About(request, Operation.ReadDirectory) with { Offset = offset, Length = entries.Capacity };
         var records = await FetchAsync(request, listing);
@@ -83,7 +99,12 @@ internal sealed partial class VolumeFileSystem
         new(_nodes.Add(reply.File), StatusOf(reply), TimeSpan.Zero, (uint)reply.File.Signature);
 
     private Request Creation(in FuseRequest request, Operation operation, FuseCreation creation) =>
-        About(request, operation) with { Mode = creation.Mode, Umask = creation.Umask, Length = creation.Device };
+        About(request, operation) with
+        {
+            Mode = creation.Mode,
+            Umask = creation.Umask,
+            Length = creation.Device,
+        };
 
     /// <summary>Opens a file that another node created after the kernel's lookup, or returns null if it is gone.</summary>
     private async ValueTask<(FuseEntry, FuseOpened)?> OpenExistingAsync(FuseRequest request, byte[] name, int flags)
@@ -101,7 +122,9 @@ internal sealed partial class VolumeFileSystem
         if ((flags & LibC.Truncate) != 0)
         {
             var options = request.User == 0 ? 0 : RequestOptions.ClearSetId;
-            var truncated = await calls.SubmitAsync(new(new(Operation.Truncate, found.File) { Options = options }, default, request));
+            var truncated = await calls.SubmitAsync(
+                new(new(Operation.Truncate, found.File) { Options = options }, default, request)
+            );
             if (truncated.Error == Errno.Stale)
                 return null;
             found.Attributes = Checked(truncated).Attributes;

@@ -77,7 +77,12 @@ internal sealed partial class VolumeFileSystem(CallQueue calls) : FuseFileSystem
     private async ValueTask<Reply> RunAsync(FuseRequest caller, Request request, Payload payload = default) =>
         Checked(await calls.SubmitAsync(new(request, payload, caller)));
 
-    private async ValueTask<Memory<byte>> FetchAsync(FuseRequest caller, Request request, Payload payload = default, Memory<byte> buffer = default)
+    private async ValueTask<Memory<byte>> FetchAsync(
+        FuseRequest caller,
+        Request request,
+        Payload payload = default,
+        Memory<byte> buffer = default
+    )
     {
         var call = new Call(request, payload, caller) { Result = buffer };
         return ResultOf(call, await calls.SubmitAsync(call));

@@ -8,7 +8,8 @@ internal sealed class LockTable
     public IEnumerable<(FileId File, FileLock Lock)> All =>
         _files.SelectMany(file => file.Value.Select(held => (file.Key, held)));
 
-    public IReadOnlyList<FileLock> On(FileId file) => _files.TryGetValue(file, out var locks) ? locks : Array.Empty<FileLock>();
+    public IReadOnlyList<FileLock> On(FileId file) =>
+        _files.TryGetValue(file, out var locks) ? locks : Array.Empty<FileLock>();
 
     public FileLock? FindConflict(FileId file, FileLock wanted)
     {

@@ -47,7 +47,8 @@ internal enum Operation : byte
 internal static class OperationExtensions
 {
     /// <summary>A data change is answered before it is durable, so the client keeps it for replay.</summary>
-    public static bool ChangesData(this Operation operation) => operation is >= Operation.Write and <= Operation.Allocate;
+    public static bool ChangesData(this Operation operation) =>
+        operation is >= Operation.Write and <= Operation.Allocate;
 
     /// <summary>A metadata change is durable before it is answered.</summary>
     public static bool ChangesMetadata(this Operation operation) =>
@@ -56,7 +57,9 @@ internal static class OperationExtensions
     /// <summary>A change occupies a slot, whose record lets the server recognize a retry.</summary>
     public static bool IsChange(this Operation operation) => operation.ChangesData() || operation.ChangesMetadata();
 
-    public static bool IsLocking(this Operation operation) => operation is >= Operation.Lock and <= Operation.WaitForLock;
+    public static bool IsLocking(this Operation operation) =>
+        operation is >= Operation.Lock and <= Operation.WaitForLock;
 
-    public static bool CreatesName(this Operation operation) => operation is >= Operation.MakeNode and <= Operation.Link;
+    public static bool CreatesName(this Operation operation) =>
+        operation is >= Operation.MakeNode and <= Operation.Link;
 }

@@ -28,7 +28,11 @@ internal sealed class DataChanges(VolumeState state, OpenFiles open, Action befo
         lock (LockOf(_fileLocks, request.File))
         {
             TakeOver(seat, request.File);
-            var record = new ChangeRecord(request.Id, Offset: request.Offset, IsAppend: request.Has(RequestOptions.Append));
+            var record = new ChangeRecord(
+                request.Id,
+                Offset: request.Offset,
+                IsAppend: request.Has(RequestOptions.Append)
+            );
             if (record.IsAppend)
                 record = record with { Offset = ReserveEnd(seat, request, lease.File) };
             try

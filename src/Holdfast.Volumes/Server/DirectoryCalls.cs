@@ -20,7 +20,13 @@ internal static unsafe class DirectoryCalls
         };
         fixed (byte* path = name)
         {
-            var result = LibC.syscall(LibC.OpenHow.SystemCall, directory.Number, path, &how, (nuint)sizeof(LibC.OpenHow));
+            var result = LibC.syscall(
+                LibC.OpenHow.SystemCall,
+                directory.Number,
+                path,
+                &how,
+                (nuint)sizeof(LibC.OpenHow)
+            );
             return result < 0 && Marshal.GetLastPInvokeError() == Errno.NoSuchFile ? null : new((int)result);
         }
     }
@@ -39,7 +45,10 @@ internal static unsafe class DirectoryCalls
 
     public static void Symlink(this BackingHandle directory, byte[] name, ReadOnlySpan<byte> target)
     {
-        fixed (byte* path = name, text = (byte[])[.. target, 0])
+        fixed (
+            byte* path = name,
+                text = (byte[])[.. target, 0]
+        )
             Check(LibC.symlinkat(text, directory.Number, path));
     }
 
@@ -56,9 +65,18 @@ internal static unsafe class DirectoryCalls
             Check(LibC.unlinkat(directory.Number, path, flags));
     }
 
-    public static void Rename(this BackingHandle directory, byte[] name, BackingHandle target, byte[] newName, int flags)
+    public static void Rename(
+        this BackingHandle directory,
+        byte[] name,
+        BackingHandle target,
+        byte[] newName,
+        int flags
+    )
     {
-        fixed (byte* from = name, to = newName)
+        fixed (
+            byte* from = name,
+                to = newName
+        )
             Check(LibC.renameat2(directory.Number, from, target.Number, to, (uint)flags));
     }
 }

@@ -123,7 +123,9 @@ internal sealed class Export : IDisposable
         if (!isRetry && Refuses(session, request.Operation))
             return new() { Error = Errno.Busy };
         if (!isRetry || record.State == ChangeState.Appending)
-            record = request.Operation.ChangesData() ? Data.Apply(seat, request, payload) : _metadata.Apply(seat, request, payload);
+            record = request.Operation.ChangesData()
+                ? Data.Apply(seat, request, payload)
+                : _metadata.Apply(seat, request, payload);
         else if (request is { Operation: Operation.MakeNode, Handle: not 0 } && record.Error == 0)
             Open.Add(seat.Number, request.Handle, record.File);
 

@@ -174,7 +174,13 @@ internal sealed class MetadataChanges(
                     SetAttributes(subject, Wire.Read<AttributeChanges>(payload));
                     return new(request.Id, File: request.File, Mode: subject.Stat().Mode);
                 case Operation.SetXattr:
-                    subject.SetXattr(name.AsSpan(..^1), Names.Second(payload), request.Flags, request.User, request.Group);
+                    subject.SetXattr(
+                        name.AsSpan(..^1),
+                        Names.Second(payload),
+                        request.Flags,
+                        request.User,
+                        request.Group
+                    );
                     return new(request.Id);
                 case Operation.RemoveXattr:
                     subject.RemoveXattr(name.AsSpan(..^1));
@@ -221,7 +227,13 @@ internal sealed class MetadataChanges(
             directory.MakeNode(name, request.Mode, (ulong)request.Length);
     }
 
-    private void Rename(in Request request, BackingHandle from, byte[] name, byte[] newName, List<BackingHandle?> removed)
+    private void Rename(
+        in Request request,
+        BackingHandle from,
+        byte[] name,
+        byte[] newName,
+        List<BackingHandle?> removed
+    )
     {
         using var to = tree.Locate(request.Other);
         if (request.Flags == 0)
@@ -232,7 +244,13 @@ internal sealed class MetadataChanges(
             throw new FuseException(Errno.InvalidArgument);
     }
 
-    private void RemoveName(BackingHandle directory, byte[] name, bool isReplaced, List<BackingHandle?> removed, Action remove)
+    private void RemoveName(
+        BackingHandle directory,
+        byte[] name,
+        bool isReplaced,
+        List<BackingHandle?> removed,
+        Action remove
+    )
     {
         var file = directory.Find(name);
         removed.Add(file);

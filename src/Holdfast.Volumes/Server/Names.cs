@@ -22,5 +22,7 @@ internal static class Names
         payload.IndexOf((byte)0) is >= 0 and var end ? payload[..end] : payload;
 
     public static ReadOnlySpan<byte> Second(ReadOnlySpan<byte> payload) =>
-        payload.IndexOf((byte)0) is >= 0 and var end ? payload[(end + 1)..] : throw new FuseException(Errno.InvalidArgument);
+        payload.IndexOf((byte)0) is >= 0 and var end
+            ? payload[(end + 1)..]
+            : throw new FuseException(Errno.InvalidArgument);
 }

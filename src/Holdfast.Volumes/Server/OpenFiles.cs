@@ -75,7 +75,9 @@ internal sealed class OpenFiles(ExportedTree tree) : IDisposable
     {
         lock (_lock)
         {
-            var cached = _files.TryGetValue(file, out var entry) ? (write ? entry.Writer : entry.Writer ?? entry.Reader) : null;
+            var cached = _files.TryGetValue(file, out var entry)
+                ? (write ? entry.Writer : entry.Writer ?? entry.Reader)
+                : null;
             lease = cached is null ? default : new(cached);
             return cached is not null;
         }

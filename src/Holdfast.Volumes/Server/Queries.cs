@@ -70,7 +70,10 @@ internal sealed unsafe class Queries(ExportedTree tree, OpenFiles open, Orphans 
             fixed (byte* start = result.Span)
             {
                 var vector = new LibC.BufferVector { Start = start, Length = (nuint)result.Length };
-                if (LibC.preadv2(lease.File.Number, &vector, 1, request.Offset, LibC.ReadWithoutWaiting) == result.Length)
+                if (
+                    LibC.preadv2(lease.File.Number, &vector, 1, request.Offset, LibC.ReadWithoutWaiting)
+                    == result.Length
+                )
                     return true;
             }
         }

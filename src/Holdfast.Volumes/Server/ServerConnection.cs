@@ -5,8 +5,13 @@ namespace Holdfast.Volumes.Server;
 
 /// <summary>Receives the requests of one session, and runs them once it has resumed and the grace period is over.</summary>
 /// <remarks>Locking requests and replays run in their order. The others run concurrently.</remarks>
-internal sealed class ServerConnection(Session session, Stream stream, Export export, SessionManager sessions, WorkerPool workers)
-    : IAsyncDisposable
+internal sealed class ServerConnection(
+    Session session,
+    Stream stream,
+    Export export,
+    SessionManager sessions,
+    WorkerPool workers
+) : IAsyncDisposable
 {
     private const int MaxBacklogBytes = 64 << 20;
     private const int RequestOverheadBytes = 256;
@@ -68,7 +73,9 @@ internal sealed class ServerConnection(Session session, Stream stream, Export ex
     }
 
     private static FileLock ValidLock(FileLock wanted) =>
-        wanted.Start >= 0 && wanted.Start <= wanted.End ? wanted : throw new InvalidDataException("A lock has no valid range.");
+        wanted.Start >= 0 && wanted.Start <= wanted.End
+            ? wanted
+            : throw new InvalidDataException("A lock has no valid range.");
 
     private FileId OrRoot(FileId file) => file == default ? export.Tree.Root : file;
 
@@ -176,8 +183,13 @@ internal sealed class ServerConnection(Session session, Stream stream, Export ex
         else if (!request.Operation.IsChange() && export.Refuses(session, request.Operation))
             Send(id, new() { Error = Errno.Busy }, default);
         else if (request.Operation.IsLocking())
-            export.Locks.Handle(request.Operation, request.File, LockOf(payload), (reply, held) => SendNow(id, reply, held));
-        else if (request is { Operation: Operation.Read, Length: <= MaxInlineRead } && export.Queries.TryReadCached(request, out var data))
+            export.Locks.Handle(request.Operation, request.File, LockOf(payload), (reply, held) =>
+                SendNow(id, reply, held)
+            );
+        else if (
+            request is { Operation: Operation.Read, Length: <= MaxInlineRead }
+            && export.Queries.TryReadCached(request, out var data)
+        )
             Send(id, default, data);
         else
             return false;

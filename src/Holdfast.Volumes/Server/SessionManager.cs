@@ -22,7 +22,13 @@ internal sealed class SessionManager
 
     public SessionManager(string directory, Export export, WorkerPool workers, VolumeServerOptions options)
     {
-        (_directory, _export, _workers, _options, _members) = (directory, export, workers, options, [.. options.Members]);
+        (_directory, _export, _workers, _options, _members) = (
+            directory,
+            export,
+            workers,
+            options,
+            [.. options.Members]
+        );
         foreach (var seat in export.State.Seats.Where(seat => !seat.IsFree))
         {
             if (_members.Where(seat.IsHeldBy).ToArray() is [var member])
@@ -63,7 +69,11 @@ internal sealed class SessionManager
     }
 
     /// <summary>Answers a hello. An accepted session has no other connection, and no request that is still running.</summary>
-    public async Task<(Welcome Welcome, ServerConnection? Connection)?> AdmitAsync(Hello hello, VolumeMember member, Stream stream)
+    public async Task<(Welcome Welcome, ServerConnection? Connection)?> AdmitAsync(
+        Hello hello,
+        VolumeMember member,
+        Stream stream
+    )
     {
         (Welcome, ServerConnection?)? answer = null;
         await InTurnAsync(async () =>
@@ -110,7 +120,9 @@ internal sealed class SessionManager
             var isRestricted = node is not null && node != _export.MaintenanceNode;
             _export.MaintenanceNode = node;
             return Task.WhenAll(
-                _sessions.Where(session => isRestricted && session.Member.Node != node).Select(session => session.DisconnectAsync())
+                _sessions
+                    .Where(session => isRestricted && session.Member.Node != node)
+                    .Select(session => session.DisconnectAsync())
             );
         });
 
@@ -149,8 +161,17 @@ internal sealed class SessionManager
             return (Admission.NotMember, null);
         if (_sessions.Find(session => session.Seat.Session == hello.Session && session.Member == member) is { } known)
             return (Admission.Accepted, known);
-        if (hello.IsResuming != 0 || hello.Session == Guid.Empty || _sessions.Exists(session => session.Seat.Session == hello.Session))
-            return (_sessions.Exists(session => session.Member.Node == member.Node) ? Admission.Replaced : Admission.SessionEnded, null);
+        if (
+            hello.IsResuming != 0
+            || hello.Session == Guid.Empty
+            || _sessions.Exists(session => session.Seat.Session == hello.Session)
+        )
+            return (
+                _sessions.Exists(session => session.Member.Node == member.Node)
+                    ? Admission.Replaced
+                    : Admission.SessionEnded,
+                null
+            );
 
         await RemoveAsync(session => session.Member.Node == member.Node, "it mounted the volume again");
         if (_export.State.Seats.FirstOrDefault(seat => seat.IsFree) is not { } seat)

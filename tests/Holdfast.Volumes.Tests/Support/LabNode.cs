@@ -17,16 +17,13 @@ internal sealed class LabNode : IAsyncDisposable
     public LabNode(string workspace, string name, Func<VolumeServer?> server, Action<string> log)
     {
         (Member, _path, _log) = (new(name, "1"), Directory.CreateDirectory($"{workspace}/{name}").FullName, log);
-        _listener = UnixSockets.Listen(
-            $"{_path}.sock",
-            stream =>
-            {
-                if (!_isCutOff && server() is { } current)
-                    _ = current.ServeAsync(_stream = new(stream), Member);
-                else
-                    stream.Dispose();
-            }
-        );
+        _listener = UnixSockets.Listen($"{_path}.sock", stream =>
+        {
+            if (!_isCutOff && server() is { } current)
+                _ = current.ServeAsync(_stream = new(stream), Member);
+            else
+                stream.Dispose();
+        });
     }
 
     public VolumeMember Member { get; }
@@ -61,10 +58,14 @@ internal sealed class LabNode : IAsyncDisposable
 
     public void Rejoin() => _isCutOff = false;
 
+    public Task<string> GetStatusAsync() => CommandAsync("status");
+
+    public Task ReconnectAsync() => CommandAsync("reconnect");
+
     public async Task UnmountAsync()
     {
-        await _process!.StandardInput.WriteAsync("unmount");
-        _process.StandardInput.Close();
+        await CommandAsync("unmount");
+        _process!.StandardInput.Close();
         await _process.WaitForExitAsync(default).WaitAsync(Wait.Limit);
         Assert.Equal(0, _process.ExitCode);
     }
@@ -84,5 +85,12 @@ internal sealed class LabNode : IAsyncDisposable
         await KillAsync();
         _listener.Dispose();
         await FuseMount.ClearDeadAsync(_path);
+    }
+
+    private async Task<string> CommandAsync(string command)
+    {
+        await _process!.StandardInput.WriteLineAsync(command);
+        await _process.StandardInput.FlushAsync();
+        return await _process.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit) ?? "";
     }
 }

@@ -11,13 +11,12 @@ internal static class Program
 {
     public static async Task Main(string[] args)
     {
-        var inputEnded = Task.Factory.StartNew(Console.In.ReadToEnd, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         if (args is ["serve", var disk, var listening, var node])
         {
             var member = new VolumeMember(node, "1");
             await using var server = VolumeServer.Start(disk, new([member], Console.Error.WriteLine));
             using var listener = UnixSockets.Listen(listening, stream => _ = server.ServeAsync(stream, member));
-            await inputEnded;
+            await ReadLineAsync();
         }
         else if (args is ["mount", var directory, var socket, var ownerTimeout, var silenceTimeout])
         {
@@ -28,10 +27,18 @@ internal static class Program
             };
             await using var client = await VolumeClient.MountAsync(directory, new Connector(socket), options);
             Console.WriteLine("mounted");
-            if (await inputEnded == "unmount")
-                await client.UnmountAsync();
+            for (; await ReadLineAsync() is { } command; Console.WriteLine(client.Status))
+            {
+                if (command == "unmount")
+                    await client.UnmountAsync();
+                else if (command == "reconnect")
+                    client.Reconnect();
+            }
         }
     }
+
+    private static Task<string?> ReadLineAsync() =>
+        Task.Factory.StartNew(Console.In.ReadLine, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private sealed class Connector(string path) : IVolumeConnector
     {

@@ -63,17 +63,34 @@ internal sealed class RandomUser(int seed, string[] roots) : IDisposable
                 top.Handle.Symlink(Terminated(name), Encoding.ASCII.GetBytes(Pick(Entries[..4])));
                 return null;
             case 8:
-                BackingHandle.Check(LibC.statx(LibC.AtCurrentDirectory, $"{root}/{name}", LibC.AtNoFollow, LibC.BasicStats, out var status));
+                BackingHandle.Check(
+                    LibC.statx(
+                        LibC.AtCurrentDirectory,
+                        $"{root}/{name}",
+                        LibC.AtNoFollow,
+                        LibC.BasicStats,
+                        out var status
+                    )
+                );
                 return Describe(status);
             case 9:
-                return string.Join(' ', Directory.GetFileSystemEntries(root).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+                return string.Join(
+                    ' ',
+                    Directory.GetFileSystemEntries(root).Select(Path.GetFileName).Order(StringComparer.Ordinal)
+                );
             default:
                 // Another node learns of a close a little later, so the locks are released first.
                 _files[slot]?.Flock(PosixFile.Unlocked);
                 _files[slot]?.Lock(PosixFile.Unlocked);
                 _files[slot]?.Dispose();
                 _files[slot] = null;
-                var flags = Pick([0, LibC.Create, LibC.Create, LibC.Create | LibC.Exclusive, LibC.Create | LibC.Truncate]);
+                var flags = Pick([
+                    0,
+                    LibC.Create,
+                    LibC.Create,
+                    LibC.Create | LibC.Exclusive,
+                    LibC.Create | LibC.Truncate,
+                ]);
                 _files[slot] = new($"{root}/{name}", LibC.ReadWrite | flags | Pick([0, 0, PosixFile.Append]));
                 return null;
         }
@@ -94,7 +111,9 @@ internal sealed class RandomUser(int seed, string[] roots) : IDisposable
             case 24:
                 return BackingHandle.Check(LibC.ftruncate(file.Handle.Number, offset));
             case 25:
-                return BackingHandle.Check(LibC.fallocate(file.Handle.Number, Pick([0, LibC.KeepSize | LibC.PunchHole]), offset, length));
+                return BackingHandle.Check(
+                    LibC.fallocate(file.Handle.Number, Pick([0, LibC.KeepSize | LibC.PunchHole]), offset, length)
+                );
             case 26:
                 file.Handle.Sync(dataOnly: offset % 2 == 0);
                 return null;

@@ -20,7 +20,12 @@ internal sealed class RawClient(Stream stream, Welcome welcome) : IAsyncDisposab
         return ours;
     }
 
-    public static async Task<RawClient> ConnectAsync(TestDisk disk, VolumeServer server, VolumeMember member, Hello? hello = null)
+    public static async Task<RawClient> ConnectAsync(
+        TestDisk disk,
+        VolumeServer server,
+        VolumeMember member,
+        Hello? hello = null
+    )
     {
         var stream = Dial(disk, server, member);
         await Handshake.SendAsync(stream, hello ?? new Hello(Guid.NewGuid(), 0), default);
@@ -39,7 +44,8 @@ internal sealed class RawClient(Stream stream, Welcome welcome) : IAsyncDisposab
         return reply;
     }
 
-    public async Task<int> ErrorOfAsync(Request request, string payload = "") => (await CallAsync(request, payload)).Error;
+    public async Task<int> ErrorOfAsync(Request request, string payload = "") =>
+        (await CallAsync(request, payload)).Error;
 
     public async Task<FileId> LookUpAsync(string name) => (await CallAsync(new(Operation.Lookup), name)).File;
 

@@ -44,7 +44,9 @@ internal sealed class VolumeLab : IAsyncDisposable
                 lab._nodes.Add(new(lab.Disk.Workspace, $"{name}", () => lab._server, lab.Log.Enqueue));
             lab.Members.AddRange(lab._nodes.Select(node => node.Member));
             lab.StartServer();
-            await Task.WhenAll(lab._nodes.Select(node => node.MountAsync(ownerTimeout ?? Wait.Limit, silenceTimeout ?? Wait.Limit)));
+            await Task.WhenAll(
+                lab._nodes.Select(node => node.MountAsync(ownerTimeout ?? Wait.Limit, silenceTimeout ?? Wait.Limit))
+            );
             await lab.WaitUntilServingAsync();
             return lab;
         }
@@ -112,24 +114,33 @@ internal sealed class VolumeLab : IAsyncDisposable
         StartServer();
     }
 
-    /// <summary>Injects faults until the work is done, and returns their number. Some hit the grace period.</summary>
-    public async Task<int> InjectDuringAsync(Task work, int seed, int meanPauseMilliseconds, Action<int>? onFault = null)
+    /// <summary>Injects faults, or 50 in the Long tier, while work runs. Some hit the grace period.</summary>
+    /// <param name="start">Starts work that continues at least until its token is cancelled.</param>
+    public async Task InjectDuringAsync(
+        int faults,
+        int seed,
+        int meanPauseMilliseconds,
+        Func<CancellationToken, Task> start
+    )
     {
-        var (random, count) = (new Random(seed), 0);
-        for (; !work.IsCompleted; onFault?.Invoke(count))
+        using var injected = new CancellationTokenSource();
+        var (random, work) = (new Random(seed), start(injected.Token));
+        for (var count = 0; count < (Tier.IsLong ? 50 : faults) && !work.IsCompleted; count++)
         {
-            if (random.Next(4) > 0)
+            if (count == 0 || random.Next(4) > 0)
             {
-                await Wait.UntilAsync(() => work.IsCompleted || !Server.Status.IsRecovering, "the end of the grace period");
-                await Task.WhenAny(work, Task.Delay(TimeSpan.FromMilliseconds(random.Next(2 * meanPauseMilliseconds)), TimeProvider.System));
+                await Wait.UntilAsync(() => work.IsCompleted || !Server.Status.IsRecovering, "the grace period");
+                var pause = TimeSpan.FromMilliseconds(random.Next(2 * meanPauseMilliseconds));
+                await Task.WhenAny(work, Task.Delay(pause, TimeProvider.System));
             }
 
             Assert.False(Server.Failed.IsCompleted, string.Join('\n', Log));
-            await InjectAsync(count++ % 2 == 0 ? Fault.PowerCut : (Fault)random.Next(3));
+            await InjectAsync(count % 2 == 0 ? Fault.PowerCut : (Fault)random.Next(3));
         }
 
+        await injected.CancelAsync();
         await work;
-        return count;
+        Assert.DoesNotContain(Log, line => line.Contains("EIO", StringComparison.Ordinal));
     }
 
     public Task EndLeaseAsync(LabNode node)
@@ -139,7 +150,10 @@ internal sealed class VolumeLab : IAsyncDisposable
     }
 
     public Task WaitUntilServingAsync() =>
-        Wait.UntilAsync(() => Server.Status is { IsRecovering: false } status && status.ConnectedNodes.Count == Members.Count, "the clients");
+        Wait.UntilAsync(
+            () => Server.Status is { IsRecovering: false } status && status.ConnectedNodes.Count == Members.Count,
+            "the clients"
+        );
 
     public Task WaitForLogAsync(string text) =>
         Wait.UntilAsync(() => Log.Any(line => line.Contains(text, StringComparison.Ordinal)), $"'{text}' in the log");
