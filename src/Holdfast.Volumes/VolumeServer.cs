@@ -7,7 +7,9 @@ namespace Holdfast.Volumes;
 /// <summary>Exports a directory on ext4 or XFS to <see cref="VolumeClient"/>s. Nothing else may write to it.</summary>
 public sealed class VolumeServer : IAsyncDisposable
 {
-    /// <summary>The server's directory in the exported one. Clients do not see it, and backups should exclude it.</summary>
+    /// <summary>
+    /// The server's directory in the exported one. Clients do not see it, and backups should exclude it.
+    /// </summary>
     public const string StateDirectory = ".holdfast-volume";
 
     private static readonly TimeSpan HelloTimeout = TimeSpan.FromSeconds(30);
@@ -93,10 +95,14 @@ public sealed class VolumeServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Sets the nodes whose leases have not ended. Afterwards no other node can write or holds a lock.</summary>
+    /// <summary>
+    /// Sets the nodes whose leases have not ended. Afterwards no other node can write or holds a lock.
+    /// </summary>
     public Task SetMembersAsync(IReadOnlyCollection<VolumeMember> members) => _sessions.SetMembersAsync([.. members]);
 
-    /// <summary>Restricts access to one node, or with null to none. Afterwards no request of another is running.</summary>
+    /// <summary>
+    /// Restricts access to one node, or with null to none. Afterwards no request of another is running.
+    /// </summary>
     public Task SetMaintenanceAsync(string? node) => _sessions.SetMaintenanceAsync(node);
 
     /// <summary>Syncs and closes everything for a planned move, so that clients have nothing to replay.</summary>

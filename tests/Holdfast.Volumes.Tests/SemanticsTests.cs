@@ -138,12 +138,15 @@ public sealed class SemanticsTests
 
             echo data | dd of=a/sparse bs=1M seek=4096 status=none; cp b/sparse copy
             [ $(stat -c %s copy) = 4294967301 ]; [ $(stat -c %b copy) -lt 100 ]; [ $(stat -c %b b/sparse) -lt 100 ]
-            head -c 1M /dev/urandom > a/full; fallocate -p -l 1M a/full; cmp -n 1M b/full /dev/zero; [ $(stat -c %b b/full) -lt 100 ]
+            head -c 1M /dev/urandom > a/full; fallocate -p -l 1M a/full; cmp -n 1M b/full /dev/zero
+            [ $(stat -c %b b/full) -lt 100 ]
 
-            ln -s nowhere a/link; [ $(readlink b/link) = nowhere ]; touch -h -d @1000 a/link; [ $(stat -c %Y b/link) = 1000 ]
+            ln -s nowhere a/link; [ $(readlink b/link) = nowhere ]
+            touch -h -d @1000 a/link; [ $(stat -c %Y b/link) = 1000 ]
             mkfifo a/pipe; [ -p b/pipe ]; mknod a/device c 1 3; [ $(stat -c %t:%T b/device) = 1:3 ]
             cp /bin/true a/program; b/program
-            mkdir disk/many; (cd disk/many; touch $(seq -f 'a-rather-long-name-%g' 2000)); [ $(ls b/many | uniq | wc -l) = 2000 ]
+            mkdir disk/many; (cd disk/many; touch $(seq -f 'a-rather-long-name-%g' 2000))
+            [ $(ls b/many | uniq | wc -l) = 2000 ]
             """
         );
     }

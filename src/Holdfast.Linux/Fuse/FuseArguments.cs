@@ -44,7 +44,9 @@ public enum FuseLockType
 }
 
 /// <summary>A lock on the bytes from <paramref name="Start"/> to <paramref name="End"/>, inclusive.</summary>
-/// <param name="Owner">A process for a POSIX lock; an open file for <c>flock</c> and open file description locks.</param>
+/// <param name="Owner">
+/// A process for a POSIX lock; an open file for <c>flock</c> and open file description locks.
+/// </param>
 public readonly record struct FuseLock(
     ulong Owner,
     long Start,

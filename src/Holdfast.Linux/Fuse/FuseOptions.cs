@@ -36,7 +36,9 @@ public sealed record FuseOptions(string Source, Action<Exception> OnError)
     /// <summary>Gets whether <c>flock</c> and <c>fcntl</c> locks go to the handlers.</summary>
     public bool HandlesLocks { get; init; }
 
-    /// <summary>Gets whether files opened with <see cref="FuseCaching.DirectIO"/> allow <c>MAP_SHARED</c>. It needs Linux 6.6.</summary>
+    /// <summary>
+    /// Gets whether files opened with <see cref="FuseCaching.DirectIO"/> allow <c>MAP_SHARED</c>. It needs Linux 6.6.
+    /// </summary>
     public bool MapsDirectFiles { get; init; }
 
     /// <summary>Gets whether the write handler is done with the data before it waits, which saves a buffer.</summary>

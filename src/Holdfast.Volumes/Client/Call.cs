@@ -14,7 +14,9 @@ internal sealed class Call(Request request, Payload payload = default, FuseReque
 
     public FuseRequest Caller => caller;
 
-    /// <summary>Gets or sets the buffer for the reply's payload, and then that payload. A short one is replaced.</summary>
+    /// <summary>
+    /// Gets or sets the buffer for the reply's payload, and then that payload. A short one is replaced.
+    /// </summary>
     public Memory<byte> Result { get; set; }
 
     public bool WasSent { get; set; }

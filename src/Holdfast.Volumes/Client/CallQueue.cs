@@ -190,7 +190,9 @@ internal sealed class CallQueue(VolumeClientOptions options)
         return true;
     }
 
-    /// <summary>Ends the session while there is no connection. Every call fails, because its outcome is unknown.</summary>
+    /// <summary>
+    /// Ends the session while there is no connection. Every call fails, because its outcome is unknown.
+    /// </summary>
     /// <param name="refuse">Whether later calls fail too, until a server accepts the client.</param>
     /// <returns>The number of files with writes that may be lost.</returns>
     public int LoseSession(bool refuse)

@@ -25,7 +25,9 @@ internal sealed class SessionState
     public IEnumerable<FileLock> LocksOf(FileId file, FileLock owner) =>
         _locks.On(file).Where(held => held.HasOwnerOf(owner));
 
-    /// <summary>Forgets that a process has locked through an open file, and tells whether it has locks on the file.</summary>
+    /// <summary>
+    /// Forgets that a process has locked through an open file, and tells whether it has locks on the file.
+    /// </summary>
     public bool Flush(ulong handle, FileId file, FileLock owner)
     {
         _open.GetValueOrDefault(handle)?.LockOwners?.Remove(owner);

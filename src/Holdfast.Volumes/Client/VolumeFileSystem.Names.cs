@@ -106,7 +106,9 @@ internal sealed partial class VolumeFileSystem
             Length = creation.Device,
         };
 
-    /// <summary>Opens a file that another node created after the kernel's lookup, or returns null if it is gone.</summary>
+    /// <summary>
+    /// Opens a file that another node created after the kernel's lookup, or returns null if it is gone.
+    /// </summary>
     private async ValueTask<(FuseEntry, FuseOpened)?> OpenExistingAsync(FuseRequest request, byte[] name, int flags)
     {
         var found = await calls.SubmitAsync(new(About(request, Operation.Lookup), new(name), request));

@@ -4,7 +4,9 @@ using Holdfast.Volumes.Protocol;
 
 namespace Holdfast.Volumes.Client;
 
-/// <summary>Turns FUSE requests into calls. The kernel checks permissions, and caches no data, name or attribute.</summary>
+/// <summary>
+/// Turns FUSE requests into calls. The kernel checks permissions, and caches no data, name or attribute.
+/// </summary>
 internal sealed partial class VolumeFileSystem(CallQueue calls) : FuseFileSystem
 {
     private const uint SetIdBits = 0xC00;

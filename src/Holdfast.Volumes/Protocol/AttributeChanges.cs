@@ -4,7 +4,9 @@ using Holdfast.Linux.Native;
 
 namespace Holdfast.Volumes.Protocol;
 
-/// <summary>The payload of <see cref="Operation.SetAttributes"/>. "Unchanged" is what the system calls take for it.</summary>
+/// <summary>
+/// The payload of <see cref="Operation.SetAttributes"/>. "Unchanged" is what the system calls take for it.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal readonly record struct AttributeChanges(
     LibC.Timespec Accessed,

@@ -4,7 +4,9 @@ using System.Runtime.InteropServices;
 namespace Holdfast.Volumes.Protocol;
 
 /// <summary>Frames on a stream: the payload's length, a header and the payload. Sending never blocks.</summary>
-/// <remarks>One loop receives. The sender that finds the link idle writes for all, so no thread is woken for it.</remarks>
+/// <remarks>
+/// One loop receives. The sender that finds the link idle writes for all, so no thread is woken for it.
+/// </remarks>
 internal sealed class FrameLink<TIn, TOut>(Stream stream) : IAsyncDisposable
     where TIn : unmanaged
     where TOut : unmanaged
@@ -122,7 +124,9 @@ internal sealed class FrameLink<TIn, TOut>(Stream stream) : IAsyncDisposable
         }
     }
 
-    /// <summary>Packs frames into the buffer, up to a payload that does not fit. Returns 0 when the writer ends.</summary>
+    /// <summary>
+    /// Packs frames into the buffer, up to a payload that does not fit. Returns 0 when the writer ends.
+    /// </summary>
     private int FillOutput(out Payload large)
     {
         large = default;

@@ -1,6 +1,8 @@
 namespace Holdfast.Volumes.Protocol;
 
-/// <summary>Locks with the splitting and merging of POSIX. The server has all of them, and each client its own.</summary>
+/// <summary>
+/// Locks with the splitting and merging of POSIX. The server has all of them, and each client its own.
+/// </summary>
 internal sealed class LockTable
 {
     private readonly Dictionary<FileId, List<FileLock>> _files = [];

@@ -15,7 +15,9 @@ internal enum ChangeState : byte
 
 /// <summary>The outcome of the latest change in a slot.</summary>
 /// <param name="Sequence">The sequence number of a data change, or 0.</param>
-/// <param name="Seat">Makes the records of two seats differ. ext4 shares equal ones, and needs space to separate them.</param>
+/// <param name="Seat">
+/// Makes the records of two seats differ. ext4 shares equal ones, and needs space to separate them.
+/// </param>
 [StructLayout(LayoutKind.Sequential)]
 internal readonly record struct ChangeRecord(
     ulong RequestId,

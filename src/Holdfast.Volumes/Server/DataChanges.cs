@@ -5,7 +5,9 @@ using static Holdfast.Linux.Fuse.BackingHandle;
 
 namespace Holdfast.Volumes.Server;
 
-/// <summary>Writes, truncations and allocations. They are answered from the page cache, and replayed after a crash.</summary>
+/// <summary>
+/// Writes, truncations and allocations. They are answered from the page cache, and replayed after a crash.
+/// </summary>
 /// <remarks>
 /// Between two checkpoints only one session changes or syncs a file. A replay therefore never overwrites another node's
 /// data, and needs no order between the clients.

@@ -2,7 +2,9 @@ using Holdfast.Linux.Fuse;
 
 namespace Holdfast.Volumes.Server;
 
-/// <summary>Remembers a failed sync. The kernel reports one only once, and then treats the lost pages as written.</summary>
+/// <summary>
+/// Remembers a failed sync. The kernel reports one only once, and then treats the lost pages as written.
+/// </summary>
 internal sealed class DiskHealth
 {
     private volatile string? _failure;

@@ -11,7 +11,9 @@ internal struct Intent
     public Guid Session;
     public Request Request;
 
-    /// <summary>The file behind the name; for an extended attribute that exists, its file. Zero if there is none.</summary>
+    /// <summary>
+    /// The file behind the name; for an extended attribute that exists, its file. Zero if there is none.
+    /// </summary>
     public FileId Before;
     public TerminatedName Name;
 

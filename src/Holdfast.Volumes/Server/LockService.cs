@@ -40,7 +40,9 @@ internal sealed class LockService
             Wake(waiter => waiter.File == file && _table.FindConflict(file, waiter.Wanted) is null);
     }
 
-    /// <summary>Sets the locks of a session. Each was granted, and the session has existed since, so none is checked.</summary>
+    /// <summary>
+    /// Sets the locks of a session. Each was granted, and the session has existed since, so none is checked.
+    /// </summary>
     public void Replace(int seat, IEnumerable<(FileId File, FileLock Lock)> locks)
     {
         lock (_lock)

@@ -25,7 +25,9 @@ internal sealed class MetadataChanges(
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<(Seat Seat, int Slot), (FileId Directory, byte[] Name)> _uncommitted = [];
 
-    /// <summary>Writes the missing record if the last server crashed after a change. It runs before any request.</summary>
+    /// <summary>
+    /// Writes the missing record if the last server crashed after a change. It runs before any request.
+    /// </summary>
     public void Recover()
     {
         var intent = state.ReadIntent();
@@ -79,7 +81,9 @@ internal sealed class MetadataChanges(
         }
     }
 
-    /// <summary>Makes a name that was found durable. Otherwise a power cut could take away a file that is open.</summary>
+    /// <summary>
+    /// Makes a name that was found durable. Otherwise a power cut could take away a file that is open.
+    /// </summary>
     public void CommitIfNew(FileId id, BackingHandle directory, byte[] name)
     {
         if (!_uncommitted.Any(change => change.Value.Directory == id && change.Value.Name.AsSpan().SequenceEqual(name)))
@@ -88,7 +92,9 @@ internal sealed class MetadataChanges(
         state.Health.Require(() => opened.Sync(dataOnly: false));
     }
 
-    /// <summary>Registers an open file. For a deleted one, ESTALE makes the client's kernel look the path up again.</summary>
+    /// <summary>
+    /// Registers an open file. For a deleted one, ESTALE makes the client's kernel look the path up again.
+    /// </summary>
     public void Open(Seat seat, ulong handle, FileId id)
     {
         using var file = tree.Locate(id);

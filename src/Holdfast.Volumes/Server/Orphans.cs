@@ -40,7 +40,9 @@ internal sealed class Orphans
         return attributes.Links > 0 && Contains(id) ? attributes with { Links = attributes.Links - 1 } : attributes;
     }
 
-    /// <summary>Links a file that is about to lose its last name, if it is still needed. Tells whether it did.</summary>
+    /// <summary>
+    /// Links a file that is about to lose its last name, if it is still needed. Tells whether it did.
+    /// </summary>
     public bool Keep(FileId id, BackingHandle file, bool isReplaced)
     {
         var isOpen = _open.Contains(id);

@@ -3,7 +3,9 @@ using Holdfast.Volumes.Protocol;
 
 namespace Holdfast.Volumes.Server;
 
-/// <summary>Receives the requests of one session, and runs them once it has resumed and the grace period is over.</summary>
+/// <summary>
+/// Receives the requests of one session, and runs them once it has resumed and the grace period is over.
+/// </summary>
 /// <remarks>Locking requests and replays run in their order. The others run concurrently.</remarks>
 internal sealed class ServerConnection(
     Session session,
@@ -79,7 +81,9 @@ internal sealed class ServerConnection(
 
     private FileId OrRoot(FileId file) => file == default ? export.Tree.Root : file;
 
-    /// <summary>Tells whether a request repairs what a crash may have lost, which precedes every other change.</summary>
+    /// <summary>
+    /// Tells whether a request repairs what a crash may have lost, which precedes every other change.
+    /// </summary>
     private bool IsRecovery(in Request request)
     {
         if (request.Slot >= Request.Slots)

@@ -68,7 +68,9 @@ internal sealed class SessionManager
         });
     }
 
-    /// <summary>Answers a hello. An accepted session has no other connection, and no request that is still running.</summary>
+    /// <summary>
+    /// Answers a hello. An accepted session has no other connection, and no request that is still running.
+    /// </summary>
     public async Task<(Welcome Welcome, ServerConnection? Connection)?> AdmitAsync(
         Hello hello,
         VolumeMember member,
@@ -146,7 +148,9 @@ internal sealed class SessionManager
             _options.Log(error is DiskFailedException ? failure.Message : $"The server failed: {error}");
     }
 
-    /// <summary>Closes every connection, and waits until no request is running. The sessions remain on the disk.</summary>
+    /// <summary>
+    /// Closes every connection, and waits until no request is running. The sessions remain on the disk.
+    /// </summary>
     public async Task CloseAsync()
     {
         _isClosed = true;

@@ -29,7 +29,9 @@ internal sealed class StateFile(BackingHandle file, DiskHealth health) : IDispos
     public void Write<T>(string name, T record)
         where T : unmanaged => health.Require(() => file.SetXattr(Key(name), Wire.Bytes(record), 0));
 
-    /// <summary>Makes the last record durable, and with it every earlier change of metadata in the file system.</summary>
+    /// <summary>
+    /// Makes the last record durable, and with it every earlier change of metadata in the file system.
+    /// </summary>
     public void Commit() => health.Require(() => file.Sync(dataOnly: false));
 
     public void Dispose() => file.Dispose();

@@ -5,7 +5,9 @@ using Holdfast.Linux.Native;
 
 namespace Holdfast.Volumes.Server;
 
-/// <summary>The state directory of a volume. Everything in it is created at the first start, so a full disk can move.</summary>
+/// <summary>
+/// The state directory of a volume. Everything in it is created at the first start, so a full disk can move.
+/// </summary>
 internal sealed class VolumeState : IDisposable
 {
     public const int SeatCount = 64;
@@ -65,14 +67,18 @@ internal sealed class VolumeState : IDisposable
 
     public int Epoch => _header.Epoch;
 
-    /// <summary>Gets the sequence number up to which data changes are durable, or were lost with their client.</summary>
+    /// <summary>
+    /// Gets the sequence number up to which data changes are durable, or were lost with their client.
+    /// </summary>
     public long Checkpoint { get; private set; }
 
     public Intent ReadIntent() => _file.Read<Intent>(IntentName) ?? throw new InvalidDataException();
 
     public void WriteIntent(in Intent intent) => _file.Write(IntentName, intent);
 
-    /// <summary>Makes every completed change durable, then the records of the data changes, then the checkpoint.</summary>
+    /// <summary>
+    /// Makes every completed change durable, then the records of the data changes, then the checkpoint.
+    /// </summary>
     public void WriteCheckpoint(long sequence)
     {
         SyncFileSystem();

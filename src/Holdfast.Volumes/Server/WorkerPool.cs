@@ -1,6 +1,8 @@
 namespace Holdfast.Volumes.Server;
 
-/// <summary>Threads for system calls that block. The thread pool would add them too slowly, and starve the streams.</summary>
+/// <summary>
+/// Threads for system calls that block. The thread pool would add them too slowly, and starve the streams.
+/// </summary>
 internal sealed class WorkerPool : IDisposable
 {
     private const int MaxThreads = 64;
