@@ -5,7 +5,8 @@ namespace Holdfast.Volumes.Client;
 
 /// <summary>A request until its reply, through any number of connections. It owns its payload.</summary>
 /// <remarks>Continuations run on the receiving loop, and must not block.</remarks>
-internal sealed class Call(Request request, Payload payload = default, FuseRequest caller = default) : TaskCompletionSource<Reply>
+internal sealed class Call(Request request, Payload payload = default, FuseRequest caller = default)
+    : TaskCompletionSource<Reply>
 {
     public Request Request { get; set; } = request;
 
@@ -13,7 +14,9 @@ internal sealed class Call(Request request, Payload payload = default, FuseReque
 
     public FuseRequest Caller => caller;
 
-    /// <summary>Gets or sets the buffer for the reply's payload, and then that payload. A short one is replaced.</summary>
+    /// <summary>
+    /// Gets or sets the buffer for the reply's payload, and then that payload. A short one is replaced.
+    /// </summary>
     public Memory<byte> Result { get; set; }
 
     public bool WasSent { get; set; }

@@ -1,6 +1,8 @@
 namespace Holdfast.Volumes.Protocol;
 
-/// <summary>Locks with the splitting and merging of POSIX. The server has all of them, and each client its own.</summary>
+/// <summary>
+/// Locks with the splitting and merging of POSIX. The server has all of them, and each client its own.
+/// </summary>
 internal sealed class LockTable
 {
     private readonly Dictionary<FileId, List<FileLock>> _files = [];
@@ -8,7 +10,8 @@ internal sealed class LockTable
     public IEnumerable<(FileId File, FileLock Lock)> All =>
         _files.SelectMany(file => file.Value.Select(held => (file.Key, held)));
 
-    public IReadOnlyList<FileLock> On(FileId file) => _files.TryGetValue(file, out var locks) ? locks : Array.Empty<FileLock>();
+    public IReadOnlyList<FileLock> On(FileId file) =>
+        _files.TryGetValue(file, out var locks) ? locks : Array.Empty<FileLock>();
 
     public FileLock? FindConflict(FileId file, FileLock wanted)
     {

@@ -5,7 +5,9 @@ using static Holdfast.Linux.Fuse.BackingHandle;
 
 namespace Holdfast.Volumes.Server;
 
-/// <summary>Writes, truncations and allocations. They are answered from the page cache, and replayed after a crash.</summary>
+/// <summary>
+/// Writes, truncations and allocations. They are answered from the page cache, and replayed after a crash.
+/// </summary>
 /// <remarks>
 /// Between two checkpoints only one session changes or syncs a file. A replay therefore never overwrites another node's
 /// data, and needs no order between the clients.
@@ -28,7 +30,11 @@ internal sealed class DataChanges(VolumeState state, OpenFiles open, Action befo
         lock (LockOf(_fileLocks, request.File))
         {
             TakeOver(seat, request.File);
-            var record = new ChangeRecord(request.Id, Offset: request.Offset, IsAppend: request.Has(RequestOptions.Append));
+            var record = new ChangeRecord(
+                request.Id,
+                Offset: request.Offset,
+                IsAppend: request.Has(RequestOptions.Append)
+            );
             if (record.IsAppend)
                 record = record with { Offset = ReserveEnd(seat, request, lease.File) };
             try

@@ -3,10 +3,17 @@ using Holdfast.Volumes.Protocol;
 
 namespace Holdfast.Volumes.Server;
 
-/// <summary>Receives the requests of one session, and runs them once it has resumed and the grace period is over.</summary>
+/// <summary>
+/// Receives the requests of one session, and runs them once it has resumed and the grace period is over.
+/// </summary>
 /// <remarks>Locking requests and replays run in their order. The others run concurrently.</remarks>
-internal sealed class ServerConnection(Session session, Stream stream, Export export, SessionManager sessions, WorkerPool workers)
-    : IAsyncDisposable
+internal sealed class ServerConnection(
+    Session session,
+    Stream stream,
+    Export export,
+    SessionManager sessions,
+    WorkerPool workers
+) : IAsyncDisposable
 {
     private const int MaxBacklogBytes = 64 << 20;
     private const int RequestOverheadBytes = 256;
@@ -68,11 +75,15 @@ internal sealed class ServerConnection(Session session, Stream stream, Export ex
     }
 
     private static FileLock ValidLock(FileLock wanted) =>
-        wanted.Start >= 0 && wanted.Start <= wanted.End ? wanted : throw new InvalidDataException("A lock has no valid range.");
+        wanted.Start >= 0 && wanted.Start <= wanted.End
+            ? wanted
+            : throw new InvalidDataException("A lock has no valid range.");
 
     private FileId OrRoot(FileId file) => file == default ? export.Tree.Root : file;
 
-    /// <summary>Tells whether a request repairs what a crash may have lost, which precedes every other change.</summary>
+    /// <summary>
+    /// Tells whether a request repairs what a crash may have lost, which precedes every other change.
+    /// </summary>
     private bool IsRecovery(in Request request)
     {
         if (request.Slot >= Request.Slots)
@@ -176,8 +187,13 @@ internal sealed class ServerConnection(Session session, Stream stream, Export ex
         else if (!request.Operation.IsChange() && export.Refuses(session, request.Operation))
             Send(id, new() { Error = Errno.Busy }, default);
         else if (request.Operation.IsLocking())
-            export.Locks.Handle(request.Operation, request.File, LockOf(payload), (reply, held) => SendNow(id, reply, held));
-        else if (request is { Operation: Operation.Read, Length: <= MaxInlineRead } && export.Queries.TryReadCached(request, out var data))
+            export.Locks.Handle(request.Operation, request.File, LockOf(payload), (reply, held) =>
+                SendNow(id, reply, held)
+            );
+        else if (
+            request is { Operation: Operation.Read, Length: <= MaxInlineRead }
+            && export.Queries.TryReadCached(request, out var data)
+        )
             Send(id, default, data);
         else
             return false;

@@ -22,7 +22,13 @@ internal sealed class SessionManager
 
     public SessionManager(string directory, Export export, WorkerPool workers, VolumeServerOptions options)
     {
-        (_directory, _export, _workers, _options, _members) = (directory, export, workers, options, [.. options.Members]);
+        (_directory, _export, _workers, _options, _members) = (
+            directory,
+            export,
+            workers,
+            options,
+            [.. options.Members]
+        );
         foreach (var seat in export.State.Seats.Where(seat => !seat.IsFree))
         {
             if (_members.Where(seat.IsHeldBy).ToArray() is [var member])
@@ -62,8 +68,14 @@ internal sealed class SessionManager
         });
     }
 
-    /// <summary>Answers a hello. An accepted session has no other connection, and no request that is still running.</summary>
-    public async Task<(Welcome Welcome, ServerConnection? Connection)?> AdmitAsync(Hello hello, VolumeMember member, Stream stream)
+    /// <summary>
+    /// Answers a hello. An accepted session has no other connection, and no request that is still running.
+    /// </summary>
+    public async Task<(Welcome Welcome, ServerConnection? Connection)?> AdmitAsync(
+        Hello hello,
+        VolumeMember member,
+        Stream stream
+    )
     {
         (Welcome, ServerConnection?)? answer = null;
         await InTurnAsync(async () =>
@@ -110,7 +122,9 @@ internal sealed class SessionManager
             var isRestricted = node is not null && node != _export.MaintenanceNode;
             _export.MaintenanceNode = node;
             return Task.WhenAll(
-                _sessions.Where(session => isRestricted && session.Member.Node != node).Select(session => session.DisconnectAsync())
+                _sessions
+                    .Where(session => isRestricted && session.Member.Node != node)
+                    .Select(session => session.DisconnectAsync())
             );
         });
 
@@ -134,7 +148,9 @@ internal sealed class SessionManager
             _options.Log(error is DiskFailedException ? failure.Message : $"The server failed: {error}");
     }
 
-    /// <summary>Closes every connection, and waits until no request is running. The sessions remain on the disk.</summary>
+    /// <summary>
+    /// Closes every connection, and waits until no request is running. The sessions remain on the disk.
+    /// </summary>
     public async Task CloseAsync()
     {
         _isClosed = true;
@@ -149,8 +165,17 @@ internal sealed class SessionManager
             return (Admission.NotMember, null);
         if (_sessions.Find(session => session.Seat.Session == hello.Session && session.Member == member) is { } known)
             return (Admission.Accepted, known);
-        if (hello.IsResuming != 0 || hello.Session == Guid.Empty || _sessions.Exists(session => session.Seat.Session == hello.Session))
-            return (_sessions.Exists(session => session.Member.Node == member.Node) ? Admission.Replaced : Admission.SessionEnded, null);
+        if (
+            hello.IsResuming != 0
+            || hello.Session == Guid.Empty
+            || _sessions.Exists(session => session.Seat.Session == hello.Session)
+        )
+            return (
+                _sessions.Exists(session => session.Member.Node == member.Node)
+                    ? Admission.Replaced
+                    : Admission.SessionEnded,
+                null
+            );
 
         await RemoveAsync(session => session.Member.Node == member.Node, "it mounted the volume again");
         if (_export.State.Seats.FirstOrDefault(seat => seat.IsFree) is not { } seat)
