@@ -9,6 +9,7 @@ public sealed class PowerCutTests
 {
     private const int Files = 24;
     private const int CutsPerRestore = 5;
+    private const int BlockBytes = 4096;
 
     [RootFact]
     public async Task Power_cuts_during_hydration_lose_no_flushed_change()
@@ -136,6 +137,11 @@ public sealed class PowerCutTests
         }
 
         Assert.InRange(found.Length, Math.Min(before.Length, after.Length), Math.Max(before.Length, after.Length));
+
+        // ext4 zeroes the rest of the last block in place, and may write it before the journal has the new size.
+        var blockEnd = (after.Length + BlockBytes - 1) / BlockBytes * BlockBytes;
+        if (operation.Kind == OperationKind.Truncate)
+            Array.Resize(ref after, blockEnd);
         for (var at = 0; at < found.Length; at++)
         {
             if (found[at] != (at < before.Length ? before[at] : 0) && (at >= after.Length || found[at] != after[at]))

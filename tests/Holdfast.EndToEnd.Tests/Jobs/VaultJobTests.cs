@@ -58,7 +58,8 @@ public sealed class VaultJobTests(ThreeNodesWithLargeDisk lab) : IClassFixture<T
             """);
         var owner = await lab.OnlineAsync("films");
         var depot = await lab.OnlineAsync("depot");
-        var descriptors = await depot.ShellAsync("ls -l /proc/$(pgrep -f '^/opt/holdfast/holdfast vault-server')/fd/");
+        var descriptors = await depot.ShellAsync("readlink /proc/$(pgrep -f '^/opt/holdfast/holdfast vault-server')/fd/* || true"); // A probe's socket may close meanwhile.
+        Assert.Contains("socket:", descriptors, StringComparison.Ordinal);
         Assert.DoesNotContain("inotify", descriptors, StringComparison.Ordinal); // Watching its working directory, /, would delay the start.
         await owner.ShellAsync($"RESTIC_REST_USERNAME=jobs RESTIC_REST_PASSWORD={Secret} holdfast vault init --vault {Vault} --password-file /opt/beats/key");
         await owner.ShellAsync($$"""curl -sf --unix-socket /run/holdfast/agent.sock -X PUT -H 'Content-Type: application/json' http://x/v1/vault-logins -d '{"vault":"{{Vault}}","login":{"user":"jobs","password":"{{Secret}}"} }'""");
