@@ -43,7 +43,16 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         if (isLast) log.KnowTotals();
         if (request.DryRun) return;
 
-        await Parallel.ForEachAsync(_packs, parallel, async (pack, token) => await WriteAsync(pack.Key, new(pack.Value), token));
+        try
+        {
+            await Parallel.ForEachAsync(_packs, parallel, async (pack, token) => await WriteAsync(pack.Key, new(pack.Value), token));
+        }
+        finally
+        {
+            // After a cancellation or a vault error. These have their full size, so nothing else gives them away.
+            foreach (var file in _files.Where(file => file is { IsStarted: true, Remaining: > 0 }))
+                Fail(file, "This file is incomplete, because the restore stopped while writing it. Restore it again with overwriting.");
+        }
     }
 
     private List<Place>? Plan(RestoredFile file, CancellationToken cancellationToken)
@@ -66,11 +75,10 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             log.Tell(file.SnapshotPath, kind, file.BytesToWrite);
             log.AddFile((long)file.Node.Size, request.DryRun ? 0 : file.BytesToWrite);
             if (request.DryRun || file.Found == FoundFile.Shared) return null;
-            if (file.Existed || places.Count != 1)
+            if (places.Count == 0)
             {
-                using var open = target.Open(file.Path, LibC.ReadWrite | LibC.Create | (file.Existed ? 0 : LibC.Exclusive), 0x180);
-                if (LibC.ftruncate(open.Number, (long)file.Node.Size) != 0) throw LinuxError.Last("truncate");
-                if (places.Count == 0) Finish(file, open);
+                using var open = OpenToWrite(file);
+                Finish(file, open);
             }
 
             return places;
@@ -205,7 +213,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         try
         {
             var isFirst = !file.Existed && file.Node.Content!.Count == 1;
-            using var open = target.Open(file.Path, isFirst ? LibC.WriteOnly | LibC.Create | LibC.Exclusive : LibC.ReadWrite, isFirst ? 0x180u : 0);
+            using var open = isFirst ? target.Open(file.Path, LibC.WriteOnly | LibC.Create | LibC.Exclusive, 0x180) : OpenToWrite(file);
             log.AddWritten(!request.Sparse ? WriteAll(open, content, place.Offset) : file.Existed ? Overwrite(open, content, place.Offset) : WriteData(open, content, place.Offset));
             if (isFirst && request.Sparse && content is [.., 0] && LibC.ftruncate(open.Number, content.Length) != 0) throw LinuxError.Last("truncate");
             // Lets the disk work meanwhile. It waits for nothing, so the final sync still reports every error.
@@ -216,6 +224,19 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         catch (LinuxError error)
         {
             Fail(file, error.Message);
+        }
+    }
+
+    /// <summary>Creates or resizes a file only when its first data has arrived, so that an interruption leaves few files incomplete.</summary>
+    private Descriptor OpenToWrite(RestoredFile file)
+    {
+        lock (file)
+        {
+            if (file.IsStarted) return target.Open(file.Path, LibC.ReadWrite);
+            var open = target.Open(file.Path, LibC.ReadWrite | (file.Existed ? 0 : LibC.Create | LibC.Exclusive), file.Existed ? 0 : 0x180u);
+            file.IsStarted = true;
+            if (LibC.ftruncate(open.Number, (long)file.Node.Size) == 0) return open;
+            using (open) throw LinuxError.Last("truncate");
         }
     }
 

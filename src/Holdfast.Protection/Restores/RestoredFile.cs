@@ -46,6 +46,9 @@ internal sealed class RestoredFile(LinuxPath directory, string snapshotDirectory
     /// <summary>Gets or sets whether something of it could not be written: it is told once and left.</summary>
     public bool HasFailed { get; set; }
 
+    /// <summary>Gets or sets whether it has been given its size, to be written piece by piece.</summary>
+    public bool IsStarted { get; set; }
+
     /// <summary>Gets or sets how many pieces are to be written.</summary>
     public int Remaining
     {
