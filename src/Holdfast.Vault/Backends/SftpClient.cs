@@ -96,8 +96,12 @@ internal sealed class SftpClient(SftpSession session, CancellationToken cancella
     /// <summary>Flushes the entries of a directory to disk, if the server can open one as a file.</summary>
     public async Task SyncDirectoryAsync(string path)
     {
-        if (session.Supports(Fsync))
-            await TryAsync(UseAsync(OpenAsync(path), SyncAsync));
+        if (!session.Supports(Fsync))
+            return;
+        var opening = OpenAsync(path);
+        await TryAsync(opening);
+        if (opening.IsCompletedSuccessfully)
+            await UseAsync(opening, SyncAsync);
     }
 
     /// <summary>Renames a file. The protocol forbids replacing the target, but not every server obeys.</summary>

@@ -25,6 +25,30 @@ public sealed class SftpServerFaultTests : IDisposable
     }
 
     [Fact]
+    public async Task A_failed_sync_of_the_directory_fails_the_save()
+    {
+        await _vault.FillAsync();
+        var (file, content) = Make(VaultFileKind.Index, 100);
+
+        // Replaces the second fsync with a request that gets the same status as EIO: rmdir of a full directory.
+        await File.WriteAllTextAsync(
+            _vault["filter"],
+            """
+            $| = 1;
+            while (read STDIN, $length, 4) {
+                read STDIN, $_, unpack("N", $length);
+                $_ = pack("C a4 N/a", 15, substr($_, 1, 4), "vault") if /fsync\@openssh/ && ++$syncs == 2;
+                print pack("N/a", $_);
+            }
+            """
+        );
+        await using var backend = _vault.Open("exec $SERVER < <(perl filter)");
+
+        await FailsAsync("vault.unreachable", backend.SaveAsync(file, content, default));
+        Assert.True(File.Exists(_vault[file]));
+    }
+
+    [Fact]
     public async Task Writes_do_not_wait_for_replies_and_an_unfinished_file_is_only_a_leftover()
     {
         await _vault.FillAsync();
