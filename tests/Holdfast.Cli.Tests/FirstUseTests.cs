@@ -48,4 +48,31 @@ public sealed class FirstUseTests
 
         Assert.Contains("Job hello completed run ", output, StringComparison.Ordinal);
     }
+
+    // script(1) provides the terminal.
+    [Fact]
+    public async Task A_terminal_is_asked_before_a_restore_job_overwrites_again()
+    {
+        var output = await ProductShell.RunAsync(
+            """
+            export HOLDFAST_RUN="$PWD/node" HOLDFAST_VAULT="$PWD/vault" HOLDFAST_PASSWORD_FILE="$PWD/key"
+            holdfast dev --state "$HOLDFAST_RUN" --listen none > dev.log &
+            echo secret > key; echo saved > file
+            holdfast vault init; holdfast backup file
+            timeout 120 sh -c 'until grep -qs "role create" dev.log; do sleep 1; done'
+            echo "{ kind: Job, name: again, run: restore, vault: $PWD/vault, password-file: $PWD/key, snapshot: latest, \
+              target: $PWD/out, overwrite: on, user: $(id -un) }" | holdfast apply -f -
+            answer() { echo "$1" | script -qec 'holdfast job run again --wait' /dev/null; }
+            answer n
+            echo edited > out/file
+            answer n || echo "declined: $(cat out/file)"
+            answer y
+            echo "confirmed: $(cat out/file)"
+            """
+        );
+
+        Assert.Contains("/out since its last run", output, StringComparison.Ordinal);
+        Assert.Contains("declined: edited", output, StringComparison.Ordinal);
+        Assert.Contains("confirmed: saved", output, StringComparison.Ordinal);
+    }
 }

@@ -11,6 +11,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Tracing;
 using Holdfast.Store;
@@ -126,7 +127,8 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         var last = ledger.Runs.FirstOrDefault(run => !run.IsOpen);
         return new JobInfo(
             job.Name.Value, job.Kind, resource.Text("schedule") ?? "on-demand", state, reason, owner?.Value, next,
-            last is null ? null : RunReport.Describe(last), ledger.Open is { } open ? RunReport.Describe(open) : null, ledger.Open is null ? last?.Ended + job.RemoveAfter : null, status);
+            last is null ? null : RunReport.Describe(last), ledger.Open is { } open ? RunReport.Describe(open) : null, ledger.Open is null ? last?.Ended + job.RemoveAfter : null, status,
+            last is null ? null : JobKinds.OptionsOf(job.Name.Value, resource)?.OverwrittenPath());
     }
 
     private static NodeName? OwnerOf(ClusterView view, RoleName job) =>

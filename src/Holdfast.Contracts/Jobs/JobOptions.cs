@@ -22,6 +22,9 @@ public abstract record JobOptions
     /// </summary>
     public virtual IEnumerable<string> DataPaths() => [];
 
+    /// <summary>The path whose existing data each run replaces with a snapshot's, or null.</summary>
+    public virtual string? OverwrittenPath() => null;
+
     /// <summary>The host name of the snapshots that the job creates. Null unless it is a backup.</summary>
     public virtual string? SnapshotHost() => null;
 }

@@ -14,7 +14,8 @@ namespace Holdfast.Contracts.Nodes;
 /// <param name="Present">The run that is not over.</param>
 /// <param name="RemoveAt">When it is deleted, having been wanted once; null when it stays.</param>
 /// <param name="Status">What it is doing, more precisely than <paramref name="State"/>; null from a node of the first release.</param>
-public sealed record JobInfo(string Name, string Kind, string Schedule, JobState State, string Reason, string? Owner, DateTimeOffset? Next, RunInfo? Last, RunInfo? Present, DateTimeOffset? RemoveAt = null, JobStatus? Status = null);
+/// <param name="RerunOverwrites">The path in which another run would overwrite changes; null unless it is a restore or export with overwrite that has run before.</param>
+public sealed record JobInfo(string Name, string Kind, string Schedule, JobState State, string Reason, string? Owner, DateTimeOffset? Next, RunInfo? Last, RunInfo? Present, DateTimeOffset? RemoveAt = null, JobStatus? Status = null, string? RerunOverwrites = null);
 
 /// <summary>One run of a job.</summary>
 /// <param name="Node">Where it was at work last.</param>

@@ -17,10 +17,13 @@ internal static class RunJobCommand
         var job = JobCommands.Job();
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
-        return new Verb("run", "Run a job now, regardless of its schedule.", "holdfast job run nightly", "holdfast job run nightly --wait --timeout 2h") { job, wait, timeout }
+        var yes = Confirmation.Option();
+        return new Verb("run", "Run a job now, regardless of its schedule.", "holdfast job run nightly", "holdfast job run nightly --wait --timeout 2h") { job, wait, timeout, yes }
             .Does(async (run, cancellationToken) =>
             {
                 var name = run.Get(job);
+                if (run.Surroundings.CanAsk && (await run.Agent.CallAsync(JobApi.Get.At(name), cancellationToken)).Job.RerunOverwrites is { } target)
+                    Confirmation.Ask(run, yes, $"Job {name} overwrites changes that were made in {NameText.ForPeople(target)} since its last run. Run it again?");
                 var asked = await run.Agent.CallAsync(JobApi.Run.At(name), cancellationToken);
                 if (run.Get(wait)) await UntilOverAsync(run, name, asked.Run, run.Get(timeout), cancellationToken);
                 run.Report.Result(asked, answer => run.Report.Line(run.Get(wait) ? $"Job {name} completed run {answer.Run}." : answer.Message));

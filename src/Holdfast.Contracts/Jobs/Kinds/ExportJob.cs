@@ -28,6 +28,8 @@ public sealed record ExportJob(JobVault Vault, string Snapshot, string Format, s
 
     public override IEnumerable<string> DataPaths() => [Target];
 
+    public override string? OverwrittenPath() => Overwrite ? Target : null;
+
     public JobOptionsWriter Write() =>
         Vault
             .Write(Kind)

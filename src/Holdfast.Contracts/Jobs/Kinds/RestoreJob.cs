@@ -71,6 +71,8 @@ public sealed record RestoreJob(
     public override IEnumerable<string> DataPaths() =>
         Include.Select(path => Path.Join(Target.TrimEnd('/'), path)).Append(Target);
 
+    public override string? OverwrittenPath() => Overwrite ? Target : null;
+
     public JobOptionsWriter Write()
     {
         var keys = Vault.Write(Kind).Add("target", Target);

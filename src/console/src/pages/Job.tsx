@@ -64,9 +64,9 @@ function Actions({ of }: { of: JobDetail }) {
   const touches = ['/jobs', '/operations', '/overview', '/schedulers'];
   return (
     <>
-      {!job.present && <Act variant="filled" needs="POST /jobs/{job}/run" params={{ job: job.name }} confirm={rerunConfirmation(job.name)} touches={touches}>Run now</Act>}
+      {!job.present && <Act variant="filled" needs="POST /jobs/{job}/run" params={{ job: job.name }} confirm={rerunConfirmation(job)} touches={touches}>Run now</Act>}
       {job.present && <Act needs="POST /jobs/{job}/cancel" params={{ job: job.name }} touches={touches}
-        confirm={{ title: `Cancel the run of ${job.name}?`, verb: 'Cancel run', danger: true, children: <Text size="sm">The run ends as cancelled and is not retried. {job.kind === 'restore' ? 'Files that were already restored stay in the target.' : 'What it has already written is not undone.'}</Text> }}>Cancel run</Act>}
+        confirm={{ title: `Cancel the run of ${job.name}?`, verb: 'Cancel run', danger: true, children: <Text size="sm">The run ends as cancelled and is not retried. {job.kind === 'restore' ? 'Files that were already restored stay in the target. The log names any file that is left incomplete.' : 'What it has already written is not undone.'}</Text> }}>Cancel run</Act>}
       {statusOf(job) === 'paused'
         ? <Act needs="POST /jobs/{job}/resume" params={{ job: job.name }} touches={touches}>Resume</Act>
         : <Act needs="POST /jobs/{job}/pause" params={{ job: job.name }} body={{ reason: null }} touches={touches}>Pause</Act>}

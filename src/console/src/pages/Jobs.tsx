@@ -61,7 +61,7 @@ function JobTable() {
       { title: 'Node', sort: row => row.owner, cell: row => <NodeLink name={row.owner} />, look: 'narrow' },
       { title: '', cell: row => (
         <Group gap={6} wrap="nowrap">
-          {!row.present && <Act size="compact-xs" needs="POST /jobs/{job}/run" label={`Run now: ${row.name}`} params={{ job: row.name }} confirm={rerunConfirmation(row.name)} touches={touches}>Run now</Act>}
+          {!row.present && <Act size="compact-xs" needs="POST /jobs/{job}/run" label={`Run now: ${row.name}`} params={{ job: row.name }} confirm={rerunConfirmation(row)} touches={touches}>Run now</Act>}
           {row.present && <Act size="compact-xs" needs="POST /jobs/{job}/cancel" label={`Cancel the run of ${row.name}`} params={{ job: row.name }} touches={touches}
             confirm={{ title: `Cancel the run of ${row.name}?`, verb: 'Cancel run', danger: true }}>Cancel</Act>}
         </Group>

@@ -1,13 +1,23 @@
 import type { Confirmation } from './ConfirmDialog';
 
-/** A restore job overwrites its target on every run, so running it again needs a confirmation. */
-export function rerunConfirmation(job: string): Confirmation | undefined {
-  if (!/^restore-[0-9a-f]{10}$/.test(job)) return undefined;
+interface Job {
+  name: string;
+  kind: string;
+  rerunOverwrites?: string | null;
+}
+
+/** Until an upgrade from record format 1 is finished, a restore is a command job with a generated name. */
+const isCommandRestore = (job: Job) => job.kind === 'command' && /^restore-[0-9a-f]{10}$/.test(job.name);
+
+/** A restore or export that overwrites its target needs a confirmation to run again. */
+export function rerunConfirmation(job: Job): Confirmation | undefined {
+  const target = job.rerunOverwrites ?? (isCommandRestore(job) ? 'its target' : undefined);
+  if (target === undefined) return undefined;
   return {
-    title: `Run ${job} again?`,
-    children: 'This repeats the restore. It can overwrite changes that were made in its target since the last run.',
-    verb: 'Restore again',
-    typed: job,
+    title: `Run ${job.name} again?`,
+    children: `This overwrites changes that were made in ${target} since the last run.`,
+    verb: 'Overwrite',
+    typed: job.name,
     danger: true,
   };
 }
