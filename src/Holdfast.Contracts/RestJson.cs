@@ -4,6 +4,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.History;
+using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Status;
 using Holdfast.Contracts.Users;
 using Holdfast.Contracts.Vaults;
@@ -16,7 +17,9 @@ namespace Holdfast.Contracts;
     Converters = [
         typeof(CamelCaseEnum<AccessLevel>),
         typeof(CamelCaseEnum<ApprovalState>),
+        typeof(CamelCaseEnum<PolicyStatus>),
         typeof(CamelCaseEnum<RunStatus>),
+        typeof(CamelCaseEnum<VaultStatus>),
     ]
 )]
 [JsonSerializable(typeof(Page<OperationRow>))]
@@ -37,6 +40,7 @@ namespace Holdfast.Contracts;
 [JsonSerializable(typeof(HistoryLogin))]
 [JsonSerializable(typeof(IReadOnlyList<MachineInfo>))]
 [JsonSerializable(typeof(MachineDetail))]
+[JsonSerializable(typeof(IReadOnlyList<PolicyStatusInfo>))]
 [JsonSerializable(typeof(IReadOnlyList<VaultInfo>))]
 [JsonSerializable(typeof(VaultPut))]
 [JsonSerializable(typeof(RecoverySheet))]

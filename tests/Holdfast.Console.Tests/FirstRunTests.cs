@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 using Holdfast.Management.Tests.Service;
 using Microsoft.Playwright;
 
@@ -7,9 +8,10 @@ namespace Holdfast.Console.Tests;
 
 /// <summary>A newcomer's first minutes, on a cluster that nobody has signed in to.</summary>
 [Collection(BrowserCollection.Name)]
-public sealed class FirstRunTests(Browser browser) : IDisposable
+public sealed partial class FirstRunTests(Browser browser) : IDisposable
 {
     private const int MaxSteps = 20;
+    private const string VaultName = "the vault's place";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("hfc-first").FullName;
     private IPage _page = null!;
@@ -38,6 +40,10 @@ public sealed class FirstRunTests(Browser browser) : IDisposable
 
             Assert.Equal(content, await File.ReadAllBytesAsync(In("restored") + file));
             Assert.InRange(_steps, 1, MaxSteps);
+            await window.GoAsync("/", "Overview");
+            await Assertions.Expect(_page.GetByRole(AriaRole.Img, new() { Name = "Done" })).ToHaveCountAsync(4);
+            await PauseTheBackupAsync(window);
+            await LoseTheVaultAsync(window);
             await UsePickersAndYamlAsync(window);
             Assert.Empty(window.Faults);
         }
@@ -64,7 +70,7 @@ public sealed class FirstRunTests(Browser browser) : IDisposable
     private async Task<string> CreateVaultAsync(Window window)
     {
         await ClickAsync(Button("Create vault…"));
-        await FillAsync(Field("Location"), In("the vault's place"));
+        await FillAsync(Field("Location"), In(VaultName));
         await window.KeepAsync("first-run-vault");
         await ClickAsync(Button("Create"));
         var download = await _page.RunAndWaitForDownloadAsync(() => ClickAsync(Button("Download")));
@@ -87,7 +93,50 @@ public sealed class FirstRunTests(Browser browser) : IDisposable
         await ClickAsync(Button("Next"));
         await ClickAsync(Button("Restore"));
         await Assertions.Expect(_page.Locator("h1 + .badge")).ToHaveTextAsync("Completed");
+        await window.SeesAsync("Restored 1 file,");
     }
+
+    private async Task PauseTheBackupAsync(Window window)
+    {
+        await window.GoAsync("/jobs", "Jobs");
+        await _page.GetByRole(AriaRole.Link, new() { NameRegex = BackupJobName() }).First.ClickAsync();
+        await window.PressAsync("Pause");
+        await window.SeesAsync("Runs marked as paused will not start");
+        await window.KeepAsync("paused-job", wholePage: true);
+        await window.GoAsync("/policies", "Policies");
+        await Assertions.Expect(_page.Locator("td .badge")).ToHaveTextAsync("Paused");
+        await window.PressAsync("Back up now");
+        await window.SeesAsync("The run waits");
+        await window.KeepAsync("paused-policy");
+    }
+
+    private async Task LoseTheVaultAsync(Window window)
+    {
+        Directory.Move(In(VaultName), In("away"));
+        await window.GoAsync("/vaults/backups", "backups");
+        await window.PressAsync("Test");
+        await Assertions.Expect(_page.Locator("h1 + .badge")).ToHaveTextAsync("Unreachable");
+        (string Path, string Text)[] pages =
+        [
+            ("vaults/backups", "Vault unreachable"),
+            ("vaults", "Unreachable"),
+            ("policies", "Vault unreachable"),
+            ("policies/daily", "Vault unreachable"),
+            ("things", "Vault unreachable"),
+            ("", "Vault backups is unreachable."),
+        ];
+        foreach (var (path, text) in pages)
+        {
+            await window.LoadAsync($"/{path}");
+            await window.SeesAsync(text);
+            await window.KeepAsync($"unreachable-{path.Replace('/', '-')}");
+        }
+
+        Directory.Move(In("away"), In(VaultName));
+    }
+
+    [GeneratedRegex("^daily-.*data-[0-9a-f]+$")]
+    private static partial Regex BackupJobName();
 
     private async Task UsePickersAndYamlAsync(Window window)
     {

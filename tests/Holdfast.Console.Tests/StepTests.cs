@@ -227,10 +227,11 @@ public sealed class StepTests(Browser browser)
         await page.Locator(".mantine-MultiSelect-input").First.ClickAsync(); // The field inside has no size until something is typed.
         await page.GetByRole(AriaRole.Option, new() { Name = "attic" }).ClickAsync();
         await page.Keyboard.PressAsync("Escape");
-        await window.SeesAsync("things[0]");
+        await window.SeesAsync("Path of item 1");
         await Assertions.Expect(apply).ToBeDisabledAsync();
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Path" }).FillAsync(browser.Service.State);
         await Assertions.Expect(page.GetByLabel("Policy jobs, table")).ToBeVisibleAsync();
+        await window.SeesAsync("include vault attic");
         await window.KeepAsync("policy-preview");
         await apply.ClickAsync();
 
@@ -250,6 +251,39 @@ public sealed class StepTests(Browser browser)
 
         await Assertions.Expect(window.Page.Locator("h1 + .badge")).ToHaveTextAsync("Running");
         await Assertions.Expect(window.Page.GetByLabel("Recent runs, table").GetByText("Completed")).ToBeVisibleAsync(new() { Timeout = 90_000 });
+    }
+
+    [ConsoleFact]
+    public async Task A_run_is_cancelled_from_its_own_page()
+    {
+        await browser.Service.Admin.ApplyAsync($"kind: Job\nname: endless\nrun: command\nuser: {Environment.UserName}\ncommand: [/bin/sleep, \"600\"]\n");
+        var run = (await browser.Service.Admin.SetAsync(HttpMethod.Post, "jobs/endless/run")).GetProperty("run").GetString();
+        await using var window = await browser.SignedInAsync();
+        await window.LoadAsync($"/operations/endless%3A{run}");
+        var cancel = window.Page.GetByRole(AriaRole.Button, new() { Name = "Cancel run" });
+
+        await cancel.ClickAsync();
+        await window.Page.GetByRole(AriaRole.Dialog).Locator(cancel).ClickAsync();
+
+        await Assertions.Expect(window.Page.Locator("h1 + .badge")).ToHaveTextAsync("Cancelled");
+        await Assertions.Expect(cancel).ToHaveCountAsync(0);
+    }
+
+    [ConsoleFact]
+    public async Task Forms_warn_before_anything_is_entered_in_vain()
+    {
+        await using var window = await browser.SignedInAsync();
+        await window.GoAsync("/machines", "Machines");
+        await window.PressAsync("Add machine");
+        await window.SeesAsync("Machines cannot join a single-node cluster");
+
+        var folder = Directory.CreateDirectory(Path.Join(browser.Service.State, "occupied")).FullName;
+        await File.WriteAllTextAsync(Path.Join(folder, "letter.txt"), "");
+        await window.GoAsync("/vaults", "Vaults");
+        await window.PressAsync("Add vault…");
+        await window.Page.GetByRole(AriaRole.Textbox, new() { Name = "Location" }).FillAsync(folder);
+        await window.SeesAsync("This directory is not empty");
+        await window.KeepAsync("vault-occupied");
     }
 
     [ConsoleFact]

@@ -71,7 +71,7 @@ internal sealed class ClusterBackups(LocalNode local, ClusterOperations operatio
         // The management service is there from the start, and the backup's own roles are from a restore that was interrupted.
         if (present.Records.Values.Where(record => record.Key.StartsWith(RegistryKeys.Roles, StringComparison.Ordinal) && record.Key != RegistryKeys.Role(ManagementRole.Name)
             && !(backup.Records.TryGetValue(record.Key, out var same) && same.Span.SequenceEqual(record.Value.Span))).ToList() is { Count: > 0 } roles)
-            throw new HoldfastException(ErrorKind.Conflict, "restore.not-empty", $"The backup is from another cluster, {backup.Cluster.Name} ({backup.Cluster.Id}), and this one already has {roles.Count} roles.", "Restore it into a newly created cluster.");
+            throw new HoldfastException(ErrorKind.Conflict, "restore.not-empty", $"The backup is from another cluster, {backup.Cluster.Name} ({backup.Cluster.Id}), and this one already has {Plural.Of(roles.Count, "role")}.", "Restore it into a newly created cluster.");
     }
 
     /// <summary>The records of a backup with its secrets sealed with the present key, since they are sealed with another; or with those that are here, which then stay.</summary>

@@ -38,6 +38,7 @@ internal sealed class DeploymentFeature(
 
     private Task<HostKey> ScanAsync(HttpContext http, HostKeyRequest request)
     {
+        membership.Admission.RequireKeys(); // Before the user is asked to verify a host that cannot join.
         var ssh = new SshCommand(new SshTarget(NodeApi.Part(http, "host"), null, request.Port), Options);
         return new HostKeyVerifier(ssh, Options).ScanAsync(http.RequestAborted);
     }

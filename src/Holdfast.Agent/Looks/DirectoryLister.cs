@@ -27,7 +27,8 @@ internal static class DirectoryLister
         path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
         // The trailing slash follows a link and refuses a file.
-        string[] arguments = [path + "/", "-mindepth", "1", "-maxdepth", "1", "-type", "d", "-printf", @"%f\0"];
+        string[] entries = [path + "/", "-mindepth", "1", "-maxdepth", "1"];
+        string[] arguments = [.. entries, "-type", "d", "-printf", @"%f\0"];
         var spec = new ProcessSpec("find", arguments) { WorkingDirectory = "/", User = UserOf(user) };
         var buffer = new byte[(DirectoryListing.Limit + 1) * MaxNameBytes];
         var length = 0;
@@ -41,11 +42,15 @@ internal static class DirectoryLister
                 await output.CopyToAsync(Stream.Null, token);
             },
         };
+        bool hasFiles;
         try
         {
             var result = await ProcessRunner.RunAsync(spec, options, cancellationToken);
             if (result.ExitCode != 0)
                 throw Unreadable(result.Errors.Trim().Split(": ")[^1]);
+            var firstFile = spec with { Arguments = [.. entries, "!", "-type", "d", "-printf", "f", "-quit"] };
+            var found = await ProcessRunner.RunAsync(firstFile, options with { ReadOutput = null }, cancellationToken);
+            hasFiles = found.Output.Length > 0;
         }
         catch (TimeoutException)
         {
@@ -56,7 +61,8 @@ internal static class DirectoryLister
         return new(
             path,
             [.. names.Order(StringComparer.Ordinal).Take(DirectoryListing.Limit)],
-            names.Length > DirectoryListing.Limit
+            names.Length > DirectoryListing.Limit,
+            hasFiles
         );
 
         HoldfastException Unreadable(string cause) =>

@@ -64,7 +64,9 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         var ledger = view.Ledgers.TryGetValue(name, out var known) ? known.Value : JobLedger.New(name, now);
         var past = ledger.Runs.Where(run => run.Due >= begin && run.Due <= end)
             .Select(run => new CalendarRun(run.Id, run.Due, run.Started, run.State, run.Reason, Past: true, run.Attempt?.Node.Value, RunReport.Describe(run).Status));
+        var held = WhyHeld(view, name);
         var coming = JobForecast.Between(job, ledger, begin, end, JobSurroundingsReading.Of(view, job, OwnerOf(view, name)))
+            .Select(run => held is null || run.State == JobState.Skipped ? run : run with { Begins = null, State = JobState.Paused, Reason = $"the job is {held}" })
             .Select(run => new CalendarRun(run.Run, run.Due, run.Begins, run.State, run.Reason, Past: false, null));
         return new JobCalendar(name.Value, begin, end, [.. past.Concat(coming).OrderBy(run => run.Due)]);
     }
@@ -75,7 +77,10 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
     {
         var run = $"{JobRun.IdOf(time.GetUtcNow())}-{Guid.NewGuid().ToString("N")[..6]}";
         if (Traces.Parent is { } parent) await _jobs.KeepTraceAsync(name, new RunTrace(run, parent), cancellationToken); // Before its owner hears of it.
-        return new JobRunAnswer(run, await WantAsync(name, ledger => ledger.Ask(run), $"has queued run {run}", cancellationToken));
+        return new JobRunAnswer(run, await WantAsync(name, ledger => ledger.Ask(run), $"has queued run {run}", cancellationToken))
+        {
+            Warning = WhyHeld(operations.Situation().View, name) is { } held ? $"The run waits: {name} is {held}." : null,
+        };
     }
 
     /// <summary>Records what somebody wants of a job.</summary>
@@ -128,6 +133,11 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
             job.Name.Value, job.Kind, resource.Text("schedule") ?? "on-demand", state, reason, owner?.Value, next,
             last is null ? null : RunReport.Describe(last), ledger.Open is { } open ? RunReport.Describe(open) : null, ledger.Open is null ? last?.Ended + job.RemoveAfter : null, status);
     }
+
+    private static string? WhyHeld(ClusterView view, RoleName job) =>
+        view.Roles.TryGetValue(job, out var role) && role.Value.Desired == DesiredState.Offline ? "disabled until its role is started"
+        : view.Ledgers.TryGetValue(job, out var ledger) && ledger.Value.Hold is not null ? "paused until it is resumed"
+        : null;
 
     private static NodeName? OwnerOf(ClusterView view, RoleName job) =>
         view.Placements.TryGetValue(job, out var placement) && placement.Value is { Phase: PlacementPhase.Assigned, Owner: { } node } ? node : null;

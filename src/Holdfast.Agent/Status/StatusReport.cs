@@ -56,6 +56,7 @@ internal sealed class StatusReport(
             Roles = Roles(view, seen, databases),
             SharedVolumes = SharedVolumes.Places(view, seen.Wall),
             Syncs = [.. view.Syncs().Select(sync => sync.Name.Value)],
+            SingleNode = local.Keys is null,
             Stopped = view.Settings is { Stopped: true },
             Maintenance = view.Settings?.Maintenance is { } all && all.IsInEffect(seen.Wall) ? all : null,
             Warnings = [.. Warnings(view, seen, voters, databases.Values)],

@@ -100,7 +100,7 @@ public static class JobPlanner
     /// <summary>Why nothing may work now; null when it may.</summary>
     private static JobDecision.Wait? Halted(JobSpec job, JobLedger ledger, DateTimeOffset now, JobSurroundings around)
     {
-        if (ledger.Hold is { } hold) return new(Upcoming(job, ledger, now, around), JobState.Paused, hold.Reason is { } why ? $"it was paused: {why}" : "it was paused");
+        if (ledger.Hold is { } hold) return new(Upcoming(job, ledger, now, around), JobState.Paused, hold.Reason is { } why ? $"waiting to be resumed ({why})" : "waiting to be resumed");
         if (job.Hours is not { } hours || hours.IsOpen(now, around.Calendars)) return null;
         var opens = hours.NextChange(now, around.Calendars);
         var what = hours.IsBlackedOut(now, around.Calendars) ? "the blackout" : "the period outside its window";
@@ -143,7 +143,7 @@ public static class JobPlanner
         return new([.. shown.Select((due, index) => (Due: due, Index: index, Why: why(due))).Select(row => new JobRun
         {
             Id = JobRun.IdOf(row.Due), Due = row.Due, State = row.Why.State, Ended = row.Due,
-            Reason = row.Index == 0 && uncounted > 0 ? $"{row.Why.Reason}; the same applies to {uncounted} earlier runs" : row.Why.Reason,
+            Reason = row.Index == 0 && uncounted > 0 ? $"{row.Why.Reason}; the same applies to {Plural.Of(uncounted, "earlier run")}" : row.Why.Reason,
         })], handled);
     }
 

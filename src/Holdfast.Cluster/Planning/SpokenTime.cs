@@ -20,5 +20,5 @@ internal static class SpokenTime
     }
 
     /// <summary>Returns <c>1 failure</c>, <c>2 failures</c>.</summary>
-    public static string Count(long count, string of) => string.Create(CultureInfo.InvariantCulture, $"{count} {of}{(count == 1 ? "" : "s")}");
+    public static string Count(long count, string of) => Plural.Of(count, of);
 }

@@ -128,4 +128,8 @@ public enum AlertTrigger
     /// <summary>Nobody has confirmed saving the recovery sheet of a vault with a sealed password.</summary>
     [JsonStringEnumMemberName("recovery-sheet-unsaved")]
     RecoverySheetUnsaved,
+
+    /// <summary>A registered vault is missing or does not answer.</summary>
+    [JsonStringEnumMemberName("vault-unreachable")]
+    VaultUnreachable,
 }

@@ -14,6 +14,9 @@ public sealed record SnapshotRow
     /// <summary>Gets its status: complete, partial, held, forgotten.</summary>
     public string Status { get; init; } = "complete";
 
+    /// <summary>Gets whether its vault is unreachable, so that it cannot be restored now.</summary>
+    public bool VaultUnreachable { get; init; }
+
     /// <summary>Gets what people call it.</summary>
     public required string Name { get; init; }
 

@@ -67,6 +67,9 @@ public sealed record ClusterStatus
     /// <summary>Gets the shared volumes, and which node each is attached to; null when an older build told.</summary>
     public IReadOnlyList<SharedVolumeSummary>? SharedVolumes { get; init; }
 
+    /// <summary>Gets whether the store is embedded in the only node, so that no machine can join.</summary>
+    public bool SingleNode { get; init; }
+
     /// <summary>Gets whether <c>cluster stop</c> keeps the roles offline.</summary>
     public bool Stopped { get; init; }
 
@@ -187,7 +190,12 @@ public sealed record RestoreChange(string Key, string Action);
 
 /// <summary>The answer to an act without a result of its own.</summary>
 /// <param name="Message">What was done, one sentence.</param>
-public sealed record Done(string Message);
+public sealed record Done(string Message)
+{
+    /// <summary>Gets what was done as requested, but is probably not meant.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Warning { get; init; }
+}
 
 /// <summary>GET /v1/events?limit=N&amp;role=R&amp;node=N: the last events of every node that answers, oldest first. With follow=true a stream (NDJSON) that goes on.</summary>
 /// <param name="At">Wall clock of the node that saw it.</param>

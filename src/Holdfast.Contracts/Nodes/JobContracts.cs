@@ -46,7 +46,8 @@ public sealed record JobPauseRequest(string? Reason);
 /// <summary>The answer to POST /v1/jobs/{job}/run.</summary>
 /// <param name="Run">The run that was asked for.</param>
 /// <param name="Message">What was done, one sentence.</param>
-public sealed record JobRunAnswer(string Run, string Message);
+/// <param name="Warning">Why the run will not start until a user acts; otherwise null.</param>
+public sealed record JobRunAnswer(string Run, string Message, string? Warning = null);
 
 /// <summary>GET /v1/jobs/{job}/calendar?from=&amp;to=: the runs of a job that were due, from its ledger, and that are to come, earliest first.</summary>
 /// <param name="Job">The job.</param>

@@ -40,6 +40,9 @@ public enum LookKind
 
     /// <summary>The database servers that run on the node.</summary>
     DatabaseServers,
+
+    /// <summary>Whether a vault is there. It needs no password.</summary>
+    Probe,
 }
 
 /// <summary>

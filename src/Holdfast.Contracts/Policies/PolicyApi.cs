@@ -12,6 +12,9 @@ public static class PolicyApi
 
     public static Contract<ImmutableArray<Policy>> List => new(Group, "/policies", "Lists backup policies.");
 
+    public static Contract<IReadOnlyList<PolicyStatusInfo>> ListStatus =>
+        new(Group, "/policy-status", "Lists the status of each policy, derived from its vaults and jobs.");
+
     public static Contract<Policy> Get => new(Group, "/policies/{name}", "Returns a backup policy.");
 
     public static Contract<Policy, PolicyPreview> Put =>

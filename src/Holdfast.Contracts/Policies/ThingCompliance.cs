@@ -21,6 +21,9 @@ public sealed record ThingCompliance
     /// <summary>Gets whether the RPO is met now.</summary>
     public required ComplianceState State { get; init; }
 
+    /// <summary>Gets the policy's vaults that are unreachable; null when none is. No objective is then reported as met.</summary>
+    public IReadOnlyList<string>? UnreachableVaults { get; init; }
+
     /// <summary>Gets whether the RTO would be met.</summary>
     public required ComplianceState RtoState { get; init; }
 

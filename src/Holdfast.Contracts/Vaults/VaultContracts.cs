@@ -13,7 +13,9 @@ namespace Holdfast.Contracts.Vaults;
 /// <param name="HasLogin">Whether a login for its server is kept.</param>
 /// <param name="Revision">Which state of the vault's settings this is.</param>
 /// <param name="SheetUnsaved">Whether the password is sealed and nobody has confirmed saving the recovery sheet.</param>
-public sealed record VaultInfo(string Name, string Location, string PasswordFile, string? Node, long? Snapshots, DateTimeOffset? Listed, string? Trouble = null, bool HasLogin = false, string Revision = "", bool SheetUnsaved = false);
+/// <param name="Status">The result of the last probe.</param>
+/// <param name="StatusReason">Why it is unreachable; otherwise null.</param>
+public sealed record VaultInfo(string Name, string Location, string PasswordFile, string? Node, long? Snapshots, DateTimeOffset? Listed, string? Trouble = null, bool HasLogin = false, string Revision = "", bool SheetUnsaved = false, VaultStatus Status = VaultStatus.Unknown, string? StatusReason = null);
 
 /// <summary>PUT /api/v1/vaults/{name}</summary>
 /// <param name="PasswordFile">The file with its password, at the same absolute path on every node. Null keeps the present password.</param>

@@ -16,7 +16,7 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Management.Alerts;
 
 /// <summary>Looks at the cluster, the jobs, the report and the service itself every few seconds, and tells the alert service what it sees.</summary>
-internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, ClusterFollower follower, ComplianceWatch compliance, PolicyDesk policies, MachineWatch machines, CertificateWatch certificates, RepositoryDatabase repository, HistoryKeeper history, Vaults.VaultDesk vaults, TimeProvider time, ILogger<AlertWatch> logger)
+internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, ClusterFollower follower, ComplianceWatch compliance, PolicyDesk policies, MachineWatch machines, CertificateWatch certificates, RepositoryDatabase repository, HistoryKeeper history, Vaults.VaultDesk vaults, Vaults.VaultWatch probes, TimeProvider time, ILogger<AlertWatch> logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongInterval = TimeSpan.FromSeconds(30);
@@ -67,6 +67,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
             await TellAsync(ComplianceSignals.Source, ComplianceSignals.Of(compliance.Things, compliance.Unjudged, alerts.State.Alerts.Values, name => all.FirstOrDefault(policy => policy.Name == name)?.AlertChannels ?? [], now), cancellationToken);
         await TellAsync(ServiceSignals.Source, ServiceSignals.OfDatabase(repository.State.IsUp ? null : repository.State.Reason), cancellationToken);
         await TellAsync(VaultSignals.Source, VaultSignals.Of(vaults.All), cancellationToken);
+        await TellAsync(VaultSignals.ProbeSource, VaultSignals.OfProbes(vaults.All, probes.StatusOf, alerts.State.Alerts.Values, probes.HasOwnTrigger), cancellationToken);
         if (history.Report(cluster) is { Available: true } stored)
             await TellAsync(HistorySignals.Source, HistorySignals.Of(stored), cancellationToken);
     }

@@ -76,7 +76,7 @@ internal sealed record PreviewLine(
 // What the commands print, as far as it is used here.
 internal sealed record ChangedKey(string Id);
 
-internal sealed record MadeVault(string Id);
+internal sealed record MadeVault(string Id, string? Warning = null);
 
 internal sealed record Unlocked(int Removed);
 

@@ -11,7 +11,8 @@ namespace Holdfast.Management.Api;
 
 /// <summary>What was: read from the repository database, newest first, page by page.</summary>
 /// <param name="locationOf">Where the vault of a name is.</param>
-internal sealed class HistoryOperations(RepositoryDatabase repository, Func<string, string> locationOf, TimeProvider time)
+/// <param name="isUnreachable">Whether the vault at a location is unreachable.</param>
+internal sealed class HistoryOperations(RepositoryDatabase repository, Func<string, string> locationOf, Func<string, bool> isUnreachable, TimeProvider time)
 {
     private static readonly TimeSpan ChartLength = TimeSpan.FromDays(7);
 
@@ -36,8 +37,12 @@ internal sealed class HistoryOperations(RepositoryDatabase repository, Func<stri
             Paged(http, new AuditQuery(Text(http, "who"), Text(http, "text"))), http.RequestAborted)),
         HistoryApi.ListPlacements.HandledBy((http, _) => repository.Placements.ListAsync(
             Paged(http, new PlacementsQuery(Text(http, "role"), Text(http, "node"))), http.RequestAborted)),
-        SnapshotApi.List.HandledBy((http, _) => repository.Snapshots.ListAsync(
-            Paged(http, new SnapshotsQuery(Text(http, "vault") is { } vault ? locationOf(vault) : null, Text(http, "item") ?? Text(http, "thing"), Text(http, "host"), Text(http, "node"))), http.RequestAborted)),
+        SnapshotApi.List.HandledBy(async (http, _) =>
+        {
+            var page = await repository.Snapshots.ListAsync(
+                Paged(http, new SnapshotsQuery(Text(http, "vault") is { } vault ? locationOf(vault) : null, Text(http, "item") ?? Text(http, "thing"), Text(http, "host"), Text(http, "node"))), http.RequestAborted);
+            return page with { Items = [.. page.Items.Select(row => row with { VaultUnreachable = isUnreachable(row.Vault) })] };
+        }),
         HistoryApi.GetChart.HandledBy(async (http, _) =>
         {
             var name = NodeApi.Part(http, "chart");

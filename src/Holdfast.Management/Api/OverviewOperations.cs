@@ -35,18 +35,21 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
         var waiting = approvals.Waiting.ToList();
         var forMe = person.Level == AccessLevel.Admin && person.HasEyes ? waiting.Where(approval => approval.Principal != person.Principal).ToList() : [];
         var stored = history.Report(cluster);
+        var things = compliance.Things;
+        var counts = Enum.GetValues<ComplianceState>().ToDictionary(state => state.ToString().ToLowerInvariant(), state => things.Count(thing => thing.State == state));
+        if (things.Count(thing => thing.UnreachableVaults is not null) is > 0 and var unreachable) counts["vaultUnreachable"] = unreachable; // These are also counted by their state.
         return new Overview(
             new ClusterLight(cluster.Name, cluster.Store, redundancy),
             await standing.LookAsync(cancellationToken),
             standing.Database with { Redundant = stored.Redundant, Complete = stored.Complete },
-            Enum.GetValues<ComplianceState>().ToDictionary(state => state.ToString().ToLowerInvariant(), state => compliance.Things.Count(thing => thing.State == state)),
+            counts,
             new Dictionary<string, int> { ["open"] = Open.Count(), ["critical"] = Open.Count(alert => alert.Severity == AlertSeverity.Critical), ["acknowledged"] = alerts.State.Alerts.Values.Count(alert => alert.Status == AlertStatus.Acknowledged) },
             JobAttention.Count(jobs, time.GetUtcNow()),
             [.. Open.OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, PageOf(alert.Signal.Subject))), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} requests approval: {approval.What}.", "Review the request, then approve or reject it.", "/approvals")), .. NeedsOf(cluster), .. JobAttention.Needs(jobs), .. DeliveryProblems(), .. stored.Available ? stored.Warnings : []],
             new Dictionary<string, int> { ["waiting"] = waiting.Count, ["forMe"] = forMe.Count });
     }
 
-    internal static string PageOf(string subject) => subject.Split(':') is [("job" or "role" or "node") and var kind, var name] ? $"/{kind}s/{name}" : "/alerts";
+    internal static string PageOf(string subject) => subject.Split(':') is [("job" or "role" or "node" or "vault") and var kind, var name] ? $"/{kind}s/{name}" : "/alerts";
 
     private Need[] DeliveryProblems() => alerts.Report().Warning is { } warning
         ? [new Need("warning", warning, "Add or fix a channel under Alerts, then test it.", "/alerts?tab=channels")]

@@ -8,12 +8,13 @@ using static Holdfast.Management.Api.ListQueries;
 namespace Holdfast.Management.Api;
 
 /// <summary>Policies, and what is protected by them.</summary>
-internal sealed class PolicyOperations(PolicyDesk desk, ComplianceWatch compliance)
+internal sealed class PolicyOperations(PolicyDesk desk, PolicyStatusService statuses, ComplianceWatch compliance)
 {
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
         PolicyApi.List.HandledBy((_, _) => Task.FromResult<ImmutableArray<Policy>>([.. desk.All.OrderBy(policy => policy.Name, StringComparer.Ordinal).Select(PolicyDesk.Numbered)])),
+        PolicyApi.ListStatus.HandledBy((http, _) => statuses.ListAsync(http.RequestAborted)),
         PolicyApi.Get.HandledBy((http, _) => Task.FromResult(PolicyDesk.Numbered(desk.Require(NodeApi.Part(http, "name"))))),
         PolicyApi.Put.HandledBy((http, by, policy) =>
             desk.PutAsync(NodeApi.Part(http, "name"), policy, by, http.RequestAborted)),

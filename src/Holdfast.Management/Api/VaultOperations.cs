@@ -11,20 +11,20 @@ using static Holdfast.Management.Api.ListQueries;
 namespace Holdfast.Management.Api;
 
 /// <summary>Vaults, what is in them, and restores.</summary>
-internal sealed class VaultOperations(VaultDesk desk, SnapshotDesk snapshots, RestoreDesk restores)
+internal sealed class VaultOperations(VaultDesk desk, VaultWatch probes, SnapshotDesk snapshots, RestoreDesk restores)
 {
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        VaultApi.List.HandledBy((http, _) => desk.ListAsync(http.RequestAborted)),
+        VaultApi.List.HandledBy(async (http, _) => (IReadOnlyList<VaultInfo>)[.. (await desk.ListAsync(http.RequestAborted)).Select(probes.Annotate)]),
         VaultApi.Put.HandledBy(async (http, by, put) =>
         {
             var name = NodeApi.Part(http, "name");
             var before = desk.All.FirstOrDefault(vault => vault.Name == name);
-            await desk.PutAsync(name, put, by, http.RequestAborted);
+            var warning = await desk.PutAsync(name, put, by, http.RequestAborted);
             var saved = desk.Require(name);
             var policies = before is not null && before.ForPolicies != saved.ForPolicies ? " Apply its policies again to update their jobs." : "";
-            return new Done($"Vault {name} {(put.Create ? "created" : "saved")}.{policies}{(saved.SheetUnsaved ? " Save its recovery sheet: without the password, the backups cannot be read." : "")}");
+            return new Done($"Vault {name} {(put.Create ? "created" : "saved")}.{policies}{(saved.SheetUnsaved ? " Save its recovery sheet: without the password, the backups cannot be read." : "")}") { Warning = warning };
         }),
         VaultApi.Delete.HandledBy(async (http, by) =>
         {
@@ -40,9 +40,9 @@ internal sealed class VaultOperations(VaultDesk desk, SnapshotDesk snapshots, Re
             return new Done($"The recovery sheet of vault {NodeApi.Part(http, "name")} is marked as saved.");
         }),
         VaultApi.Test.HandledBy(async (http, _) =>
-            $"The vault is accessible. Snapshots: {await desk.CatalogueAsync(NodeApi.Part(http, "name"), http.RequestAborted)}."),
+            $"The vault is accessible. Snapshots: {await RefreshAsync(NodeApi.Part(http, "name"), http.RequestAborted)}."),
         VaultApi.RefreshCatalog.HandledBy(async (http, _) =>
-            $"Catalog refreshed. Snapshots: {await desk.CatalogueAsync(NodeApi.Part(http, "name"), http.RequestAborted)}."),
+            $"Catalog refreshed. Snapshots: {await RefreshAsync(NodeApi.Part(http, "name"), http.RequestAborted)}."),
         SnapshotApi.ListFiles.HandledBy((http, _) =>
             restores.FilesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "path") ?? "/", IsInside(http), http.RequestAborted)),
         SnapshotApi.Download.StreamedBy(ReadAsync),
@@ -62,6 +62,12 @@ internal sealed class VaultOperations(VaultDesk desk, SnapshotDesk snapshots, Re
         SnapshotApi.Restore.HandledBy((http, by, asked) =>
             restores.RestoreAsync(asked, by, http.RequestAborted)),
     ];
+
+    private async Task<int> RefreshAsync(string name, CancellationToken cancellationToken)
+    {
+        await probes.ProbeAsync(name, cancellationToken);
+        return await desk.CatalogueAsync(name, cancellationToken);
+    }
 
     private async Task ReadAsync(HttpContext http, Person by)
     {

@@ -12,8 +12,8 @@ internal sealed class VaultWorkOperations(KeyDesk keys, WorkDesk work)
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
-        VaultApi.Create.HandledBy(async (http, by, asked) =>
-            new Done(await keys.CreateAsync(NodeApi.Part(http, "name"), asked, by, http.RequestAborted))),
+        VaultApi.Create.HandledBy((http, by, asked) =>
+            keys.CreateAsync(NodeApi.Part(http, "name"), asked, by, http.RequestAborted)),
         VaultApi.ListKeys.HandledBy((http, _) => keys.ListAsync(NodeApi.Part(http, "name"), http.RequestAborted)),
         VaultApi.AddKey.HandledBy(async (http, by, asked) =>
             new Done(await keys.AddAsync(NodeApi.Part(http, "name"), asked, by, http.RequestAborted))),

@@ -36,6 +36,17 @@ public static class ComplianceReport
         };
     }
 
+    /// <summary>Withdraws what is reported as met while a vault is unreachable: its snapshots may no longer exist. What is broken stays broken.</summary>
+    public static ThingCompliance WithUnreachable(ThingCompliance thing, IReadOnlyList<(string Vault, string Reason)> vaults)
+    {
+        static ComplianceState Doubted(ComplianceState state) => state == ComplianceState.Met ? ComplianceState.Unknown : state;
+        return vaults.Count == 0 ? thing : thing with
+        {
+            State = Doubted(thing.State), RtoState = Doubted(thing.RtoState), ProofState = Doubted(thing.ProofState), UnreachableVaults = [.. vaults.Select(vault => vault.Vault)],
+            Sentence = string.Concat(vaults.Select(vault => $"Vault {vault.Vault} is unreachable, so nothing can be restored from it. ")) + thing.Sentence, Hint = "See 'holdfast vault list' for the cause.",
+        };
+    }
+
     private static Copy Judge(ThingFacts facts, VaultCopy copy, DateTimeOffset now)
     {
         var (rpo, where) = (facts.Policy.Rpo, $" in vault {copy.Vault}");

@@ -16,14 +16,22 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Management.Compliance;
 
 /// <summary>Gathers what the compliance report is told from, every few seconds, and keeps the last report.</summary>
-internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk policies, ClusterFollower follower, RepositoryDatabase repository, TimeProvider time, ILogger<ComplianceWatch> logger)
+internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk policies, Vaults.VaultWatch vaults, ClusterFollower follower, RepositoryDatabase repository, TimeProvider time, ILogger<ComplianceWatch> logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan SampleInterval = TimeSpan.FromMinutes(5);
     private DateTimeOffset _sampled;
+    private ImmutableArray<ThingCompliance> _reported = [];
 
-    /// <summary>Gets the last report.</summary>
-    public ImmutableArray<ThingCompliance> Things { get; private set; } = [];
+    /// <summary>Gets the last report, with the vaults as they are now.</summary>
+    public ImmutableArray<ThingCompliance> Things
+    {
+        get
+        {
+            var unreachable = policies.All.ToDictionary(policy => policy.Name, policy => vaults.Unreachable(policy.Vaults));
+            return [.. _reported.Select(thing => ComplianceReport.WithUnreachable(thing, unreachable.GetValueOrDefault(thing.Policy) ?? []))];
+        }
+    }
 
     /// <summary>Gets whether there was a report yet: before, that nothing is broken says nothing.</summary>
     public bool HasReported { get; private set; }
@@ -40,7 +48,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
             {
                 if (follower.Status is { } cluster)
                 {
-                    Things = await ReportAsync(cluster, cancellationToken);
+                    _reported = await ReportAsync(cluster, cancellationToken);
                     HasReported = true;
                     await SampleAsync(cancellationToken);
                 }
@@ -68,7 +76,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
             {
                 // Something that it names is not known now, perhaps because a machine has not told yet: what was said of it last still stands.
                 unjudged.Add(policy.Name);
-                things.AddRange(Things.Where(thing => thing.Policy == policy.Name));
+                things.AddRange(_reported.Where(thing => thing.Policy == policy.Name));
                 continue;
             }
 

@@ -57,8 +57,10 @@ internal sealed class ServiceParts : IAsyncDisposable
 
         // What is protected.
         var vaults = new VaultDesk(agent, documents, _follower, _repository, time);
+        var format = new FormatGuard(agent);
+        var probes = new VaultWatch(agent, vaults, _follower, format, time);
         var policies = new PolicyDesk(agent, documents, _follower, machines, vaults, schema);
-        var compliance = new ComplianceWatch(agent, policies, _follower, _repository, time, loggers.CreateLogger<ComplianceWatch>());
+        var compliance = new ComplianceWatch(agent, policies, probes, _follower, _repository, time, loggers.CreateLogger<ComplianceWatch>());
         var keeper = new PolicyKeeper(policies, time, loggers.CreateLogger<PolicyKeeper>());
         var catalogue = new CatalogueKeeper(vaults, _repository, time, loggers.CreateLogger<CatalogueKeeper>());
         _collector = new Collector(_repository, new AgentJournals(agent, time), policies.OriginOf, time, loggers.CreateLogger<Collector>());
@@ -68,7 +70,6 @@ internal sealed class ServiceParts : IAsyncDisposable
         _jobs = new JobKeeper(agent, time, loggers.CreateLogger<JobKeeper>());
 
         // What somebody should know.
-        var format = new FormatGuard(agent);
         var channelSecrets = new ChannelSecrets(agent, format, loggers.CreateLogger<ChannelSecrets>());
         var alertDesk = new AlertDesk(documents, channelSecrets, _follower, time);
         _webhooks = new WebhookSender(cluster, time);
@@ -77,7 +78,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var backfill = new StoreBackfill(agent, alertStore, _repository, policies.OriginOf);
         var history = new HistoryKeeper(agent, documents, connection, _follower, _collector, backfill, options, time, loggers.CreateLogger<HistoryKeeper>());
         _alerts = new AlertService(alertStore, sender, () => alertDesk.Settings, time, loggers.CreateLogger<AlertService>());
-        var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, history, vaults, time, loggers.CreateLogger<AlertWatch>());
+        var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, history, vaults, probes, time, loggers.CreateLogger<AlertWatch>());
         var recoveries = new RecoveryService(agent, vaults, jobs, _follower, format, RecoveryDirectories.Beside(options.StateDirectory));
         var recoveryWatch = new RecoveryWatch(agent, _alerts, vaults, time, loggers.CreateLogger<RecoveryWatch>());
         var syncWatch = new SyncWatch(agent, _follower, _alerts, time, loggers.CreateLogger<SyncWatch>());
@@ -95,13 +96,13 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new OverviewOperations(agent, _follower, Standing, new EventStream(_follower, Standing, _repository, time), _alerts, alertWatch, compliance, _approvals, history, time).All(),
             .. new AgentForwarder(agent).All(),
             RoleApi.ListResourceTypes.HandledBy((_, _) => Task.FromResult(schema.ResourceTypes)),
-            .. new HistoryOperations(_repository, vaults.LocationOf, time).All(),
+            .. new HistoryOperations(_repository, vaults.LocationOf, probes.IsUnreachableAt, time).All(),
             .. new HistoryMoveOperations(agent, _follower, connection, history).All(),
             .. new MachineOperations(machines, _follower).All(),
-            .. new VaultOperations(vaults, new SnapshotDesk(agent, vaults, loggers.CreateLogger<SnapshotDesk>()), new RestoreDesk(agent, vaults, jobs, _follower, format)).All(),
+            .. new VaultOperations(vaults, probes, new SnapshotDesk(agent, vaults, loggers.CreateLogger<SnapshotDesk>()), new RestoreDesk(agent, vaults, jobs, _follower, format)).All(),
             .. new RecoveryOperations(recoveries, vaults).All(),
             .. new VaultWorkOperations(new KeyDesk(agent, vaults, format), _work).All(),
-            .. new PolicyOperations(policies, compliance).All(),
+            .. new PolicyOperations(policies, new PolicyStatusService(agent, policies, probes), compliance).All(),
             .. new EditorOperations(agent, machines, format, time).All(),
             .. new AlertOperations(_alerts, alertDesk, _repository, format).All(),
             .. new SettingsOperations(settings, _repository, new DatabaseTest(time)).All(),
@@ -113,7 +114,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         _loops =
         [
             _follower.RunAsync, history.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, machines.RunAsync, sightKeeper.RunAsync, certificates.RunAsync, compliance.RunAsync, _alerts.RunAsync, alertWatch.RunAsync, keeper.RunAsync,
-            catalogue.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync, databaseWatch.RunAsync,
+            catalogue.RunAsync, probes.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync, databaseWatch.RunAsync,
         ];
     }
 

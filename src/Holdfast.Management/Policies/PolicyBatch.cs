@@ -18,6 +18,11 @@ internal sealed record PolicyBatch(ImmutableArray<Policy> Policies, ImmutableArr
     /// <summary>Gets the jobs that no policy wants any more.</summary>
     public IEnumerable<string> Retiring => Previews.SelectMany(preview => preview.Jobs).Where(job => job.Action == "retire").Select(job => job.Name);
 
+    /// <summary>Gets the warnings about what the items cover. The rest is advice, which only a preview shows.</summary>
+    public IEnumerable<string> ItemWarnings => Policies.Zip(Previews).SelectMany(policy => policy.Second.Warnings
+        .Where(warning => warning.Field.StartsWith("things", StringComparison.Ordinal))
+        .Select(warning => $"policies.{policy.First.Name}: {warning with { Field = "items" + warning.Field["things".Length..] }}"));
+
     /// <summary>Refuses the batch when a policy of it has a mistake.</summary>
     /// <param name="named">Whether it is told which policy, too.</param>
     /// <exception cref="HoldfastException">Code <c>policy.invalid</c>, naming every mistake.</exception>

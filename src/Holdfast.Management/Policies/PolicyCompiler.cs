@@ -32,6 +32,7 @@ public static class PolicyCompiler
         // The cluster creates a vault as the agent's account, which alone can then write to it.
         foreach (var vault in vaults.Where(vault => policy.User is null && Environment.IsPrivilegedProcess && policy.Vaults.Contains(vault.Name) && vault.Location.StartsWith('/') && SealedPassword.IsReference(vault.PasswordFile)))
             warnings.Add(new("user", $"is not set, so the jobs run as nobody, who needs to own {vault.Location}. A vault that the cluster created belongs to root; set user: root."));
+        warnings.AddRange(VaultOverlap.Warnings(things, vaults.Where(vault => policy.Vaults.Contains(vault.Name)), inventory));
         var nodes = inventory.Nodes.Where(node => node.RunsJobs).Select(node => new NodeName(node.Name)).ToList();
         var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
         foreach (var vault in policy.Vaults.Distinct().Select(name => vaults.First(vault => vault.Name == name)))

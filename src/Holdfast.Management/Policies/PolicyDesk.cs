@@ -136,7 +136,11 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     }
 
     private static ApplyResponse Told(PolicyBatch batch, IReadOnlyList<PolicyChange> changes, ApplyResponse planned) =>
-        planned with { Changes = [.. planned.Changes, .. batch.Retiring.Select(job => new RoleChange(job, "delete", [], [], IsJob: true))], Policies = changes };
+        planned with
+        {
+            Changes = [.. planned.Changes, .. batch.Retiring.Select(job => new RoleChange(job, "delete", [], [], IsJob: true))], Policies = changes,
+            Warnings = (planned.Warnings ?? []).Concat(batch.ItemWarnings).ToList() is { Count: > 0 } warnings ? warnings : null,
+        };
 
     /// <summary>A declaration as one batch, checked; null when there is no policy in it.</summary>
     private async Task<PolicyBatch?> BatchAsync(string yaml, CancellationToken cancellationToken)

@@ -18,6 +18,20 @@ internal sealed class FormatGuard(AgentLink agent)
         _isReached = true;
     }
 
+    /// <summary>False also if the format cannot be read now.</summary>
+    public async Task<bool> IsReachedAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RequireAsync("This", cancellationToken);
+            return true;
+        }
+        catch (HoldfastException)
+        {
+            return false;
+        }
+    }
+
     internal static void Require(string subject, int format)
     {
         if (format >= RecoveryResources.SinceFormat)

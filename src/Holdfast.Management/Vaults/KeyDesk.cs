@@ -54,12 +54,12 @@ internal sealed class KeyDesk(AgentLink agent, VaultDesk vaults, FormatGuard for
 
     /// <summary>Makes a vault where it is said to be.</summary>
     /// <exception cref="HoldfastException">What the vault says: one that is there already stays as it is.</exception>
-    public async Task<string> CreateAsync(string name, CreateAsked asked, Person by, CancellationToken cancellationToken)
+    public async Task<Done> CreateAsync(string name, CreateAsked asked, Person by, CancellationToken cancellationToken)
     {
         var (vault, like) = (vaults.Require(name), asked.Like is { } other ? vaults.Require(other) : null);
         var made = await ActAsync(vault, new(VaultAct.Create, "", "", Like: like?.Location, LikePasswordFile: like?.PasswordFile), MachineJson.Default.MadeVault, by, cancellationToken);
         vaults.Outdate(vault.Name);
-        return $"Vault {name} was created ({made.Id[..10]}). Store its password safely: the data cannot be recovered without it.";
+        return new($"Vault {name} was created ({made.Id[..10]}). Store its password safely: the data cannot be recovered without it.") { Warning = made.Warning };
     }
 
     private async Task<string> RotateAsync(VaultRecord vault, string password, Person by, CancellationToken cancellationToken)

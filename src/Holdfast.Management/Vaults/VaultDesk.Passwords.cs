@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Text.Json;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
@@ -119,8 +120,8 @@ internal sealed partial class VaultDesk
 
     /// <summary>Seals a new password, and creates or opens the vault with it.</summary>
     /// <param name="vault">The new registration. Its password file is ignored if a password is sealed.</param>
-    /// <returns>The password file or reference to register.</returns>
-    private async Task<string> PreparePasswordAsync(
+    /// <returns>The password file or reference to register, and any warning about a new vault.</returns>
+    private async Task<(string File, string? Warning)> PreparePasswordAsync(
         VaultRecord vault,
         VaultPut put,
         Person by,
@@ -136,25 +137,24 @@ internal sealed partial class VaultDesk
             if (put.Create)
             {
                 var request = new VaultActRequest(VaultAct.Create, vault.Location, vault.PasswordFile);
-                await agent.DownloadAsync(
+                var made = await agent.DownloadAsync(
                     NodeVaultApi.ChangeVault.At(NodeFor(vault)),
                     request,
                     cancellationToken,
                     by.Caller
                 );
-            }
-            else if (password is not null)
-            {
-                await LookAsync(vault, null, new LookRequest(LookKind.Keys), cancellationToken);
+                return (vault.PasswordFile, JsonSerializer.Deserialize(made, MachineJson.Default.MadeVault)?.Warning);
             }
 
-            return vault.PasswordFile;
+            if (password is not null)
+                await LookAsync(vault, null, new LookRequest(LookKind.Keys), cancellationToken);
+            return (vault.PasswordFile, null);
         }
         catch (HoldfastException failure) when (password is not null)
         {
             // Only the answer may have been lost, and nothing else could open a vault that was created.
             if (put.Create && failure.Kind == ErrorKind.Unavailable && await OpensAsync(vault, cancellationToken))
-                return vault.PasswordFile;
+                return (vault.PasswordFile, null);
 
             // Either the caller knows this password, or it belongs to a vault that has no data yet.
             await _passwords.DeleteAsync(vault.PasswordFile, cancellationToken);

@@ -66,8 +66,9 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
     public bool IsOutdated(string name) => _outdated.ContainsKey(name);
 
     /// <summary>Makes or changes a vault's name; the vault itself is not touched unless it is created.</summary>
+    /// <returns>A warning about the vault that was created, if any.</returns>
     /// <exception cref="HoldfastException">Codes <c>vault.invalid</c>, <c>vault.changed</c>, <c>vault.sheet-unsaved</c>, or what the vault says.</exception>
-    public async Task PutAsync(string name, VaultPut put, Person by, CancellationToken cancellationToken)
+    public async Task<string?> PutAsync(string name, VaultPut put, Person by, CancellationToken cancellationToken)
     {
         EntityName.Require(name, "vault");
         if (VaultPlace.ProblemOf(put.Location) is { } fault) throw Invalid("location", fault);
@@ -91,7 +92,7 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
         if (put.Create && before.FirstOrDefault(vault => vault.Location == location) is { } twin) throw Invalid("location", $"is already registered as vault {twin.Name}.");
         if (login is not null) await KeepLoginAsync(location, string.IsNullOrEmpty(login.User) ? null : login, by, cancellationToken); // First: a vault that is known is used.
         var has = login is null ? before.Any(vault => vault.Location == location && vault.HasLogin) : !string.IsNullOrEmpty(login.User);
-        var file = await PreparePasswordAsync(new VaultRecord(name, location, put.PasswordFile ?? "", put.Node), put, by, cancellationToken);
+        var (file, warning) = await PreparePasswordAsync(new VaultRecord(name, location, put.PasswordFile ?? "", put.Node), put, by, cancellationToken);
         _trouble.TryRemove(name, out _); // It may be mended by this.
         await ChangeAsync(
             vaults =>
@@ -105,6 +106,7 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
                 return [.. vaults.Where(vault => vault.Name != name).Select(vault => vault.Location == location ? vault with { HasLogin = has } : vault), record];
             }, $"set vault {name}", by, cancellationToken);
         await ForgetLoginsAsync(before, by, cancellationToken);
+        return warning;
     }
 
     /// <summary>Forgets a vault's name; the vault itself is not touched.</summary>

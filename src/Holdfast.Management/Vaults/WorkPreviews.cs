@@ -18,14 +18,14 @@ internal static class WorkPreviews
                select new JudgedSnapshot(judged.Snapshot.Id, judged.Snapshot.Time, judged.Snapshot.Hostname, judged.Snapshot.Paths, judged.Reasons is not null, judged.Reasons ?? []),
         ];
         var gone = all.Count(snapshot => !snapshot.Stays);
-        return new(null, null, gone == 0 ? $"None of {all.Count} snapshots would be forgotten. {Nothing}" : $"{gone} of {all.Count} snapshots would be forgotten. {Nothing}", Snapshots: all, Found: plan.Warnings, Figures: new Dictionary<string, long> { ["snapshots"] = all.Count, ["forgotten"] = gone });
+        return new(null, null, gone == 0 ? $"No snapshot would be forgotten. {Nothing}" : $"{gone} of {Plural.Of(all.Count, "snapshot")} would be forgotten. {Nothing}", Snapshots: all, Found: plan.Warnings, Figures: new Dictionary<string, long> { ["snapshots"] = all.Count, ["forgotten"] = gone });
     }
 
     public static VaultWorkAnswer Of(PrunePlanned plan) =>
         new(null, null, Nothing, Figures: new Dictionary<string, long> { ["bytesFreed"] = plan.Freed, ["bytesUnused"] = plan.UnusedAfter });
 
     public static VaultWorkAnswer Of(SeedPlanned plan) =>
-        new(null, null, plan.Complete ? $"{plan.Snapshots.Length} snapshots would be copied. {Nothing}" : $"The seed is incomplete and would be rejected. {Nothing}", Found: plan.Missing, Figures: new Dictionary<string, long> { ["snapshots"] = plan.Snapshots.Length });
+        new(null, null, plan.Complete ? $"{Plural.Of(plan.Snapshots.Length, "snapshot")} would be copied. {Nothing}" : $"The seed is incomplete and would be rejected. {Nothing}", Found: plan.Missing, Figures: new Dictionary<string, long> { ["snapshots"] = plan.Snapshots.Length });
 
     public static VaultWorkAnswer Of(RepairPlanned plan) =>
         new(null, null, plan.Found.Length + plan.Snapshots.Length == 0 ? "There is nothing to repair." : Nothing, Found: [.. plan.Found, .. plan.Snapshots.Select(snapshot => $"snapshot {snapshot.Before[..8]} would be rewritten")],

@@ -20,8 +20,8 @@ internal static class KnownVaultCommands
                 return;
             }
 
-            var table = new TextTable("VAULT", "LOCATION", "PASSWORD FILE", "SNAPSHOTS", "LISTED", "ERROR");
-            foreach (var vault in vaults) table.Row(vault.Name, vault.Location, vault.PasswordFile, vault.Snapshots?.ToString(CultureInfo.InvariantCulture) ?? Phrases.Nothing, vault.Listed is { } at ? Phrases.Instant(at) : Phrases.Nothing, Phrases.OrNothing(vault.Trouble));
+            var table = new TextTable("VAULT", "LOCATION", "PASSWORD FILE", "SNAPSHOTS", "LISTED", "STATUS", "ERROR");
+            foreach (var vault in vaults) table.Row(vault.Name, vault.Location, vault.PasswordFile, vault.Snapshots?.ToString(CultureInfo.InvariantCulture) ?? Phrases.Nothing, vault.Listed is { } at ? Phrases.Instant(at) : Phrases.Nothing, Phrases.Word(vault.Status), Phrases.OrNothing(vault.StatusReason ?? vault.Trouble));
             table.Write(run.Report.Out, run.Report.Palette, run.Report.Width);
             foreach (var vault in vaults.Where(vault => vault.SheetUnsaved)) run.Report.Warn($"{StoredVaults.Warning(vault.Name)} {StoredVaults.Hint(vault.Name)}");
         }, cancellationToken));

@@ -22,6 +22,7 @@ internal static class RunJobCommand
             {
                 var name = run.Get(job);
                 var asked = await run.Agent.CallAsync(JobApi.Run.At(name), cancellationToken);
+                if (asked.Warning is { } warning) run.Report.Warn(warning);
                 if (run.Get(wait)) await UntilOverAsync(run, name, asked.Run, run.Get(timeout), cancellationToken);
                 run.Report.Result(asked, answer => run.Report.Line(run.Get(wait) ? $"Job {name} completed run {answer.Run}." : answer.Message));
             });

@@ -43,7 +43,7 @@ internal static class Phrases
 
     public static string VoteOf(NodeStatus node) => node.StoreLeader ? "leads" : node.Voter ? "votes" : Nothing;
 
-    public static string Count(int number, string one, string many) => number == 1 ? $"1 {one}" : $"{number} {many}";
+    public static string Count(int number, string one, string many) => Plural.Of(number, one, many);
 
     /// <summary><c>2 roles (web, db)</c>; null when there are none.</summary>
     public static string? Named(IReadOnlyList<string> names, string one, string many) => names.Count == 0 ? null : $"{Count(names.Count, one, many)} ({string.Join(", ", names)})";

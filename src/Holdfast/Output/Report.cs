@@ -44,7 +44,11 @@ internal sealed class Report(Surroundings surroundings, bool json)
         else draw(result);
     }
 
-    public void Done(Done done) => Result(done, result => Info(result.Message));
+    public void Done(Done done) => Result(done, result =>
+    {
+        Info(result.Message);
+        if (result.Warning is { } warning) Warn(warning);
+    });
 
     public void Line(string text = "")
     {

@@ -16,13 +16,29 @@ internal static class PolicyCommands
         "policy", "List, preview and delete backup policies. Create one with 'kind: Policy' and 'holdfast apply'.", "holdfast policy list", "holdfast policy preview -f policies.yaml")
     {
         List(),
+        Status(),
         Show(),
         Preview(),
         Delete(),
     };
 
     private static Verb List() => new Verb("list", "List the policies.", "holdfast policy list")
-        .Does((run, cancellationToken) => run.ShowAsync(PolicyApi.List, policies => PolicyTables.WriteList(policies, run.Report), cancellationToken));
+        .Does((run, cancellationToken) => run.ShowAsync(PolicyApi.List, async policies => PolicyTables.WriteList(policies, await StatusesAsync(run, cancellationToken), run.Report), cancellationToken));
+
+    private static Verb Status() => new Verb("status", "Show whether each policy works, and if not, which vault or job is the cause.", "holdfast policy status")
+        .Does((run, cancellationToken) => run.ShowAsync(PolicyApi.ListStatus, statuses => PolicyTables.WriteStatuses(statuses, run.Report), cancellationToken));
+
+    private static async Task<IReadOnlyList<PolicyStatusInfo>> StatusesAsync(Invocation run, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await run.Agent.CallAsync(PolicyApi.ListStatus, cancellationToken);
+        }
+        catch (HoldfastException older) when (older.Kind == ErrorKind.NotFound)
+        {
+            return []; // The management service runs on a node that has not been upgraded yet.
+        }
+    }
 
     private static Verb Show()
     {
@@ -31,6 +47,7 @@ internal static class PolicyCommands
             .Does((run, cancellationToken) => run.ShowAsync(PolicyApi.Get.At(run.Get(name)), async policy =>
             {
                 run.Report.Line(PolicyText.Write(policy).TrimEnd());
+                if ((await StatusesAsync(run, cancellationToken)).FirstOrDefault(status => status.Policy == policy.Name) is { Reason: { } reason }) run.Report.Warn(reason);
                 PolicyTables.WriteThings(await run.Agent.CallAsync(PolicyApi.ListItems.With("policy", policy.Name), cancellationToken), run.Report);
             }, cancellationToken));
     }

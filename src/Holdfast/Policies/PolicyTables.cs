@@ -10,22 +10,38 @@ namespace Holdfast.Cli.Policies;
 /// <summary>Policies for people.</summary>
 internal static class PolicyTables
 {
-    public static void WriteList(ImmutableArray<Policy> policies, Report report)
+    private const string NoPolicies = "No policies yet. Define one with 'kind: Policy': holdfast apply -f policy.yaml";
+
+    public static void WriteList(ImmutableArray<Policy> policies, IReadOnlyList<PolicyStatusInfo> statuses, Report report)
     {
         if (policies.IsEmpty)
         {
-            report.Line("No policies yet. Define one with 'kind: Policy': holdfast apply -f policy.yaml");
+            report.Line(NoPolicies);
             return;
         }
 
         var table = new TextTable("POLICY", "STATE", "SCHEDULE", "VAULTS", "RPO", "ITEMS");
         foreach (var policy in policies)
         {
+            var status = statuses.FirstOrDefault(known => known.Policy == policy.Name)?.Status ?? (policy.Suspended ? PolicyStatus.Suspended : PolicyStatus.Unknown);
             table.Row(
-                policy.Name, policy.Suspended ? "suspended" : "active", policy.Schedule.When, string.Join(", ", policy.Vaults), policy.Rpo is { } rpo ? Durations.Format(rpo) : Phrases.Nothing,
+                policy.Name, Phrases.Word(status), policy.Schedule.When, string.Join(", ", policy.Vaults), policy.Rpo is { } rpo ? Durations.Format(rpo) : Phrases.Nothing,
                 string.Join(", ", policy.Things.Select(thing => $"{(thing.Kind == ThingKind.Tree ? "directory" : ProtectedThing.KindWord(thing.Kind))} {thing.Name}")));
         }
 
+        table.Write(report.Out, report.Palette, report.Width);
+    }
+
+    public static void WriteStatuses(IReadOnlyList<PolicyStatusInfo> statuses, Report report)
+    {
+        if (statuses.Count == 0)
+        {
+            report.Line(NoPolicies);
+            return;
+        }
+
+        var table = new TextTable("POLICY", "STATUS", "REASON");
+        foreach (var status in statuses) table.Row(status.Policy, Phrases.Word(status.Status), Phrases.OrNothing(status.Reason));
         table.Write(report.Out, report.Palette, report.Width);
     }
 
@@ -39,7 +55,7 @@ internal static class PolicyTables
         }
 
         var table = new TextTable("ITEM", "STATE", "REASON");
-        foreach (var thing in things) table.Row(thing.Key, thing.State.ToString().ToLowerInvariant(), thing.Sentence);
+        foreach (var thing in things) table.Row(thing.Key, thing.UnreachableVaults is null ? thing.State.ToString().ToLowerInvariant() : "unreachable", thing.Sentence);
         table.Write(report.Out, report.Palette, report.Width);
     }
 

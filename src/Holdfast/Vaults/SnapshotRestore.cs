@@ -246,7 +246,7 @@ internal sealed class SnapshotRestore(
 
     private IEnumerable<string> Summarize(RestoreRequest request, RestoreResult result, TimeSpan elapsed)
     {
-        var amount = $"{result.Files} files, {SizeText.Format(result.Bytes)}";
+        var amount = $"{Plural.Of(result.Files, "file")}, {SizeText.Format(result.Bytes)}";
         var sideEffects =
             (snapshot.Facts.IsIncomplete ? "; the snapshot is incomplete" : "")
             + RepairNote
@@ -263,7 +263,7 @@ internal sealed class SnapshotRestore(
             ? $"Would restore {amount}{sideEffects}. Dry run: nothing was written."
             : $"{(result.Failures > 0 ? "Incomplete restore of" : "Restored")} {amount} ({SizeText.Format(result.WrittenBytes)} written) of {snapshot.ShortId} to {request.Target} in {Format(elapsed)}{sideEffects}.";
         if (request.Verify && !request.DryRun)
-            yield return $"Verified {result.VerifiedFiles} files{RepairNote}.";
+            yield return $"Verified {Plural.Of(result.VerifiedFiles, "file")}{RepairNote}.";
     }
 
     private static string Format(TimeSpan elapsed) =>

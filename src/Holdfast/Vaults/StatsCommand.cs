@@ -20,8 +20,8 @@ internal static class StatsCommand
                 run.Report.Result(statistics, BrowsingJson.Default.VaultStatistics, counted =>
                 {
                     run.Report.Line($"snapshots:     {counted.Snapshots}");
-                    run.Report.Line($"restored size: {SizeText.Format(counted.RestoreBytes)} in {counted.RestoreFiles} files and directories");
-                    run.Report.Line($"in the vault:  {SizeText.Format(counted.RawBytes)} in {counted.Blobs} blobs");
+                    run.Report.Line($"restored size: {SizeText.Format(counted.RestoreBytes)} in {Plural.Of(counted.RestoreFiles, "file or directory", "files and directories")}");
+                    run.Report.Line($"in the vault:  {SizeText.Format(counted.RawBytes)} in {Plural.Of(counted.Blobs, "blob")}");
                     run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"compression:   saves {counted.CompressionSaving:P0} of {SizeText.Format(counted.UncompressedBytes)}"));
                 });
             });

@@ -76,7 +76,7 @@ internal static class TreeBackupCommand
             run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Directories: {counts.DirectoriesNew,9} new, {counts.DirectoriesChanged,9} changed, {counts.DirectoriesUnmodified,9} unmodified"));
             run.Report.Detail($"Blobs:       {counts.DataBlobs,9} new data, {counts.TreeBlobs} new tree");
             run.Report.Line($"Added to the vault: {SizeText.Format(counts.AddedBytes)} ({SizeText.Format(counts.AddedPackedBytes)} stored); read: {SizeText.Format(counts.ReadBytes)}");
-            run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Processed {counts.Files} files, {SizeText.Format(counts.ProcessedBytes)} in {elapsed:h\\:mm\\:ss\\.f}"));
+            run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"Processed {Plural.Of(counts.Files, "file")}, {SizeText.Format(counts.ProcessedBytes)} in {elapsed:h\\:mm\\:ss\\.f}"));
             if (result.IsSkipped) run.Report.Line($"Nothing changed since snapshot {parent![..8]}, so no snapshot {(dryRun ? "would be" : "was")} saved.");
             if (dryRun) run.Report.Line("Dry run: nothing was written.");
             else if (!result.IsSkipped) run.Report.Line($"The snapshot {snapshot.ShortId} is saved{(snapshot.Facts.IsIncomplete ? " and marked incomplete" : "")}.");

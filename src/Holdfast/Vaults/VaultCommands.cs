@@ -17,6 +17,7 @@ internal static class VaultCommands
         SealedVaultCommands.Sheet(),
         SealedVaultCommands.Rotate(),
         VaultKeyCommands.Create(),
+        VaultProbeCommand.Create(),
         VaultCatCommand.Create(),
         CheckCommand.Create(),
         ForgetCommand.Create(),

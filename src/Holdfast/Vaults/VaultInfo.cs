@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Holdfast.Cli.Vaults;
 
 /// <summary>A vault, as <c>--json</c> shows it.</summary>
-internal sealed record VaultInfo(string Id, string Location, int Version);
+internal sealed record VaultInfo(string Id, string Location, int Version, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Warning = null);
 
 /// <summary>A key of a vault, as <c>--json</c> shows it.</summary>
 internal sealed record VaultKeyLine(string Id, string User, string Host, DateTimeOffset? Created, bool Current);

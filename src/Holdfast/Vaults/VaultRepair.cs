@@ -95,7 +95,7 @@ internal sealed class VaultRepair(
                 apply,
                 [
                     .. plan.Select(pack =>
-                        $"data/{pack.Pack}: {pack.Whole.Count} blobs can be read, {pack.Damaged.Count} cannot"
+                        $"data/{pack.Pack}: {Plural.Of(pack.Whole.Count, "blob")} can be read, {pack.Damaged.Count} cannot"
                     ),
                 ],
                 [],

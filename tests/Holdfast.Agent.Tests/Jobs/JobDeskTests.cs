@@ -296,7 +296,7 @@ public sealed class JobDeskTests : IAsyncLifetime
         await WantAsync(ledger => ledger.Keep(null));
         var (_, again) = await _world.WorkerAsync();
 
-        Assert.Equal("it was paused: lunch", paused.Open!.Reason);
+        Assert.Equal("waiting to be resumed (lunch)", paused.Open!.Reason);
         Assert.Equal(9, again.Checkpoint!.Value.GetInt32());
     }
 

@@ -195,7 +195,7 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
         Assert.True(File.Exists(Restored));
         var summary = await HoldfastAsync("restore", "latest", "--target", _folder.In("again"), "--verify");
         Assert.Contains(
-            "Verified 1 files; the snapshot was repaired and lacks data.",
+            "Verified 1 file; the snapshot was repaired and lacks data.",
             summary,
             StringComparison.Ordinal
         );

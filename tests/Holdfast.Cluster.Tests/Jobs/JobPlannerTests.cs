@@ -90,7 +90,7 @@ public sealed class JobPlannerTests
         var (ledger, run) = Begun(Noon.AddHours(1));
         var held = ledger with { Hold = new JobHold(Noon, "month's end") };
 
-        Assert.Equal(new JobDecision.Stop(run, JobState.Paused, "it was paused: month's end"), Decide(Hourly, held, run, Noon.AddHours(1).AddMinutes(1)));
+        Assert.Equal(new JobDecision.Stop(run, JobState.Paused, "waiting to be resumed (month's end)"), Decide(Hourly, held, run, Noon.AddHours(1).AddMinutes(1)));
         Assert.IsType<JobDecision.Pass>(Decide(Hourly, held with { Runs = [] }, null, Noon.AddHours(2).AddSeconds(1)));
     }
 

@@ -25,6 +25,17 @@ public sealed class ComplianceReportTests
         Assert.Equal(expected == ComplianceState.Broken, standing.Hint?.Contains("holdfast job run gold-1", StringComparison.Ordinal) == true);
     }
 
+    [Theory]
+    [InlineData(5, ComplianceState.Unknown)]
+    [InlineData(300, ComplianceState.Broken)]
+    public void An_unreachable_vault_is_never_met_and_hides_no_broken_objective(int minutes, ComplianceState expected)
+    {
+        var standing = ComplianceReport.WithUnreachable(ComplianceReport.Of(Facts(Copy(minutes)), Now), [("office", "Gone.")]);
+
+        Assert.Equal(expected, standing.State);
+        Assert.Equal(["office"], standing.UnreachableVaults!);
+    }
+
     [Fact]
     public void Of_several_vaults_the_one_that_is_worst_counts()
     {

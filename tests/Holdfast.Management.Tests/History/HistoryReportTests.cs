@@ -101,8 +101,8 @@ public sealed class HistoryReportTests
 
     [Theory]
     [InlineData("1.1", false, null)]
-    [InlineData("1.5", false, "copied: its SQLite history from 2026-11-01 12:00:00 UTC to 2026-11-01 13:00:00 UTC.")]
-    [InlineData("1.1", true, "copied: anything that it recorded since 2026-11-01 12:00:00 UTC.")]
+    [InlineData("1.5", false, "its SQLite history from 2026-11-01 12:00:00 UTC to 2026-11-01 13:00:00 UTC.")]
+    [InlineData("1.1", true, "anything that it recorded since 2026-11-01 12:00:00 UTC.")]
     public void An_evicted_node_loses_what_was_not_copied(string used, bool wasDown, string? loss)
     {
         var history = new EvictedHistory(
@@ -114,7 +114,7 @@ public sealed class HistoryReportTests
 
         Assert.Empty(history.Find(["a", "b"], Noon));
         Assert.Equal(
-            loss is null ? null : $"Node a was evicted before this was {loss}",
+            loss is null ? null : $"The history is incomplete because node a was evicted. Missing: {loss}",
             Assert.Single(history.Find(["b"], Noon)).Loss?.Message
         );
     }

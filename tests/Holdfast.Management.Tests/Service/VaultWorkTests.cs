@@ -34,7 +34,7 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
         await EndOfAsync(await dev.Admin.PostAsync("vaults/second/forget", new { keep = new { last = "1" }, delay = "0s" }));
         Assert.Equal(1, await CountAsync("second"));
         var pruned = await EndOfAsync(await dev.Admin.PostAsync("vaults/second/prune", new { maxUnused = "0" }));
-        Assert.StartsWith("0 of 1 snapshots forgotten", pruned.GetProperty("reason").GetString(), StringComparison.Ordinal); // What is pruned alone forgets nothing.
+        Assert.StartsWith("0 of 1 snapshot forgotten", pruned.GetProperty("reason").GetString(), StringComparison.Ordinal); // What is pruned alone forgets nothing.
         var checkedAll = await EndOfAsync(await dev.Admin.PostAsync("vaults/second/check", new { read = "100%" }));
         Assert.Equal(checkedAll.GetProperty("figures").GetProperty("packs").GetInt64(), checkedAll.GetProperty("figures").GetProperty("packsRead").GetInt64());
         (await dev.Admin.SendAsync(HttpMethod.Delete, "vaults/second")).Dispose();

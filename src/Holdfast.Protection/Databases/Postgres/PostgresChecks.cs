@@ -37,7 +37,7 @@ internal sealed class PostgresChecks(string name, string programs, FileOwner own
                 "select coalesce(json_agg(format('%I.%I', schemaname, tablename) order by 1), '[]') from (select schemaname, tablename from pg_tables where schemaname not in ('pg_catalog', 'information_schema') and schemaname !~ '^pg_temp_' order by 1, 2) t", cancellationToken);
             long rows = 0;
             foreach (var table in tables.EnumerateArray()) rows += long.Parse(await session.AskAsync($"select count(*) from only {table.GetString()}", cancellationToken), CultureInfo.InvariantCulture);
-            return new(what, true, string.Create(CultureInfo.InvariantCulture, $"{rows} rows in {tables.GetArrayLength()} tables"));
+            return new(what, true, string.Create(CultureInfo.InvariantCulture, $"{Plural.Of(rows, "row")} in {Plural.Of(tables.GetArrayLength(), "table")}"));
         }
         catch (HoldfastException refused)
         {

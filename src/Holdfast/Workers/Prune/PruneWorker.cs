@@ -66,7 +66,7 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
             var pinned = plan.Groups.SelectMany(group => group.Decisions).Count(one => one is { Reasons.Count: 1, Snapshot.Pin: not null });
             var kept = pinned == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $", {pinned} kept by pins");
             return new WorkerMessage.Result(
-                Completed: true, string.Create(CultureInfo.InvariantCulture, $"{plan.Forget.Count} of {all.Count} snapshots forgotten{kept}, {SizeText.Format(done.Freed)} freed"),
+                Completed: true, string.Create(CultureInfo.InvariantCulture, $"{plan.Forget.Count} of {Plural.Of(all.Count, "snapshot")} forgotten{kept}, {SizeText.Format(done.Freed)} freed"),
                 Figures: ImmutableSortedDictionary<string, long>.Empty.Add("snapshots", all.Count).Add("forgotten", plan.Forget.Count).Add("purged", plan.Purge.Count).Add("bytesFreed", done.Freed)
                     .Add("bytesUsed", done.Used.Bytes).Add("bytesUnused", done.UnusedAfter).Add("packsRepacked", done.PacksRepacked).Add("packsRemoved", done.PacksRemoved + done.PacksUnreferenced)
                     .Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds));

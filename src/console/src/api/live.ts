@@ -22,8 +22,8 @@ const touches: Record<keyof StreamEvents, string[]> = {
   service: ['/overview'],
   cluster: ['/overview', '/nodes', '/roles', '/machines'],
   event: ['/events', '/history', '/overview'],
-  operation: ['/operations', '/jobs', '/schedulers', '/things', '/snapshots'],
-  alert: ['/alerts', '/alert-rules', '/channels', '/overview'],
+  operation: ['/operations', '/jobs', '/schedulers', '/things', '/snapshots', '/policy-status'],
+  alert: ['/alerts', '/alert-rules', '/channels', '/overview', '/things', '/snapshots', '/policy-status'],
   approval: ['/approvals', '/overview', '/settings', '/acts'],
 };
 

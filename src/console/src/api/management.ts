@@ -27,6 +27,7 @@ export type {
   PolicyInput as Policy,
   PolicyPreview,
   PolicyProblem,
+  PolicyStatusInfo,
   PolicyThingInput as PolicyThing,
   RecoveryInfo as Recovery,
   RecoveryProgress,

@@ -59,17 +59,24 @@ export const runFacts = (run: Omit<RunInfo, 'state'>): [string, React.ReactNode]
   ...Object.entries(run.figures ?? {}).map(([key, value]): [string, React.ReactNode] => [figureName(key), figure(key, value)]),
 ];
 
+const touches = ['/jobs', '/operations', '/overview', '/schedulers', '/policy-status'];
+
 function Actions({ of }: { of: JobDetail }) {
   const { job } = of;
-  const touches = ['/jobs', '/operations', '/overview', '/schedulers'];
   return (
     <>
       {!job.present && <Act variant="filled" needs="POST /jobs/{job}/run" params={{ job: job.name }} confirm={rerunConfirmation(job.name)} touches={touches}>Run now</Act>}
-      {job.present && <Act needs="POST /jobs/{job}/cancel" params={{ job: job.name }} touches={touches}
-        confirm={{ title: `Cancel the run of ${job.name}?`, verb: 'Cancel run', danger: true, children: <Text size="sm">The run ends as cancelled and is not retried. {job.kind === 'restore' ? 'Files that were already restored stay in the target.' : 'What it has already written is not undone.'}</Text> }}>Cancel run</Act>}
+      {job.present && <CancelRun job={job} />}
       {statusOf(job) === 'paused'
         ? <Act needs="POST /jobs/{job}/resume" params={{ job: job.name }} touches={touches}>Resume</Act>
         : <Act needs="POST /jobs/{job}/pause" params={{ job: job.name }} body={{ reason: null }} touches={touches}>Pause</Act>}
     </>
+  );
+}
+
+export function CancelRun({ job }: { job: JobDetail['job'] }) {
+  return (
+    <Act needs="POST /jobs/{job}/cancel" params={{ job: job.name }} touches={touches}
+      confirm={{ title: `Cancel the run of ${job.name}?`, verb: 'Cancel run', danger: true, children: <Text size="sm">The run ends as cancelled and is not retried. {job.kind === 'restore' ? 'Files that were already restored stay in the target.' : 'What it has already written is not undone.'}</Text> }}>Cancel run</Act>
   );
 }

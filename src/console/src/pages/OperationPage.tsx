@@ -8,16 +8,17 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { JobProgress } from '../parts/JobProgress';
-import { runFacts } from './Job';
+import { CancelRun, runFacts } from './Job';
 import { termFor } from '../parts/terms';
 
 /** One run. */
 export function OperationPage({ id }: { id: string }) {
   const { data, error } = useGet('/operations/{id}', { id }, 2_000);
+  const job = useGet(data && !data.ended ? '/jobs/{job}' : null, { job: data?.job ?? '' }, 2_000).data?.job;
   const trail = [{ to: '/jobs?tab=runs', text: 'Runs' }];
   if (!data) return <PageFrame title="Run" trail={trail}><ProblemNote error={error} /></PageFrame>;
   return (
-    <PageFrame title={`${data.job}, ${moment(data.due)}`} trail={trail} badge={<State of={data.status} />} lead={data.reason}>
+    <PageFrame title={`${data.job}, ${moment(data.due)}`} trail={trail} badge={<State of={data.status} />} lead={data.reason} actions={!data.ended && job?.name === data.job && job.present?.id === data.run && <CancelRun job={job} />}>
       <Panel title="Run">
         {data.state === 'running' && <div style={{ marginBottom: 12 }}><JobProgress job={data.job} /></div>}
         <Facts of={[

@@ -51,13 +51,13 @@ export function Overview() {
 
 function Figures({ of, databases }: { of: OverviewData; databases: ReplicatedDatabase[] }) {
   const { redundancy } = of.cluster;
-  const { met = 0, broken = 0, unknown = 0 } = of.things;
+  const { met = 0, broken = 0, unknown = 0, vaultUnreachable = 0 } = of.things;
   const { open, critical = 0, acknowledged = 0 } = of.alerts;
   return (
     <SimpleGrid cols={{ base: 1, xs: 2, lg: databases.length > 0 ? 5 : 4 }} spacing="sm">
       <Figure title="Redundancy" tone={redundancy.ok ? 'ok' : 'bad'} value={redundancy.ok ? 'Healthy' : 'At risk'} text={redundancy.sentence} to="/cluster" />
       {databases.length > 0 && <Figure title="Databases" {...summarize(databases)} to="/databases" />}
-      {of.things.met !== undefined && <Figure title="RPO compliance" tone={broken > 0 ? 'bad' : unknown > 0 || met === 0 ? 'warn' : 'ok'} value={`${met} of ${met + broken + unknown}`} text={broken > 0 ? `${count(broken, 'item')} overdue` : unknown > 0 ? `${count(unknown, 'item')} unknown` : met === 0 ? 'No protected items yet.' : 'All items meet their RPO.'} to="/things" />}
+      {of.things.met !== undefined && <Figure title="RPO compliance" tone={broken + vaultUnreachable > 0 ? 'bad' : unknown > 0 || met === 0 ? 'warn' : 'ok'} value={`${met} of ${met + broken + unknown}`} text={vaultUnreachable > 0 ? `${count(vaultUnreachable, 'item')} with an unreachable vault${broken > 0 ? `, ${broken} overdue` : ''}` : broken > 0 ? `${count(broken, 'item')} overdue` : unknown > 0 ? `${count(unknown, 'item')} unknown` : met === 0 ? 'No protected items yet.' : 'All items meet their RPO.'} to="/things" />}
       {open !== undefined && <Figure title="Alerts" tone={critical > 0 ? 'bad' : open + acknowledged > 0 ? 'warn' : 'ok'} value={`${open} open`} text={open + acknowledged === 0 ? 'No active alerts.' : `${critical} critical, ${acknowledged} acknowledged`} to="/alerts" />}
       {of.jobs.running !== undefined && <Figure title="Jobs" {...summarizeJobs(of.jobs)} to="/jobs" />}
     </SimpleGrid>

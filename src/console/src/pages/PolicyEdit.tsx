@@ -13,15 +13,17 @@ import { TextDiff } from '../parts/Diff';
 import { hasDraft, useDraft } from '../parts/drafts';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
+import { PolicyBadge, PolicyReason, usePolicyStatus } from '../parts/PolicyStatus';
 import { ProblemNote } from '../parts/ProblemNote';
 import { go, usePlace } from '../parts/router';
 import { told } from '../parts/told';
 import { suggestedPolicy } from './policyDraft';
+import { policyFieldLabel } from './policyFields';
 import { PolicyForm } from './PolicyForm';
 import { PolicyYaml } from './PolicyYaml';
 import { termFor } from '../parts/terms';
 
-const touches = ['/policies', '/jobs', '/things', '/schedulers', '/overview'];
+const touches = ['/policies', '/policy-status', '/jobs', '/things', '/schedulers', '/overview'];
 
 /** Makes or changes a policy, with what it would do shown before it is applied. */
 export function PolicyEdit({ policy: name }: { policy?: string }) {
@@ -41,6 +43,8 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
   const [drafted] = useState(() => hasDraft(key));
   const [policy, setPolicy, clear] = useDraft(key, start);
   const preview = usePreview(policy);
+  const status = usePolicyStatus()(name);
+  const labelOf = (field: string) => policyFieldLabel(field, policy);
   const apply = useChange('PUT /policies/{name}', touches);
   const may = can('PUT /policies/{name}');
   const wrong = (preview.answer?.problems.length ?? 0) > 0;
@@ -54,13 +58,14 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
     leave();
   }, () => undefined);
   return (
-    <PageFrame title={name ?? 'New policy'} trail={[{ to: '/policies', text: 'Policies' }]} lead={drafted ? 'This draft has not been applied.' : undefined}
+    <PageFrame title={name ?? 'New policy'} trail={[{ to: '/policies', text: 'Policies' }]} badge={status && <PolicyBadge of={status} />} lead={drafted ? 'This draft has not been applied.' : undefined}
       actions={name && (
         <>
           <Act needs="DELETE /policies/{name}" color="red.8" params={{ name }} touches={touches} then={leave}
             confirm={{ title: `Delete ${name}`, verb: 'Delete', typed: name, children: <Text size="sm">The jobs of this policy are deleted and its backups stop. Existing snapshots are kept.</Text> }}>Delete</Act>
         </>
       )}>
+      <PolicyReason of={status} size="sm" />
       <div className="panel">
         <Tabs defaultValue="form" keepMounted={false}>
           <Tabs.List><Tabs.Tab value="form">Form</Tabs.Tab>{can('POST /policy-yaml/format') && <Tabs.Tab value="text">YAML</Tabs.Tab>}</Tabs.List>
@@ -68,10 +73,10 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
           <Tabs.Panel value="text" p="md"><PolicyYaml policy={policy} onChange={setPolicy} onPending={setYamlPending} /></Tabs.Panel>
         </Tabs>
       </div>
-      <Preview of={preview} />
+      <Preview of={preview} labelOf={labelOf} />
       {may && (
         <>
-          <ProblemNote error={apply.error} />
+          <ProblemNote error={apply.error} labelOf={labelOf} />
           <Group justify="flex-end" gap="xs">
             <Button variant="subtle" color="gray" onClick={leave}>Discard</Button>
             <Button variant={name ? 'filled' : 'default'} disabled={blocked} loading={apply.isPending} onClick={() => void submit(false)}>Apply</Button>
@@ -107,15 +112,15 @@ function usePreview(policy: Policy): PreviewState {
   return { ...state, busy: offered && policy.name !== '' && state.of !== text };
 }
 
-function Preview({ of }: { of: PreviewState }) {
+function Preview({ of, labelOf }: { of: PreviewState; labelOf: (field: string) => string | undefined }) {
   const { answer, error, busy } = of;
   if (!answer && !error && !busy) return null;
   return (
     <Panel title="Preview" actions={busy && <Loader size={14} role="status" aria-label="Loading preview" />}>
       <Stack gap="sm" aria-live="polite">
         <ProblemNote error={error} />
-        {answer && answer.problems.length > 0 && <List size="sm">{answer.problems.map(problem => <List.Item key={problem.field + problem.message}><State of="problem" /> <span className="mono">{problem.field}</span> {problem.message}</List.Item>)}</List>}
-        {answer?.warnings && answer.warnings.length > 0 && <List size="sm">{answer.warnings.map(problem => <List.Item key={problem.field + problem.message}><State of="warning" /> <span className="mono">{problem.field}</span> {problem.message}</List.Item>)}</List>}
+        {answer && answer.problems.length > 0 && <List size="sm">{answer.problems.map(problem => <List.Item key={problem.field + problem.message}><State of="problem" /> <b>{labelOf(problem.field) ?? problem.field}</b> {problem.message}</List.Item>)}</List>}
+        {answer?.warnings && answer.warnings.length > 0 && <List size="sm">{answer.warnings.map(problem => <List.Item key={problem.field + problem.message}><State of="warning" /> <b>{labelOf(problem.field) ?? problem.field}</b> {problem.message}</List.Item>)}</List>}
         {answer && answer.jobs.length > 0 && (
           <div className="panel">
             <DataTable label="Policy jobs" rows={answer.jobs} rowKey={row => row.name} columns={[

@@ -6,6 +6,7 @@ import { NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
 import { duration } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
+import { VaultUnreachable } from '../parts/PolicyStatus';
 import { Link } from '../parts/router';
 import { sorted } from '../parts/rows';
 import { When } from '../parts/When';
@@ -20,8 +21,8 @@ export function Things() {
   return (
     <PageFrame title="Protected items" lead="The age of each item’s newest backup compared with its RPO, and the recovery time estimated from measured restores and failovers.">
       <div className="panel">
-        <DataTable<Thing> label="Protected items" rows={sorted(things.items, row => urgency[row.state], false)} find={row => `${row.name} ${row.node ?? ''} ${row.policy}`} choices={choices} error={things.error} pending={things.pending} rowKey={row => `${row.kind} ${row.name} ${row.node} ${row.policy}`} empty="No protected items. Create a policy to add some." columns={[
-          { title: 'State', cell: row => <State of={row.state} />, look: 'tight' },
+        <DataTable<Thing> label="Protected items" rows={sorted(things.items, row => (row.unreachableVaults ? -1 : urgency[row.state]), false)} find={row => `${row.name} ${row.node ?? ''} ${row.policy}`} choices={choices} error={things.error} pending={things.pending} rowKey={row => `${row.kind} ${row.name} ${row.node} ${row.policy}`} empty="No protected items. Create a policy to add some." columns={[
+          { title: 'State', cell: row => (row.unreachableVaults ? <VaultUnreachable /> : <State of={row.state} />), look: 'tight' },
           { title: 'Item', look: 'wide', cell: row => (
             <>
               {row.name}<Text size="xs" c="dimmed">{termFor(row.kind)}{row.policy && <>, policy <Link to={`/policies/${encodeURIComponent(row.policy)}`}>{row.policy}</Link></>}</Text>

@@ -4,6 +4,7 @@ import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet, useList } from '../api/hooks';
 import { Act } from '../parts/Act';
+import { State } from '../parts/Badge';
 import { Facts } from '../parts/Facts';
 import { bytes } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
@@ -20,14 +21,14 @@ import { When } from '../parts/When';
 /** One vault: what is in it, what keeps it in order, who can open it. */
 export function Vault({ vault: name }: { vault: string }) {
   const can = useCan();
-  const vaults = useList('/vaults');
+  const vaults = useList('/vaults', {}, 5_000);
   const [editing, setEditing] = useState(false);
   const [all, setAll] = useState(false);
   const vault = vaults.items.find(row => row.name === name);
   const trail = [{ to: '/vaults', text: 'Vaults' }];
   if (!vault) return <PageFrame title={name} trail={trail}>{vaults.error ? <ProblemNote error={vaults.error} /> : !vaults.pending && <Text size="sm">This vault is not registered.</Text>}</PageFrame>;
   return (
-    <PageFrame title={name} trail={trail} lead={<span className="mono">{vault.location}</span>} actions={
+    <PageFrame title={name} trail={trail} badge={<State of={vault.status} />} lead={<span className="mono">{vault.location}</span>} actions={
       <>
         {can('GET /databases') && can('POST /restores') && <Button variant="default" onClick={() => go(path`/restore-database/${name}`)}>Restore database…</Button>}
         {isSealed(vault) && <RecoverySheetButton vault={name} primary={vault.sheetUnsaved} />}
@@ -37,10 +38,10 @@ export function Vault({ vault: name }: { vault: string }) {
       {vault.sheetUnsaved && <UnsavedSheetWarning />}
       <Panel title="State">
         <Facts of={[['Snapshots', vault.snapshots], ['Catalog updated', <When key="l" at={vault.listed} />], [isSealed(vault) ? 'Sealed password' : 'Password file', <span key="p" className="mono">{vault.passwordFile}</span>], ['Access node', vault.node ?? 'any node']]} />
-        {vault.trouble && <Text size="sm" c="var(--bad)" mt="xs">{vault.trouble}</Text>}
+        {(vault.statusReason ?? vault.trouble) && <Text size="sm" c="var(--bad)" mt="xs">{vault.statusReason ?? vault.trouble}</Text>}
         <Group gap="xs" mt="sm">
           <Act size="xs" needs="POST /vaults/{name}/test" params={{ name }} touches={['/vaults', '/snapshots']}>Test</Act>
-          {vault.trouble && <Act size="xs" needs="POST /vaults/{name}/create" params={{ name }} body={{}} touches={['/vaults', '/snapshots']}
+          {vault.trouble && !(vault.status === 'unreachable' && vault.snapshots) && <Act size="xs" needs="POST /vaults/{name}/create" params={{ name }} body={{}} touches={['/vaults', '/snapshots']}
             confirm={{ title: `Initialize ${name}`, verb: 'Initialize', children: <Text size="sm">Creates an empty vault at {vault.location}, with the password in {isSealed(vault) ? 'the cluster' : vault.passwordFile}. An existing vault is not modified.</Text> }}>Initialize…</Act>}
           <VaultWork vault={name} />
           <Act size="xs" needs="POST /vaults/{name}/unlock" params={{ name }} body={{ all }} touches={[]}

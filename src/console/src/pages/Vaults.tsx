@@ -5,6 +5,7 @@ import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
 import type { Vault } from '../api/management';
 import { Act } from '../parts/Act';
+import { State } from '../parts/Badge';
 import { DataTable } from '../parts/DataTable';
 import { PageFrame } from '../parts/PageFrame';
 import { isSealed } from '../parts/RecoverySheet';
@@ -15,18 +16,19 @@ import { When } from '../parts/When';
 /** Where snapshots are kept. */
 export function Vaults() {
   const can = useCan();
-  const vaults = useList('/vaults');
+  const vaults = useList('/vaults', {}, 5_000);
   const [edited, setEdited] = useState<EditedVault | null>(null);
   return (
     <PageFrame title="Vaults" actions={can('PUT /vaults/{name}') && <Button onClick={() => setEdited(newVault)}>Add vault…</Button>}>
       <div className="panel">
         <DataTable<Vault> label="Vaults" rows={vaults.items} error={vaults.error} pending={vaults.pending} rowKey={row => row.name} empty="No vaults are registered. Jobs can still refer to a vault by its location." columns={[
           { title: 'Vault', cell: row => <Link to={path`/vaults/${row.name}`}>{row.name}</Link>, look: 'tight' },
-          { title: 'Location', cell: row => <span className="mono">{row.location}</span> },
+          { title: 'Status', cell: row => <State of={row.status} />, look: 'tight' },
+          { title: 'Location', cell: row => <><span className="mono">{row.location}</span>{row.statusReason && <Text size="xs" c="var(--bad)">{row.statusReason}</Text>}</> },
           { title: 'Password', cell: row => (isSealed(row) ? <>Sealed{row.sheetUnsaved && <Text size="xs" c="var(--warn)">Recovery sheet not saved</Text>}</> : <span className="mono">{row.passwordFile}</span>) },
           { title: 'Access node', cell: row => row.node ?? 'any node' },
           { title: 'Snapshots', cell: row => row.snapshots ?? '–', look: 'right' },
-          { title: 'Catalog updated', cell: row => <><When at={row.listed} />{row.trouble && <Text size="xs" c="var(--bad)">{row.trouble}</Text>}</> },
+          { title: 'Catalog updated', cell: row => <><When at={row.listed} />{row.trouble && !row.statusReason && <Text size="xs" c="var(--bad)">{row.trouble}</Text>}</> },
           { title: '', cell: row => (
             <Group gap={6}>
               <Act size="compact-xs" needs="POST /vaults/{name}/test" label={`Test ${row.name}`} params={{ name: row.name }} touches={['/vaults', '/snapshots']}>Test</Act>

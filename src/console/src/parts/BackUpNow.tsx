@@ -12,9 +12,15 @@ import { tell } from './toasts';
 export async function startBackups({ jobs }: PolicyPreview, problem = 'The policy has no backup jobs.'): Promise<void> {
   const backups = jobs.filter((job) => job.purpose === 'backup');
   try {
-    for (const { name } of backups) await call('POST /jobs/{job}/run', { params: { job: name } });
+    const warnings: string[] = [];
+    for (const { name } of backups) {
+      const { warning } = await call('POST /jobs/{job}/run', { params: { job: name } });
+      if (warning) warnings.push(warning);
+    }
+    const requested = `Requested ${count(backups.length, 'backup')}.`;
     if (backups.length === 0) tell(problem, 'bad');
-    else tell(`Requested ${count(backups.length, 'backup')}.`);
+    else if (warnings.length > 1) tell(`${requested} ${warnings.length} wait for paused or disabled jobs.`, 'warn');
+    else tell([requested, ...warnings].join(' '), warnings.length > 0 ? 'warn' : 'ok');
   } catch (error) {
     tell(sentenceOf(error), 'bad');
   }

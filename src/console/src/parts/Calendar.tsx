@@ -14,6 +14,7 @@ const dayNames = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
 const clock = (at: string) => new Date(at).toTimeString().slice(0, 5);
 const mostShown = 4;
 const statusOf = (run: CalendarRun) => run.status ?? (!run.past && run.state === 'waiting' ? 'scheduled' : run.state);
+const isHeld = (run: CalendarRun) => !run.past && run.state === 'paused' && !run.begins;
 
 /** A month of due runs: those past with what came of them, those to come. */
 export function Calendar({ job }: { job: string }) {
@@ -25,11 +26,13 @@ export function Calendar({ job }: { job: string }) {
   const answer = useGet('/jobs/{job}/calendar', { job, from: (days[0] ?? month).toISOString(), to: end.toISOString() });
   const runs = answer.data?.runs ?? [];
   const shown = can('GET /operations/{id}');
+  const held = runs.find(isHeld);
   const turn = (by: number) => setMonth(new Date(month.getFullYear(), month.getMonth() + by, 1));
   return (
     <Panel title={`Calendar, ${monthName(month)}`} flush actions={
       <Group gap={6}><Button variant="default" onClick={() => turn(-1)} aria-label="Previous month">‹</Button><Button variant="default" onClick={() => turn(1)} aria-label="Next month">›</Button></Group>
     }>
+      {held && <div className="inside"><Text size="sm" c="var(--warn)">Runs marked as paused will not start: {held.reason}.</Text></div>}
       {answer.error ? <div className="inside"><ProblemNote error={answer.error} /></div> : (
         <div className="month" role="list" aria-label="Days">
           {dayNames.map(name => <div key={name} className="dow" aria-hidden>{name}</div>)}
@@ -51,6 +54,6 @@ export function Calendar({ job }: { job: string }) {
 }
 
 function Due({ run, link }: { run: CalendarRun; link: string | null }) {
-  const badge = <><State of={statusOf(run)} tone={run.past ? undefined : 'calm'} text={clock(run.due)} /><span className="unseen"> {statusOf(run)}</span></>;
+  const badge = isHeld(run) ? <State of="paused" text={`${clock(run.due)} paused`} /> : <><State of={statusOf(run)} tone={run.past ? undefined : 'calm'} text={clock(run.due)} /><span className="unseen"> {statusOf(run)}</span></>;
   return link ? <Link to={path`/operations/${link}`}>{badge}</Link> : badge;
 }

@@ -55,6 +55,8 @@ function Steps() {
     (row) => row.status !== 'forgotten',
   );
   const run = useList(policy && !snapshot ? '/operations' : null, { policy: policy?.name, limit: 1 }, pollMs).items[0];
+  const restored =
+    useList(snapshot ? '/operations' : null, { kind: 'restore', state: 'completed', limit: 1 }).items.length > 0;
   const [adding, setAdding] = useState(false);
   const hasVault = vaults.items.length > 0;
   const unsaved = vaults.items.find((vault) => vault.sheetUnsaved);
@@ -92,14 +94,14 @@ function Steps() {
         >
           {!snapshot && run && (
             <>
-              <State of={run.state} />
+              <State of={run.status} />
               <OperationLink id={run.id}>Details</OperationLink>
             </>
           )}
           {policy && !snapshot && run?.state !== 'running' && <BackUpNow policy={policy} />}
         </Step>
-        <Step number={4} done={false} title="Restore a file" text="Test the backup before you need it.">
-          {restore && <Button onClick={() => go(restore)}>Restore files…</Button>}
+        <Step number={4} done={restored} title="Restore a file" text="Test the backup before you need it.">
+          {restore && <Button variant={restored ? 'default' : 'filled'} onClick={() => go(restore)}>Restore files…</Button>}
         </Step>
       </Stack>
       {adding && <VaultDialog vault={newVault} suggestedName="backups" onClose={() => setAdding(false)} />}

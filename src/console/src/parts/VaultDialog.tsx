@@ -2,15 +2,20 @@ import { Button, Group, Modal, PasswordInput, Radio, Select, Stack, Text, TextIn
 import { useState } from 'react';
 import { useChange } from '../api/hooks';
 import type { Vault } from '../api/management';
+import { labelsFrom } from './fieldLabels';
 import { FolderInput } from './FolderInput';
+import { OccupiedWarning } from './OccupiedWarning';
 import { ProblemNote } from './ProblemNote';
 import { isSealed, RecoverySheetDialog } from './RecoverySheet';
 import { tell } from './toasts';
+import { told } from './told';
 import { useCluster } from './useCluster';
 
 export type EditedVault = Pick<Vault, 'name' | 'location' | 'passwordFile'> & Partial<Vault>;
 
 export const newVault: EditedVault = { name: '', location: '', passwordFile: '' };
+
+const labelOf = labelsFrom({ location: 'Location', node: 'Access node', passwordFile: 'Password file', vaultPassword: 'Vault password', 'login.password': 'Password' });
 
 /** Creates or registers a vault, or changes its registration. A newly sealed password leads on to the recovery sheet. */
 export function VaultDialog({ vault, suggestedName = '', onClose }: { vault: EditedVault; suggestedName?: string; onClose: () => void }) {
@@ -35,8 +40,11 @@ export function VaultDialog({ vault, suggestedName = '', onClose }: { vault: Edi
     const password = !sealed ? { passwordFile } : !create && vaultPassword !== '' ? { vaultPassword } : {};
     const login = onServer && user !== '' ? { login: { user, password: secret } } : {};
     const answer = await keep.mutateAsync({ params: { name }, body: { location, node, create, revision: isNew ? 'none' : vault.revision, ...password, ...login } });
-    if (sealed && isNew) return setShowsSheet(true);
-    tell(answer.message);
+    if (sealed && isNew) {
+      if (answer.warning) tell(answer.warning, 'warn');
+      return setShowsSheet(true);
+    }
+    told(answer, 'Saved.');
     onClose();
   };
   if (showsSheet) return <RecoverySheetDialog vault={name} onClose={onClose} />;
@@ -51,6 +59,7 @@ export function VaultDialog({ vault, suggestedName = '', onClose }: { vault: Edi
           )}
           <TextInput label="Name" required value={name} readOnly={!isNew} onChange={event => setName(event.currentTarget.value)} spellCheck={false} />
           <FolderInput label="Location" required description="A directory, preferably on another disk than the data, or rest:https://…, s3:…, sftp:user@host:/path or rclone:remote:path." placeholder="/srv/vault" node={node} value={location} onChange={setLocation} />
+          {create && <OccupiedWarning path={location} node={node} />}
           {/^(sftp|rclone):/.test(location) && <Text size="xs" c="dimmed">Uses the SSH keys or rclone configuration of the account that runs the job on each node, and root’s for browsing and restores.</Text>}
           {onServer && (
             <>
@@ -67,7 +76,7 @@ export function VaultDialog({ vault, suggestedName = '', onClose }: { vault: Edi
           </Radio.Group>
           {sealed && !create && <PasswordInput label="Vault password" required={!isSealed(vault)} description={isSealed(vault) ? 'Leave empty to keep the sealed password.' : 'It is checked against the vault before it is saved.'} value={vaultPassword} onChange={event => setVaultPassword(event.currentTarget.value)} autoComplete="new-password" />}
           {!sealed && <TextInput label="Password file" required description="Must exist on every node that uses the vault, readable only by root." value={passwordFile} onChange={event => setPasswordFile(event.currentTarget.value)} spellCheck={false} />}
-          <ProblemNote error={keep.error} />
+          <ProblemNote error={keep.error} labelOf={labelOf} />
           <Group justify="flex-end" gap="xs"><Button variant="default" onClick={onClose}>Cancel</Button><Button type="submit" loading={keep.isPending}>{create ? 'Create' : 'Save'}</Button></Group>
         </Stack>
       </form>

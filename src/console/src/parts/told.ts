@@ -5,7 +5,8 @@ import { tell } from './toasts';
 /** Says what came of a change: that it was made, or that it waits for a second person. True when it was made. */
 export function told(answer: unknown, otherwise: string): boolean {
   if (!waits(answer)) {
-    tell(messageOf(answer) ?? otherwise);
+    const warning = textOf(answer, 'warning');
+    tell([textOf(answer, 'message') ?? otherwise, warning].filter(Boolean).join(' '), warning ? 'warn' : 'ok');
     return true;
   }
   for (const path of ['/approvals', '/overview']) void invalidate(queries, path);
@@ -13,7 +14,7 @@ export function told(answer: unknown, otherwise: string): boolean {
   return false;
 }
 
-function messageOf(answer: unknown): string | null {
-  const message = typeof answer === 'object' && answer !== null ? (answer as { message?: unknown }).message : null;
+function textOf(answer: unknown, key: string): string | null {
+  const message = typeof answer === 'object' && answer !== null ? (answer as Record<string, unknown>)[key] : null;
   return typeof message === 'string' && message.length > 0 ? message : null;
 }

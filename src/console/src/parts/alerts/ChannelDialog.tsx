@@ -3,10 +3,28 @@ import { useState, type FormEvent } from 'react';
 import { useChange } from '../../api/hooks';
 import type { AlertChannel } from '../../api/management';
 import { call } from '../../api/world';
+import { labelsFrom } from '../fieldLabels';
 import { ProblemNote } from '../ProblemNote';
 import { tell } from '../toasts';
 import { draftOf, hasStoredSecret, requestOf, type ChannelDraft, type ChannelType } from './channelDraft';
 import { CommandFields, MailFields, WebhookFields } from './ChannelFields';
+
+const labelOf = labelsFrom({
+  name: 'Name',
+  'mail.host': 'Mail server',
+  'mail.security': 'Encryption',
+  'mail.from': 'From',
+  'mail.to': 'To',
+  'mail.user': 'User',
+  'mail.passwordFile': 'Password file',
+  'mail.caFile': 'CA certificate file',
+  'webhook.url': 'URL',
+  'webhook.secretFile': 'Signing secret file',
+  'webhook.timeoutSeconds': 'Timeout',
+  'command.command': 'Program',
+  'command.user': 'Run as user',
+  'command.timeoutSeconds': 'Timeout',
+});
 
 interface Props {
   /** Null to add one. */
@@ -85,7 +103,7 @@ export function ChannelDialog({ channel, touches, onClose }: Props) {
           />
           <Fields draft={draft} edit={edit} hasSecret={hasStoredSecret(draft, saved)} />
           {test.isError && <Text size="sm">The channel is saved, but its test failed.</Text>}
-          <ProblemNote error={error} />
+          <ProblemNote error={error} labelOf={labelOf} />
           <Group justify="flex-end" gap="xs">
             <Button variant="default" onClick={onClose}>
               {saved === channel ? 'Cancel' : 'Close'}

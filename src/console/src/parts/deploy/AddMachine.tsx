@@ -8,6 +8,7 @@ import { call } from '../../api/world';
 import { State } from '../Badge';
 import { Facts } from '../Facts';
 import { ProblemNote } from '../ProblemNote';
+import { useCluster } from '../useCluster';
 import { deploy, deployRoute } from './deploy';
 import { emptyHost, HostFields, requestOf } from './HostFields';
 
@@ -19,12 +20,30 @@ type Stage =
 
 export function AddMachine() {
   const [open, setOpen] = useState(false);
+  const Dialog = useCluster().data?.singleNode ? SingleNodeDialog : AddMachineDialog;
   if (!useCan()(deployRoute)) return null;
   return (
     <>
       <Button onClick={() => setOpen(true)}>Add machine</Button>
-      {open && <AddMachineDialog onClose={() => setOpen(false)} />}
+      {open && <Dialog onClose={() => setOpen(false)} />}
     </>
+  );
+}
+
+function SingleNodeDialog({ onClose }: { onClose: () => void }) {
+  return (
+    <Modal opened onClose={onClose} title={<Text fw={600}>Add machine</Text>}>
+      <Stack gap="sm">
+        <Text size="sm">Machines cannot join a single-node cluster with an embedded store.</Text>
+        <Text size="sm">
+          Move the store first with <span className="mono">holdfast cluster move-store</span>, or create a cluster with{' '}
+          <span className="mono">holdfast cluster create --address …</span>.
+        </Text>
+        <Group justify="flex-end">
+          <Button onClick={onClose}>OK</Button>
+        </Group>
+      </Stack>
+    </Modal>
   );
 }
 

@@ -1,0 +1,53 @@
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
+
+namespace Holdfast.Management.Policies;
+
+/// <summary>Derives the status of a policy from its vaults and jobs. Pure.</summary>
+internal static class PolicyStatusRules
+{
+    /// <param name="jobs">The policy's jobs. The last run of each must be one that was not skipped or cancelled.</param>
+    /// <param name="problems">Why the policy could not be applied now.</param>
+    public static PolicyStatusInfo Of(
+        Policy policy,
+        IReadOnlyList<(string Vault, string Reason)> unreachable,
+        IEnumerable<JobInfo> jobs,
+        IReadOnlyList<PolicyProblem> problems
+    )
+    {
+        if (policy.Suspended)
+            return new(policy.Name, PolicyStatus.Suspended);
+        if (unreachable is [var (vault, reason), ..])
+            return new(policy.Name, PolicyStatus.Unreachable, $"Vault {vault} is unreachable. {reason}");
+
+        var affected = jobs.Select(job => OfJob(policy.Name, job)).OfType<PolicyStatusInfo>().ToList();
+        if (affected.MinBy(job => job.Status) is { } worst)
+        {
+            var others = affected.Count > 1 ? $" Also affected: {Plural.Of(affected.Count - 1, "other job")}." : "";
+            return worst with { Reason = worst.Reason + others };
+        }
+
+        return problems is [var first, ..]
+            ? new(policy.Name, PolicyStatus.Unknown, $"The policy is not valid now: {PolicyText.AsWritten(first)}")
+            : new(policy.Name, PolicyStatus.Active);
+    }
+
+    private static PolicyStatusInfo? OfJob(string policy, JobInfo job)
+    {
+        return job switch
+        {
+            { Last: { State: JobState.Failed } last } => Info(PolicyStatus.Failed, $"failed: {last.Reason}"),
+            { Status: JobStatus.Blocked } => Info(PolicyStatus.Blocked, $"cannot run: {job.Reason}"),
+            { Status: JobStatus.Retrying } => Info(PolicyStatus.Retrying, $"failed and will retry: {job.Reason}"),
+            { Status: JobStatus.Paused } => Info(PolicyStatus.Paused, "is paused"),
+            { Status: JobStatus.Disabled } => Info(PolicyStatus.Paused, "is disabled"),
+            { Last: { State: JobState.Missed } last } => Info(PolicyStatus.Missed, $"missed a run: {last.Reason}"),
+            { Last.Status: RunStatus.Incomplete } => Info(PolicyStatus.Incomplete, "saved an incomplete snapshot"),
+            _ => null,
+        };
+
+        PolicyStatusInfo Info(PolicyStatus status, string what) =>
+            new(policy, status, $"Job {job.Name} {what.TrimEnd('.')}.", job.Name);
+    }
+}

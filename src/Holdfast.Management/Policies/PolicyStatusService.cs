@@ -1,0 +1,40 @@
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
+using Holdfast.Management.Link;
+using Holdfast.Management.Vaults;
+
+namespace Holdfast.Management.Policies;
+
+/// <summary>Gathers the inputs of <see cref="PolicyStatusRules"/>.</summary>
+internal sealed class PolicyStatusService(AgentLink agent, PolicyDesk policies, VaultWatch vaults)
+{
+    public async Task<IReadOnlyList<PolicyStatusInfo>> ListAsync(CancellationToken cancellationToken)
+    {
+        var all = await agent.CallAsync(JobApi.List, cancellationToken);
+        var byPolicy = all.ToLookup(job => policies.OriginOf(job.Name)?.Policy);
+        List<PolicyStatusInfo> statuses = [];
+        foreach (var policy in policies.All.OrderBy(policy => policy.Name, StringComparer.Ordinal))
+        {
+            List<JobInfo> jobs = [];
+            foreach (var job in byPolicy[policy.Name])
+                jobs.Add(await WithLastOutcomeAsync(job, cancellationToken));
+            var problems = policies.Compile(policy).Problems;
+            statuses.Add(PolicyStatusRules.Of(policy, vaults.Unreachable(policy.Vaults), jobs, problems));
+        }
+
+        return statuses;
+    }
+
+    // A run that was skipped or cancelled must not hide the failure before it.
+    private async Task<JobInfo> WithLastOutcomeAsync(JobInfo job, CancellationToken cancellationToken)
+    {
+        if (job.Last?.State != JobState.Skipped)
+            return job;
+        var runs = (await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken)).Runs;
+        return job with
+        {
+            Last = runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed or JobState.Missed),
+        };
+    }
+}

@@ -1,0 +1,54 @@
+import type { Policy } from '../api/management';
+import { labelsFrom } from '../parts/fieldLabels';
+
+const ofPolicy = labelsFrom({
+  name: 'Name',
+  description: 'Description',
+  things: 'Protected items',
+  vaults: 'Vaults',
+  user: 'Run as user',
+  alertChannels: 'Alert channels',
+  rpoSeconds: 'RPO',
+  rtoSeconds: 'RTO',
+  'schedule.when': 'Schedule',
+  'schedule.zone': 'Time zone',
+  'schedule.window': 'Backup window',
+  'schedule.missed': 'Missed runs',
+  'schedule.bandwidth': 'Bandwidth limit',
+  'schedule.required': 'Allowed nodes',
+  'retention.keep': 'Retention',
+  'verification.checkWhen': 'Vault check schedule',
+  'verification.proofWhen': 'Restore verification schedule',
+  'verification.scratch': 'Scratch directory for verification',
+  'verification.boot': 'Boot disk images',
+  'verification.bootExpect': 'Expected text on the serial port',
+  'verification.bootTimeout': 'Boot timeout',
+  'verification.bootMemory': 'VM memory',
+  'verification.bootFirmware': 'VM firmware',
+  'verification.bootDiskBus': 'VM disk controller',
+});
+
+const ofItem = labelsFrom({
+  kind: 'Kind',
+  node: 'Node or role',
+  with: 'Node or role',
+  exclude: 'Exclude',
+  allowEmpty: 'Allow empty',
+  server: 'Server',
+  'server.engine': 'Engine',
+  'server.data': 'Data directory',
+  'server.spool': 'WAL archive directory',
+});
+
+/** What the policy form calls a field of the API. It is undefined for a field that only the YAML tab has. */
+export function policyFieldLabel(field: string, policy: Pick<Policy, 'things'>): string | undefined {
+  const [, rule] = /^retention\.keep\.(.+)$/.exec(field) ?? [];
+  if (rule) return `Keep ${rule}`;
+  const [, index, inner] = /^things\[(\d+)\](?:\.(.+))?$/.exec(field) ?? [];
+  if (index === undefined) return ofPolicy(field);
+  const number = Number(index) + 1;
+  if (inner === undefined) return `Item ${number}`;
+  const kind = policy.things?.[Number(index)]?.kind;
+  const nameLabel = kind === 'tree' || kind === 'image' ? 'Path' : 'Name';
+  return `${inner === 'name' ? nameLabel : (ofItem(inner) ?? inner)} of item ${number}`;
+}
