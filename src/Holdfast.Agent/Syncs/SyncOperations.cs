@@ -71,8 +71,11 @@ internal sealed class SyncOperations(
     public async Task<string> RunAsync(SyncInstance sync, CancellationToken cancellationToken)
     {
         if (!sync.Spec.IsMonitor)
+        {
             var queued = await jobs.RunAsync(sync.Name, cancellationToken);
             return $"{queued.Message} {queued.Warning}".TrimEnd();
+        }
+
         RequireSession(sync);
         var available = sync
             .Spec.Endpoints.Where(one => sync.Locate(one).Worker?.Fingerprint is not null)

@@ -3,7 +3,12 @@ namespace Holdfast.Contracts.Nodes;
 /// <summary>The subdirectories of a directory on a machine.</summary>
 /// <param name="Truncated">Whether there are more than <see cref="Limit"/>, so that some are not listed.</param>
 /// <param name="HasFiles">Whether it also contains anything that is not a directory.</param>
-public sealed record DirectoryListing(string Path, IReadOnlyList<string> Directories, bool Truncated, bool HasFiles = false)
+public sealed record DirectoryListing(
+    string Path,
+    IReadOnlyList<string> Directories,
+    bool Truncated,
+    bool HasFiles = false
+)
 {
     public const int Limit = 1000;
 }

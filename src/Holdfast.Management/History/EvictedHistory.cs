@@ -50,7 +50,8 @@ internal sealed record EvictedHistory(
             parts.Add($"anything that it recorded{since}");
         }
 
-        var message = $"The history is incomplete because node {node} was evicted. Missing: {string.Join(", and ", parts)}.";
+        var message =
+            $"The history is incomplete because node {node} was evicted. Missing: {string.Join(", and ", parts)}.";
         return parts.Count == 0 ? null : new(0, now, node, NodeLost, null, null, null, message, null);
     }
 }

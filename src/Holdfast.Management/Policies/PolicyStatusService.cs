@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Link;

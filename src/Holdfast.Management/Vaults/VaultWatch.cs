@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Hosting;

@@ -44,11 +44,16 @@ public sealed record SyncHold
                 $"{Source} is empty, so the sync would delete {Deletions} of {Plural.Of(Files, "file")} in {Destination}.",
             HoldReason.ReplacedRoot =>
                 $"{Source} is not the folder that was last synced with {Destination}; its disk may be unmounted or replaced."
-                    + (Deletions > 0 ? $" The sync would delete {Deletions} of {Plural.Of(Files, "file")} in {Destination}." : ""),
-            _ when Overwrites == 0 => $"The sync would delete or empty {Deletions} of {Plural.Of(Files, "file")} in {Destination}."
-                + History,
-            _ => $"The sync would overwrite {Overwrites} and delete {Deletions} of {Plural.Of(Files, "file")} in {Destination}."
-                + History,
+                    + (
+                        Deletions > 0
+                            ? $" The sync would delete {Deletions} of {Plural.Of(Files, "file")} in {Destination}."
+                            : ""
+                    ),
+            _ when Overwrites == 0 =>
+                $"The sync would delete or empty {Deletions} of {Plural.Of(Files, "file")} in {Destination}." + History,
+            _ =>
+                $"The sync would overwrite {Overwrites} and delete {Deletions} of {Plural.Of(Files, "file")} in {Destination}."
+                    + History,
         };
 
     private string History =>

@@ -32,15 +32,12 @@ public sealed class PolicyStatusTests
         PolicyProblem[] problems = [new("vaults", "is empty.")];
 
         Assert.Equal(
-            new("gold", PolicyStatus.Failed, "Job b failed: no room. Also affected: 1 other job.", "b"),
+            new PolicyStatusInfo("gold", PolicyStatus.Failed, "Job b failed: no room. Also affected: 1 other job.", "b"),
             PolicyStatusRules.Of(Gold, [], jobs, problems)
         );
         Assert.Equal(PolicyStatus.Unknown, PolicyStatusRules.Of(Gold, [], [], problems).Status);
         Assert.Equal(PolicyStatus.Unreachable, PolicyStatusRules.Of(Gold, [("office", "Gone.")], jobs, []).Status);
-        Assert.Equal(
-            PolicyStatus.Suspended,
-            PolicyStatusRules.Of(Gold with { Suspended = true }, [], jobs, []).Status
-        );
+        Assert.Equal(PolicyStatus.Suspended, PolicyStatusRules.Of(Gold with { Suspended = true }, [], jobs, []).Status);
     }
 
     [Fact]

@@ -124,12 +124,13 @@ public sealed class ProtectionStatusTests(DevService dev)
             .Distinct();
 
     private Task<JsonElement> WaitForItemAsync(string state) =>
-        dev.Admin.WaitForAsync("things?policy=watched", all => all.EnumerateArray().Any(item => item.Text("state") == state));
+        dev.Admin.WaitForAsync("things?policy=watched", all =>
+            all.EnumerateArray().Any(item => item.Text("state") == state)
+        );
 
     private Task<JsonElement> WaitForPolicyAsync(string status) =>
-        dev.Admin.WaitForAsync(
-            "policy-status",
-            all => all.EnumerateArray().Any(row => row.Text("policy") == "watched" && row.Text("status") == status)
+        dev.Admin.WaitForAsync("policy-status", all =>
+            all.EnumerateArray().Any(row => row.Text("policy") == "watched" && row.Text("status") == status)
         );
 
     private static string Policy(string directory) =>

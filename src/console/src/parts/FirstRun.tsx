@@ -101,7 +101,11 @@ function Steps() {
           {policy && !snapshot && run?.state !== 'running' && <BackUpNow policy={policy} />}
         </Step>
         <Step number={4} done={restored} title="Restore a file" text="Test the backup before you need it.">
-          {restore && <Button variant={restored ? 'default' : 'filled'} onClick={() => go(restore)}>Restore files…</Button>}
+          {restore && (
+            <Button variant={restored ? 'default' : 'filled'} onClick={() => go(restore)}>
+              Restore files…
+            </Button>
+          )}
         </Step>
       </Stack>
       {adding && <VaultDialog vault={newVault} suggestedName="backups" onClose={() => setAdding(false)} />}
