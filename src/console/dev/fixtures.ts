@@ -15,7 +15,7 @@ const role = (name: string, owner: string | null, types: Record<string, string>,
 
 const healthy = { quarantine: null, problems: null, description: null, powerTrouble: null };
 export const cluster: ClusterStatus = {
-  name: 'office', id: 'c1f2', profile: 'lan', revision: 4711, answeredBy: 'a', store: 'ok', lease: null, sharedVolumes: null, syncs: [], stopped: false, maintenance: null,
+  name: 'office', id: 'c1f2', profile: 'lan', revision: 4711, answeredBy: 'a', store: 'ok', lease: null, sharedVolumes: null, syncs: [], stopped: false, singleNode: false, maintenance: null,
   nodes: [
     { ...healthy, name: 'a', kind: 'member', voter: true, storeLeader: false, address: '10.0.0.11', state: 'up', intent: 'active', incarnation: 7, leaseAgeMs: 120, roles: ['management', 'orders'] },
     { ...healthy, name: 'b', kind: 'member', voter: true, storeLeader: true, address: '10.0.0.12', state: 'up', intent: 'active', incarnation: 3, leaseAgeMs: 40, roles: ['web', 'home-nightly'] },
@@ -102,8 +102,8 @@ export const things: Thing[] = [
 ];
 
 export const snapshots: SnapshotRow[] = [
-  { id: '3fa95c21', vault: 'main', status: 'ok', name: '/home on b', type: 'incremental', deltaBytes: 0.4 * GiB, usedBytes: 12 * GiB, sharedVolumes: [], proof: { state: 'passed', at: ago(40000), bootRun: null }, taken: ago(41000), host: 'b', node: 'b', operation: null, thing: null, paths: ['/home'], tags: ['home-nightly'] },
-  { id: '11bc0a77', vault: 'main', status: 'ok', name: 'volume data', type: 'full', deltaBytes: 40 * GiB, usedBytes: 40 * GiB, sharedVolumes: ['data'], proof: null, taken: ago(127000), host: 'a', node: 'a', operation: null, thing: null, paths: ['/srv/data'], tags: [] },
+  { id: '3fa95c21', vault: 'main', status: 'ok', vaultUnreachable: false, name: '/home on b', type: 'incremental', deltaBytes: 0.4 * GiB, usedBytes: 12 * GiB, sharedVolumes: [], proof: { state: 'passed', at: ago(40000), bootRun: null }, taken: ago(41000), host: 'b', node: 'b', operation: null, thing: null, paths: ['/home'], tags: ['home-nightly'] },
+  { id: '11bc0a77', vault: 'main', status: 'ok', vaultUnreachable: false, name: 'volume data', type: 'full', deltaBytes: 40 * GiB, usedBytes: 40 * GiB, sharedVolumes: ['data'], proof: null, taken: ago(127000), host: 'a', node: 'a', operation: null, thing: null, paths: ['/srv/data'], tags: [] },
 ];
 
 export const machine: MachineDetail = {

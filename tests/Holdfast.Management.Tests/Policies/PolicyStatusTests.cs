@@ -32,7 +32,12 @@ public sealed class PolicyStatusTests
         PolicyProblem[] problems = [new("vaults", "is empty.")];
 
         Assert.Equal(
-            new PolicyStatusInfo("gold", PolicyStatus.Failed, "Job b failed: no room. Also affected: 1 other job.", "b"),
+            new PolicyStatusInfo(
+                "gold",
+                PolicyStatus.Failed,
+                "Job b failed: no room. Also affected: 1 other job.",
+                "b"
+            ),
             PolicyStatusRules.Of(Gold, [], jobs, problems)
         );
         Assert.Equal(PolicyStatus.Unknown, PolicyStatusRules.Of(Gold, [], [], problems).Status);
