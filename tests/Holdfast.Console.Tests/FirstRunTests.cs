@@ -101,6 +101,7 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
         await window.GoAsync("/jobs", "Jobs");
         await _page.GetByRole(AriaRole.Link, new() { NameRegex = BackupJobName() }).First.ClickAsync();
         await window.PressAsync("Pause");
+        await window.PressAsync("Next month"); // This month may have no run left.
         await window.SeesAsync("Runs marked as paused will not start");
         await window.KeepAsync("paused-job", wholePage: true);
         await window.GoAsync("/policies", "Policies");
