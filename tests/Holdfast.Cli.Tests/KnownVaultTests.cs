@@ -41,7 +41,7 @@ public sealed class KnownVaultTests
         await agent.RunAsync("vault", "set", "office", "node=b");
         await agent.RunAsync("vault", "set", "far", "location=/mnt/far", "passwordFile=/etc/vault.key");
 
-        Assert.Matches("^office +/srv/vault +/etc/vault.key +12 +2026-03-01 10:00:00Z +-$", list.Lines[1]);
+        Assert.Matches("^office +/srv/vault +/etc/vault.key +12 +2026-03-01 10:00:00Z +unknown +-$", list.Lines[1]);
         var sent = agent.Asked.Where(asked => asked.StartsWith("PUT", StringComparison.Ordinal)).ToList();
         Assert.Contains("\"revision\":\"52ad\"", sent[0], StringComparison.Ordinal);
         Assert.Contains("\"revision\":\"none\"", sent[1], StringComparison.Ordinal);

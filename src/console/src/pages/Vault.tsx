@@ -41,7 +41,7 @@ export function Vault({ vault: name }: { vault: string }) {
         {(vault.statusReason ?? vault.trouble) && <Text size="sm" c="var(--bad)" mt="xs">{vault.statusReason ?? vault.trouble}</Text>}
         <Group gap="xs" mt="sm">
           <Act size="xs" needs="POST /vaults/{name}/test" params={{ name }} touches={['/vaults', '/snapshots']}>Test</Act>
-          {vault.trouble && !(vault.status === 'unreachable' && vault.snapshots) && <Act size="xs" needs="POST /vaults/{name}/create" params={{ name }} body={{}} touches={['/vaults', '/snapshots']}
+          {vault.trouble && <Act size="xs" needs="POST /vaults/{name}/create" params={{ name }} body={{}} touches={['/vaults', '/snapshots']}
             confirm={{ title: `Initialize ${name}`, verb: 'Initialize', children: <Text size="sm">Creates an empty vault at {vault.location}, with the password in {isSealed(vault) ? 'the cluster' : vault.passwordFile}. An existing vault is not modified.</Text> }}>Initialize…</Act>}
           <VaultWork vault={name} />
           <Act size="xs" needs="POST /vaults/{name}/unlock" params={{ name }} body={{ all }} touches={[]}
