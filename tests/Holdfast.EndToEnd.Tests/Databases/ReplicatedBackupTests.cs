@@ -8,6 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Databases;
 public sealed class ReplicatedBackupTests(ThreeDatabaseNodes lab) : IClassFixture<ThreeDatabaseNodes>
 {
     private const string Vault = "--vault /opt/beats/vault --password-file /opt/beats/key";
+    private const string Sealed = "sealed:0123456789abcdef";
     private const string Rows = "SELECT string_agg(id::text, ',' ORDER BY id) FROM orders";
 
     private ReplicatedDatabase _database = null!;
@@ -17,7 +18,10 @@ public sealed class ReplicatedBackupTests(ThreeDatabaseNodes lab) : IClassFixtur
     {
         _database = await lab.CreateDatabaseAsync("orders", "a, b, c");
         await lab["a"].ShellAsync($"echo secret >/opt/beats/key; holdfast vault init {Vault}");
-        await lab.Cluster.ApplyAsync(lab["a"], $"{Job("base", "full")}\n---\n{Job("wal", "log")}");
+
+        // The WAL job takes its sealed password through the failovers, and a standby is cloned with it.
+        await lab["a"].SealPasswordAsync(Sealed, "secret");
+        await lab.Cluster.ApplyAsync(lab["a"], $"{Job("base", "full")}\n---\n{Job("wal", "log", password: Sealed)}");
         await lab.UntilAsync(async () => await _database.SqlAsync("SHOW archive_command") != ":", "WAL is spooled");
         await RunJobAsync("base");
 
@@ -38,7 +42,7 @@ public sealed class ReplicatedBackupTests(ThreeDatabaseNodes lab) : IClassFixtur
         await CheckNewRoleAsync(points[^2]);
     }
 
-    private static string Job(string name, string type, string role = "orders") =>
+    private static string Job(string name, string type, string role = "orders", string password = "/opt/beats/key") =>
         $"""
             kind: Job
             name: {name}
@@ -48,7 +52,7 @@ public sealed class ReplicatedBackupTests(ThreeDatabaseNodes lab) : IClassFixtur
             type: {type}
             user: root
             vault: /opt/beats/vault
-            password-file: /opt/beats/key
+            password-file: {password}
             """;
 
     private async Task RunJobAsync(string name)

@@ -9,6 +9,7 @@ namespace Holdfast.EndToEnd.Tests.Jobs;
 public sealed class ClientTests(ThreePatientNodesAndSpare lab) : IClassFixture<ThreePatientNodesAndSpare>
 {
     private const string Vault = "--vault /opt/beats/vault --password-file /opt/beats/key";
+    private const string Sealed = "sealed:0123456789abcdef";
 
     private LabCluster Cluster => lab.Cluster;
 
@@ -16,19 +17,20 @@ public sealed class ClientTests(ThreePatientNodesAndSpare lab) : IClassFixture<T
     public async Task A_client_machine_is_protected_and_nobody_notices_when_its_power_goes_and_comes_back()
     {
         var (a, laptop) = (lab["a"], lab.Spare);
+        await a.SealPasswordAsync(Sealed, "secret"); // Before the client joins.
         await Cluster.CommandAsync(laptop, "node", "join", "--client", "--token", await Cluster.TokenAsync(a), "--address", laptop.Address, "--node", "d");
         await lab.UntilAsync(async () => (await Cluster.NodeAsync(a, "d")).Text("state") == "up", "the client machine is up");
         await Cluster.RefusedAsync(a, 2, "declaration.invalid", "role", "create", "web", "--process", "sleep infinity", "--possible-owners", "a,d");
         await laptop.ShellAsync($"mkdir /var/lib/holdfast/home; echo one >/var/lib/holdfast/home/letter; echo secret >/opt/beats/key; holdfast vault init {Vault}");
         await Cluster.ApplyAsync(a, Declarations.Sleeping("web", ""));
-        await Cluster.ApplyAsync(a, """
+        await Cluster.ApplyAsync(a, $$"""
             kind: Job
             name: home
             run: backup
             user: root
             placement: { required: [d] }
             vault: /opt/beats/vault
-            password-file: /opt/beats/key
+            password-file: {{Sealed}}
             paths: [/var/lib/holdfast/home]
             """);
         await Cluster.CommandAsync(a, "job", "run", "home", "--wait");
