@@ -36,6 +36,17 @@ public sealed class InstallScriptTests
         );
 
     [Fact]
+    public Task Missing_packages_are_the_first_of_the_next_steps() =>
+        RunAsync(
+            """
+            build 1
+            test "$(1/install | sed -n '/^Next:/{n;p}')" = '  systemctl enable --now holdfast'
+            printf 'echo missing: x, for y: apt-get install %s\n' libssl3 libssl3 etcd-server iproute2 >>1/holdfast
+            test "$(1/install | sed -n '/^Next:/{n;p}')" = '  apt-get install iproute2 libssl3'
+            """
+        );
+
+    [Fact]
     public Task Sleep_is_masked_unless_an_installation_allowed_it() =>
         RunAsync(
             """
@@ -69,6 +80,33 @@ public sealed class InstallScriptTests
             2/install --for-package
             2/install --for-package --uninstall
             test "$(find root/etc root/usr ! -type d)" = $units/holdfast.service
+            """
+        );
+
+    [Fact]
+    public Task The_package_is_not_removed_from_a_running_node_and_a_purge_keeps_the_data() =>
+        RunAsync(
+            $"""
+            export DPKG_ROOT=$DESTDIR PATH=$PWD/bin:$PATH
+            scripts='{Repository.Root}/packaging/debian'
+            mkdir -p bin root/usr/lib root/run/systemd/system root/var/lib/holdfast root/etc/holdfast
+            printf '#!/bin/sh\necho $state\n' >bin/systemctl; chmod +x bin/systemctl
+            build root/usr/lib/holdfast
+            sh "$scripts/postinst" configure
+            touch root/var/lib/holdfast/node.json root/etc/holdfast/environment
+
+            for state in active activating deactivating; do
+              if state=$state sh "$scripts/prerm" remove 2>errors; then exit 1; fi
+              grep 'running cluster node' errors
+              state=$state sh "$scripts/prerm" upgrade
+              test -x root/opt/holdfast/current/holdfast
+            done
+
+            state=inactive sh "$scripts/prerm" remove
+            sh "$scripts/postrm" remove
+            sh "$scripts/postrm" purge
+            test ! -e root/opt/holdfast
+            ls root/var/lib/holdfast/node.json root/etc/holdfast/environment
             """
         );
 
