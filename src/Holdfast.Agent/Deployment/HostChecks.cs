@@ -10,6 +10,10 @@ internal sealed class HostChecks(DeployCluster cluster, DeployRequest request, H
 {
     public const string WorkDirectory = "/opt/holdfast-deploy";
 
+    public const string ManualRollback =
+        $"To revert it, run '{WorkDirectory}/undo' on the host. If the node has joined, run 'holdfast node evict' first "
+        + "and add --evicted.";
+
     private const string Etcd = "etcd";
     private const long StateBytes = 512L << 20;
     private static readonly TimeSpan ClockWarning = TimeSpan.FromSeconds(2);
@@ -134,8 +138,10 @@ internal sealed class HostChecks(DeployCluster cluster, DeployRequest request, H
         host.Has("unfinished")
             ? (
                 Failed,
-                $"Another deployment is running or did not finish. To revert it, evict its node if it joined, then run {WorkDirectory}/undo on the host."
+                $"Another deployment is running or did not finish. {ManualRollback}"
             )
+        : Installs && host.Has("noexec")
+            ? (Failed, "/opt is mounted with noexec, but Holdfast is installed and run from there.")
         : Installs ? (Ok, "Holdfast is not installed yet.")
         : host.Has("sleeps") && !request.Client
             ? (
@@ -153,6 +159,9 @@ internal sealed class HostChecks(DeployCluster cluster, DeployRequest request, H
 
     private (HostCheckResult, string) CheckMembership() =>
         host.Has("member")
+        && cluster.Nodes.FirstOrDefault(node => host.All("address").Contains(node.Address)) is { } known
+            ? (Failed, $"The host already belongs to a cluster, and has the address of node {known.Name} of this one.")
+        : host.Has("member")
             ? (
                 Failed,
                 "The host already belongs to a cluster. Evict it there, stop holdfast.service and empty /var/lib/holdfast."

@@ -7,6 +7,8 @@ namespace Holdfast.Agent.Deployment;
 /// <summary>Decides whether a host's key is trusted, before any credential is sent.</summary>
 internal sealed partial class HostKeyVerifier(SshCommand ssh, DeploymentOptions options)
 {
+    private const string PrintFingerprints = "cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -";
+
     // A fingerprint may be of any of the host's keys, but a handshake shows only one.
     private static readonly string[] Algorithms =
     [
@@ -33,7 +35,7 @@ internal sealed partial class HostKeyVerifier(SshCommand ssh, DeploymentOptions 
                 ErrorKind.Invalid,
                 "deploy.host-key-invalid",
                 "The host key is not a fingerprint of the form SHA256:… with 43 characters after the colon.",
-                "Print it on the host: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub"
+                $"Print it with '{PrintFingerprints}' on the host."
             );
         }
 
@@ -50,7 +52,7 @@ internal sealed partial class HostKeyVerifier(SshCommand ssh, DeploymentOptions 
                     ErrorKind.Forbidden,
                     "deploy.host-key-unknown",
                     $"The host key of {Host} is not verified. It presents the {key.Type} key {key.Fingerprint}.",
-                    "Compare it with 'ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub' on the host, then pass it with --host-key."
+                    $"Compare it with '{PrintFingerprints}' on the host, then pass it with --host-key."
                 );
         }
 

@@ -24,6 +24,7 @@ internal sealed class HostSession(SshCommand command, string[] sshOptions, strin
 
     private readonly ChildProcess _ssh = command.Start(sshOptions, RemoteCommand, secret);
     private volatile string _errors = "";
+    private string _lastGreeting = "";
     private Task _readingErrors = Task.CompletedTask;
 
     public bool IsLost { get; private set; }
@@ -138,6 +139,7 @@ internal sealed class HostSession(SshCommand command, string[] sshOptions, strin
         {
             if (line.EndsWith(Ready, StringComparison.Ordinal))
                 return true;
+            _lastGreeting = line;
         }
 
         return false;
@@ -182,11 +184,15 @@ internal sealed class HostSession(SshCommand command, string[] sshOptions, strin
     {
         if (_ssh.ExitCode != SshCommand.Failed)
         {
+            // nologin and forced commands give their reason on standard output.
+            var reason = SshCommand.LastWords($"{_lastGreeting}\n{_errors}");
             return new(
                 ErrorKind.Forbidden,
                 "deploy.no-root",
-                $"Cannot run bash as root through {command.Target}: {SshCommand.LastWords(_errors)}.",
-                "Log in as root, or as an account that may run any command with sudo, and give its sudo password."
+                $"Cannot run bash as root through {command.Target}: {reason}.",
+                reason.Contains("must have a tty", StringComparison.Ordinal)
+                    ? "Log in as root, or add 'Defaults:USER !requiretty' for this account to sudoers."
+                    : "Log in as root, or as an account that may run any command with sudo, and give its sudo password."
             );
         }
 

@@ -15,6 +15,9 @@ public sealed class NodeDeployment(
     DeploymentOptions options
 ) : IDisposable
 {
+    /// <summary>What to do after a deployment that was not rolled back.</summary>
+    public const string ManualRollback = HostChecks.ManualRollback;
+
     private static readonly TimeSpan TokenLifetime = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan TestLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StoreLimit = TimeSpan.FromSeconds(90);
@@ -25,7 +28,7 @@ public sealed class NodeDeployment(
     private HostSession? _session;
     private (DeployPlan Plan, string? Release)? _checked;
     private string? _tokenId;
-    private bool _installedPackages;
+    private string _packagesLeft = "";
 
     private HostSession Session => _session!;
 
@@ -71,7 +74,7 @@ public sealed class NodeDeployment(
                 ),
                 _ => StepFailed("deploy", error.Message),
             };
-            var outcome = await RollBackAsync(plan);
+            var outcome = await RollBackAsync(plan) + _packagesLeft;
             throw new HoldfastException(cause.Kind, cause.Code, $"{cause.Message} {outcome}", cause.Hint, error);
         }
 
@@ -169,8 +172,9 @@ public sealed class NodeDeployment(
         await StepAsync("begin the deployment", ["begin", _id], cancellationToken);
         if (plan.Packages.Count > 0)
         {
-            _installedPackages = true;
+            _packagesLeft = " Any packages that apt-get did install stay.";
             await StepAsync("install packages", ["packages", .. plan.Packages], cancellationToken);
+            _packagesLeft = $" Packages that were installed stay: {string.Join(", ", plan.Packages)}.";
             await report($"installed the packages {string.Join(", ", plan.Packages)}");
         }
 
@@ -241,23 +245,23 @@ public sealed class NodeDeployment(
     /// <summary>The cluster comes first: with two voters, stopping one before it is removed would cost the quorum.</summary>
     private async Task<string> RollBackAsync(DeployPlan plan)
     {
-        var undo = $"run {HostChecks.WorkDirectory}/undo as root on {target.Host}";
-        var packages = _installedPackages
-            ? $" Packages that were installed stay: {string.Join(", ", plan.Packages)}."
-            : "";
+        // Without a token, this deployment did not join the host. If another one did, undo must refuse.
+        var undo =
+            $"run '{HostChecks.WorkDirectory}/undo{(_tokenId is null ? "" : " --evicted")}' as root on {target.Host}";
         if (_tokenId is { } id && await FailureOfAsync(() => CancelJoinAsync(id)) is { } stuck)
         {
             return $"The rollback failed: {stuck.Message} Node {plan.Node} may still be a member, so Holdfast was left "
-                + $"running on the host. Run 'holdfast node evict {plan.Node}', then {undo}.{packages}";
+                + $"running on the host. If 'holdfast node list' shows it, run 'holdfast node evict {plan.Node}'. "
+                + $"Then {undo}.";
         }
 
         if (await FailureOfAsync(UndoAsync) is { } failure)
         {
             return $"The host is not a member of the cluster, but could not be cleaned up: {failure.Message} "
-                + $"If {HostChecks.WorkDirectory} still exists, Holdfast may be installed and running: {undo}.{packages}";
+                + $"If {HostChecks.WorkDirectory} still exists, Holdfast may be installed and running: {undo}.";
         }
 
-        return $"The deployment was rolled back.{packages}";
+        return "The deployment was rolled back.";
     }
 
     private Task CancelJoinAsync(string tokenId) =>

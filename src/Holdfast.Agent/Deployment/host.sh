@@ -13,11 +13,16 @@ state=/var/lib/holdfast
 
 has_entries() { [[ -n $(ls -A "$1" 2>/dev/null) ]]; }
 
-free_kib() {
+nearest_existing() {
   local path=$1
   while [[ ! -e $path ]]; do path=$(dirname "$path"); done
-  df --output=avail -k "$path" | tail -n 1 | tr -d ' '
+  echo "$path"
 }
+
+free_kib() { df --output=avail -k "$(nearest_existing "$1")" | tail -n 1 | tr -d ' '; }
+
+# The last line is the mount on top.
+is_noexec() { [[ ,$(findmnt -no OPTIONS --target "$(nearest_existing "$1")" | tail -n 1), == *,noexec,* ]]; }
 
 # Whether the state directory has anything that a join would replace.
 has_cluster_data() {
@@ -57,6 +62,7 @@ step_probe() {
   [[ $(systemctl is-enabled etcd.service) != enabled ]] || echo etcd-service=yes
   [[ ! -e $prefix/.allow-sleep ]] || echo sleeps=yes
   [[ ! -e $work ]] || echo unfinished=yes
+  ! is_noexec "$work" || echo noexec=yes
   [[ ! -e $state/node.json ]] || echo member=yes
   ! has_cluster_data || echo data=yes
   if command -v holdfast >/dev/null || has_entries "$prefix" || systemctl cat holdfast.service >/dev/null; then
@@ -94,12 +100,36 @@ step_begin() {
   chmod 700 "$work/undo"
 }
 
+# DPkg::Lock::Timeout does not cover the locks of the lists and of the downloads, which apt-daily holds on a new host.
+apt_get_waiting() {
+  local output
+  SECONDS=0
+  until output=$(apt-get -qq "$@" 2>&1); do
+    if [[ $output != *"Could not get lock"* ]] || ((SECONDS > 120)); then
+      echo "$output"
+      return 1
+    fi
+    sleep 1
+  done
+}
+
+# One broken source fails an update, but the others may have the packages.
+install_packages() {
+  local update install=(install -y --no-install-recommends --no-remove "$@")
+  if apt_get_waiting "${install[@]}" >/dev/null; then return; fi
+  update=$(apt_get_waiting update) || true
+  apt_get_waiting "${install[@]}" || {
+    tail -n 2 <<<"$update"
+    return 1
+  }
+}
+
 step_packages() {
-  local status=0 options=(-y -qq --no-install-recommends --no-remove -o DPkg::Lock::Timeout=120)
+  local status=0
   export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
   # Holdfast runs etcd itself. The package would start one on the same ports.
   [[ " $* " != *" etcd-server "* ]] || systemctl mask --quiet --runtime etcd.service
-  apt-get install "${options[@]}" "$@" || { apt-get update -qq && apt-get install "${options[@]}" "$@"; } || status=$?
+  install_packages "$@" || status=$?
   if [[ " $* " == *" etcd-server "* ]]; then
     systemctl unmask --quiet --runtime etcd.service
     if systemctl cat etcd.service >/dev/null 2>&1; then systemctl disable --quiet --now etcd.service; fi

@@ -138,8 +138,8 @@ internal static class DeployCommand
         });
         using var notice = interrupted.Token.Register(() =>
             run.Report.Warn(
-                "Interrupted. The rollback begins when the current step has finished. A second Ctrl-C skips it: then "
-                    + "run 'holdfast node evict' if the node has joined, and /opt/holdfast-deploy/undo on the host."
+                "Interrupted. The rollback begins when the current step has finished. A second Ctrl-C leaves the "
+                    + $"deployment unfinished. {NodeDeployment.ManualRollback}"
             )
         );
         try

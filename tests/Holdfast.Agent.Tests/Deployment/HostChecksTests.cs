@@ -41,6 +41,7 @@ public sealed class HostChecksTests
     [InlineData("architecture", "system=Linux aarch64")]
     [InlineData("packages", "missing=libssl.so.3")]
     [InlineData("installation", "unfinished=yes")]
+    [InlineData("installation", "noexec=yes")]
     [InlineData("installation", "installed=")]
     [InlineData("installation", """installed={"version":"1.0.0","commit":"def"}""")]
     [InlineData("membership", "member=yes")]

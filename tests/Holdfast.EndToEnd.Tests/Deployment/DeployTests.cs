@@ -11,6 +11,19 @@ public sealed class DeployTests(DeploymentLab lab) : IClassFixture<DeploymentLab
 {
     private const string WrongKey = "SHA256:AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
+    // The lab has no package archive, so this only puts etcd back. The lists are stale and locked, and a source is broken.
+    private const string AptGet = """
+        #!/bin/sh
+        fail() { echo "E: $1" >&2; exit 100; }
+        case $* in *update*)
+            test ! -e /tmp/offline || fail 'No route to host'
+            test -e /tmp/unlocked || { touch /tmp/unlocked; fail 'Could not get lock /var/lib/apt/lists/lock'; }
+            touch /tmp/lists; fail 'Some index files failed to download'
+        esac
+        test -e /tmp/lists || fail 'Unable to locate package'
+        echo "$@" >/tmp/apt; mv /tmp/etcd /usr/bin/etcd
+        """;
+
     private LabHost A => lab.A;
 
     private LabHost B => lab.B;
@@ -21,7 +34,10 @@ public sealed class DeployTests(DeploymentLab lab) : IClassFixture<DeploymentLab
         var before = await lab.SnapshotAsync();
         var key = await lab.FingerprintAsync();
 
-        Assert.Contains(key, await FailsAsync("deploy.host-key-unknown", "root@b"));
+        var unknown = await FailsAsync("deploy.host-key-unknown", "root@b");
+        Assert.Contains(key, unknown);
+        var printFingerprints = unknown.Split('\'')[1].Replace("ssh_host_*_key", "lab/*", StringComparison.Ordinal);
+        Assert.Contains(key, await B.ShellAsync(printFingerprints));
         await FailsAsync("deploy.host-key-mismatch", $"root@b --host-key {WrongKey}");
         await A.ShellAsync("echo \"b $(cat ~/.ssh/id_ed25519.pub)\" >~/.ssh/known_hosts");
         await FailsAsync("deploy.host-key-changed", $"root@b --host-key {key}");
@@ -30,14 +46,19 @@ public sealed class DeployTests(DeploymentLab lab) : IClassFixture<DeploymentLab
         Assert.Contains("as voting member b at " + B.Address, await SucceedsAsync("root@b --dry-run"));
         await FailsAsync("deploy.login-refused", "admin@b --ssh-password-file /etc/hostname");
         await FailsAsync("deploy.no-root", "admin@b");
+        await B.ShellAsync("echo 'Defaults requiretty' >>/etc/sudoers");
+        Assert.Contains("!requiretty", await FailsAsync("deploy.no-root", "admin@b"));
+        await B.ShellAsync("sed -i /requiretty/d /etc/sudoers; useradd --home-dir /srv -s /sbin/nologin -p '*' closed");
+        Assert.Contains("account is currently not available", await FailsAsync("deploy.no-root", "closed@b"));
         await A.ShellAsync("rm ~/.ssh/known_hosts");
 
-        await B.ShellAsync("mkdir /var/lib/holdfast/etcd");
+        await B.ShellAsync("mkdir /var/lib/holdfast/etcd; mount -t tmpfs -o noexec tmpfs /opt");
         var failed = await FailsAsync(
             "deploy.check-failed",
             $"root@b --node a --host-key {await lab.FingerprintAsync("ecdsa")}"
         );
-        await B.ShellAsync("rmdir /var/lib/holdfast/etcd");
+        await B.ShellAsync("rmdir /var/lib/holdfast/etcd; umount /opt");
+        Assert.Contains("/opt is mounted with noexec", failed);
         Assert.Contains("data of an earlier cluster", failed);
         Assert.Contains("already has a node a", failed);
         await AssertUnchangedAsync(before);
@@ -57,15 +78,22 @@ public sealed class DeployTests(DeploymentLab lab) : IClassFixture<DeploymentLab
         Assert.Contains("The deployment was rolled back.", failed);
         await AssertUnchangedAsync(before);
 
-        // The lab has no package archive, so this apt-get only puts etcd back.
-        await B.WriteAsync("#!/bin/sh\necho \"$@\" >/tmp/apt; mv /tmp/etcd /usr/bin/etcd", "/usr/bin/apt-get");
-        await B.ShellAsync("mv /usr/bin/etcd /tmp/etcd");
+        await B.WriteAsync(AptGet, "/usr/bin/apt-get");
+        await B.ShellAsync("mv /usr/bin/etcd /tmp/etcd; touch /tmp/offline");
+        var offline = await FailsAsync("deploy.step-failed", login);
+        Assert.Contains("Unable to locate package; E: No route to host. The deployment was rolled back.", offline);
+        Assert.DoesNotContain("stay: etcd-server", offline);
+        await AssertUnchangedAsync(before);
+
+        await B.ShellAsync("rm /tmp/offline");
         Assert.Contains("Install missing packages with apt-get: etcd-server.", await SucceedsAsync(login));
 
         Assert.EndsWith(" etcd-server\n", await B.ShellAsync("cat /tmp/apt"));
         Assert.True((await lab.Cluster.NodeAsync(A, "b")).GetProperty("voter").GetBoolean());
         await B.ShellAsync("systemctl is-enabled holdfast; test ! -e /opt/holdfast-deploy; holdfast node test a");
-        Assert.Contains("already belongs to a cluster", await FailsAsync("deploy.check-failed", login + " --node c"));
+        var repeated = await FailsAsync("deploy.check-failed", login + " --node c");
+        Assert.Contains("already belongs to a cluster", repeated);
+        Assert.DoesNotContain("empty /var/lib/holdfast", repeated);
         await AssertNoSecretsAsync();
         await lab.RemoveAsync();
     }
@@ -96,6 +124,18 @@ public sealed class DeployTests(DeploymentLab lab) : IClassFixture<DeploymentLab
         await B.ShellAsync("nft delete table inet f; systemctl is-active holdfast");
         await lab.Cluster.CommandAsync(A, "node", "evict", "b", "--yes");
         await B.ShellAsync("/opt/holdfast-deploy/undo --evicted");
+        await AssertUnchangedAsync(before);
+
+        // If the rollback cannot reach the host, the command that it names finishes the work.
+        await RejectNodeApiAsync();
+        var unreachable = await InterruptAsync(
+            login,
+            after: "joined the cluster",
+            $"printf 'Host b\\nPort 1\\n' >~/.ssh/config; kill {Ssh}"
+        );
+        await A.ShellAsync("rm ~/.ssh/config");
+        Assert.Contains("could not be cleaned up", unreachable.Output);
+        await B.ShellAsync($"nft delete table inet f; {unreachable.Output.Split("run '")[^1].Split('\'')[0]}");
         await AssertUnchangedAsync(before);
 
         await SucceedsAsync(login);
