@@ -135,11 +135,7 @@ internal sealed class HostChecks(DeployCluster cluster, DeployRequest request, H
         : (Failed, $"The host has no apt-get. Install the equivalents of these Debian packages: {List(Packages)}.");
 
     private (HostCheckResult, string) CheckInstallation() =>
-        host.Has("unfinished")
-            ? (
-                Failed,
-                $"Another deployment is running or did not finish. {ManualRollback}"
-            )
+        host.Has("unfinished") ? (Failed, $"Another deployment is running or did not finish. {ManualRollback}")
         : Installs && host.Has("noexec")
             ? (Failed, "/opt is mounted with noexec, but Holdfast is installed and run from there.")
         : Installs ? (Ok, "Holdfast is not installed yet.")
