@@ -58,7 +58,7 @@ const run = (seconds: number, state: RunInfo['state'], more: Partial<RunInfo> = 
   started: ago(seconds - 2), ended: state === 'running' ? null : ago(seconds - 240), snapshot: state === 'completed' ? '3fa95c21' : null, figures: { readBytes: 12 * GiB, addedBytes: 0.4 * GiB, files: 48213 }, ...more,
 });
 
-const idle = { next: null, present: null, removeAt: null };
+const idle = { next: null, present: null, removeAt: null, rerunOverwrites: null };
 export const jobs: JobInfo[] = [
   { ...idle, name: 'home-nightly', kind: 'backup', schedule: '0 2 * * *', state: 'running', status: 'running', reason: 'at work on b', owner: 'b', next: new Date(start + 36000e3).toISOString(), last: run(86400, 'completed'), present: run(130, 'running') },
   { ...idle, name: 'office-check', kind: 'check', schedule: 'every 6h', state: 'waiting', status: 'scheduled', reason: 'the next run is due at 18:00', owner: 'a', next: new Date(start + 7200e3).toISOString(), last: run(14400, 'failed') },
