@@ -129,6 +129,10 @@ public enum AlertTrigger
     [JsonStringEnumMemberName("recovery-sheet-unsaved")]
     RecoverySheetUnsaved,
 
+    /// <summary>A registered vault is missing or does not answer.</summary>
+    [JsonStringEnumMemberName("vault-unreachable")]
+    VaultUnreachable,
+
     /// <summary>No node has a cluster shared volume attached.</summary>
     [JsonStringEnumMemberName("volume-unavailable")]
     VolumeUnavailable,
