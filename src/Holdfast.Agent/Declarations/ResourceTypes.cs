@@ -14,6 +14,7 @@ using Holdfast.Agent.Resources.Scripts;
 using Holdfast.Agent.Resources.Services;
 using Holdfast.Agent.Resources.Shares;
 using Holdfast.Agent.Resources.Vaults;
+using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Upgrades;
@@ -28,7 +29,7 @@ public static class ResourceTypes
     public static IReadOnlyList<IResourceType> All { get; } = 
     [
         new ProcessResourceType(), new ScriptResourceType(), new AddressResourceType(), new DiskResourceType(), new OcfResourceType(), new FilesResourceType(), new ServiceResourceType(), new NetworkNameType(), new FileShareType(), new JobResourceType(), new VaultServerType(), new ManagementType(),
-        new PostgresResourceType(), .. RecoveryResourceType.All,
+        new PostgresResourceType(), VirtualMachineType.Instance, .. RecoveryResourceType.All,
     ];
 
     /// <summary>Finds a type by its name in declarations.</summary>

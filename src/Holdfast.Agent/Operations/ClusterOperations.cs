@@ -61,8 +61,9 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
             (view, seen) => [done = Planner.PlanMove(view, seen, role, to)],
             cancellationToken);
         journal.Add("role.move-asked", $"A move of role {role} was requested.", role.Value);
+        if (done!.Next.Migration is { } migration) return $"Role {role} is migrating live from {done.Next.Owner} to {migration.Target}.";
         var moving = Situation().View.ReplicationOf(role) is null ? $"Role {role} is moving" : $"Database {role} is switching over";
-        return $"{moving} from {done!.Next.Owner}{(done.Next.Target is { } target ? $" to {target}" : "")}.";
+        return $"{moving} from {done.Next.Owner}{(done.Next.Target is { } target ? $" to {target}" : "")}.";
     }
 
     /// <summary>Takes a role back to a more preferred owner, or says that it stays.</summary>
@@ -71,7 +72,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         PlanStep.Place? done = null;
         await CommitAsync((view, seen) => [done = stay ? Planner.PlanStay(view, seen, role) : Planner.PlanFailback(view, seen, role)], cancellationToken);
         journal.Add(stay ? "role.stay-asked" : "role.failback-agreed", done!.Because.Sentence, role.Value);
-        return stay ? $"Role {role} stays on {done.Next.Owner}." : $"Role {role} is moving from {done.Next.Owner} to {done.Next.Target}.";
+        return stay ? $"Role {role} stays on {done.Next.Owner}." : $"Role {role} is moving from {done.Next.Owner} to {done.Next.Migration?.Target ?? done.Next.Target}.";
     }
 
     /// <summary>Wants a role online; a failed one gets a new chance.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Leases;
 using Holdfast.Cluster.Leases;
+using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
@@ -146,12 +147,14 @@ internal sealed partial class PlannerLoop(
             case PlanStep.Place place:
                 var (kind, text) = place.Next.Phase switch
                 {
+                    PlacementPhase.Assigned when place.Next.Migration is { Stage: MigrationStage.Failed } => ("role.migration-failed", ""),
+                    PlacementPhase.Assigned when place.Next.Migration is { Stage: MigrationStage.Requested } => ("role.migrating", $"Role {place.Next.Role} is migrating live."),
                     PlacementPhase.Assigned => ("role.assigned", $"Role {place.Next.Role} is assigned to {place.Next.Owner} at epoch {place.Next.Epoch}."),
                     PlacementPhase.Releasing => ("role.releasing", $"Role {place.Next.Role} is stopping on {place.Next.Owner}."),
                     PlacementPhase.Failed => ("role.failed", $"Role {place.Next.Role} has failed and stays offline."),
                     _ => ("role.released", $"Role {place.Next.Role} has no owner."),
                 };
-                journal.Add(kind, $"{text} {step.Because.Sentence}", place.Next.Role.Value, epoch: place.Next.Epoch.ToString(), because: step.Because.Rule);
+                journal.Add(kind, $"{text} {step.Because.Sentence}".TrimStart(), place.Next.Role.Value, epoch: place.Next.Epoch.ToString(), because: step.Because.Rule);
                 break;
             case PlanStep.UpdateRole update:
                 journal.Add(KindOf(step.Because), step.Because.Sentence, update.Next.Name.Value, because: step.Because.Rule);

@@ -78,6 +78,9 @@ public sealed record ResourceContext
     /// <summary>Gets what runs the members of replicated databases; null where there are none, as in a simulation.</summary>
     public IDatabaseMembers? Databases { get; init; }
 
+    /// <summary>Gets this node's live migrations; null where there are none, as in a simulation.</summary>
+    internal VirtualMachines.LiveMigrations? Migrations { get; init; }
+
     /// <summary>Gets what is cancelled when the lease has expired. The leash has ended the unit then, and no stop follows.</summary>
     public CancellationToken Abandoned { get; init; }
 

@@ -15,6 +15,7 @@ using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Postgres.Members;
 using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Agent.Scheduling;
 using Holdfast.Agent.Vaults;
 using Holdfast.Leash.Protocol;
@@ -30,6 +31,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     private readonly RoleRunner _runner;
     private readonly NodeShutdown _shutdown;
     private readonly DatabaseMembers _databases;
+    private readonly LiveMigrations _migrations;
     private bool _adoptedAny;
 
     public RoleFeature(
@@ -68,6 +70,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
                 CreateServer = options => new PostgresServer(options),
             }
         );
+        _migrations = CreateMigrations(node, leases.Keeper);
         var context = new RoleRunContext(
             node.Name,
             node.Leash,
@@ -86,6 +89,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
             WasSuspendedSince = leases.Keeper.WasSuspendedSince,
             Logins = vaults.Logins.FindAsync,
             Databases = _databases,
+            Migrations = _migrations,
         };
         _runner = new RoleRunner(
             node.Registry,
@@ -121,6 +125,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     public void AddLoops(NodeLoops loops)
     {
         loops.AddCritical(_runner.RunAsync);
+        loops.Add("live migrations", _migrations.RunAsync);
         if (Environment.IsPrivilegedProcess) // A development cluster leaves the machine as it is.
             loops.Add("/etc/hosts", new HostsFile("/etc/hosts", _node.Feed, _node.Logger<HostsFile>()).RunAsync);
         if (!_node.Local.Identity.Client && !_adoptedAny) // Adopting a role has the same effect.
@@ -161,4 +166,32 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     public Task ShutDownAsync() => _shutdown.RunAsync(hasPeers: _node.Local.Identity.Store != StoreKind.Embedded);
 
     public void Dispose() => _probes.Dispose();
+
+    private static LiveMigrations CreateMigrations(NodeContext node, LeaseKeeper keeper) =>
+        new(
+            new()
+            {
+                Node = node.Name,
+                Feed = node.Feed,
+                Registry = node.Registry,
+                Journal = node.Journal,
+                Time = node.Time,
+                Keys = node.Local.Keys,
+                IncarnationFor = view => keeper.MayActOn(view) ? keeper.Standing.Incarnation : null,
+                CreateContext = (role, resource, warrant) =>
+                    new()
+                    {
+                        Role = role,
+                        Resource = resource,
+                        Node = node.Name,
+                        Warrant = warrant,
+                        Leash = node.Leash,
+                        Peers = LonelyPeers.Instance,
+                        LogDirectory = node.LogDirectory,
+                        RunDirectory = node.Options.RunDirectory,
+                        Time = node.Time,
+                        Logger = node.Logger<LiveMigrations>(),
+                    },
+            }
+        );
 }

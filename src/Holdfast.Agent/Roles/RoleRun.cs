@@ -7,6 +7,7 @@ using Holdfast.Agent.Probes;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
@@ -30,6 +31,9 @@ internal sealed record RoleRunContext(
 
     /// <summary>Gets what runs the members of replicated databases.</summary>
     public IDatabaseMembers? Databases { get; init; }
+
+    /// <summary>Gets this node's live migrations.</summary>
+    public LiveMigrations? Migrations { get; init; }
 }
 
 /// <summary>How a role came to this node, to be measured.</summary>
@@ -233,7 +237,7 @@ internal sealed class RoleRun
             {
                 Role = _machine.Spec, Resource = spec, Node = _context.Node, Warrant = _warrant, Leash = _context.Leash, Peers = _context.Peers, Jobs = _context.Jobs,
                 HandedOver = _handedOver && !_runs.ContainsKey(spec.Name), LogDirectory = _context.LogDirectory, RunDirectory = _context.RunDirectory, Time = _context.Time, Logger = _context.Logger,
-                Logins = _context.Logins, Databases = _context.Databases, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
+                Logins = _context.Logins, Databases = _context.Databases, Migrations = _context.Migrations, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
             });
         }
         catch (Exception exception)

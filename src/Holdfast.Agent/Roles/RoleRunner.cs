@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Planning;
+using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
@@ -326,7 +327,7 @@ internal sealed partial class RoleRunner(
     {
         if (_held.IsEmpty || keeper.Standing.ArmedUntil is null) return;
         var strays = _held.Where(unit => view.WhyFrozen(new RoleName(unit.Role!)) is null && (!view.Placements.TryGetValue(new RoleName(unit.Role!), out var placement) || placement.Value.IsFree
-            || placement.Value.Owner != context.Node || placement.Value.Epoch.ToLeash() != unit.Epoch)).ToList();
+            || placement.Value.Owner != context.Node || placement.Value.Epoch.ToLeash() != unit.Epoch) && !IsReceivedGuest(view, new RoleName(unit.Role!))).ToList();
         _held = _held.RemoveRange(strays);
         foreach (var role in strays.GroupBy(unit => new RoleName(unit.Role!)))
         {
@@ -334,6 +335,11 @@ internal sealed partial class RoleRunner(
             _ = EndStraysAsync(role.Key, [.. role.OrderBy(unit => unit.Kind)], cancellationToken); // Processes before what they stand on.
         }
     }
+
+    /// <summary>Whether the role's unit here may be the only copy of a guest that this node is about to own.</summary>
+    private bool IsReceivedGuest(ClusterView view, RoleName role) =>
+        view.Placements.GetValueOrDefault(role).Value?.Migration is { Stage: MigrationStage.Received or MigrationStage.HandedOver } migration
+        && MigrationRules.FateOfCopy(view, role, migration.Id, context.Node, keeper.Standing.Incarnation) == CopyFate.Keep;
 
     private async Task EndStraysAsync(RoleName role, IEnumerable<HeldUnit> strays, CancellationToken cancellationToken)
     {

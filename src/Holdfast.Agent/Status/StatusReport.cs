@@ -7,6 +7,7 @@ using Holdfast.Agent.Planning;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Leases;
+using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -295,7 +296,8 @@ internal sealed class StatusReport(
             ],
             planner.Waiting.TryGetValue(spec.Name, out var waiting)
                 && waiting.Rule is not ("start-tier" or PowerFencing.Rule),
-            MaintenanceMode.Of(view, spec, seen.Wall)?.Maintenance
+            MaintenanceMode.Of(view, spec, seen.Wall)?.Maintenance,
+            Migration: placement.Migration is { } migration ? new(migration.Id, migration.Target.Value, migration.Stage, migration.Error) : null
         );
     }
 
@@ -317,8 +319,16 @@ internal sealed class StatusReport(
             );
         return status is null
             ? ("starting", "its owner has not reported yet")
-            : (status.State.ToString().ToLowerInvariant(), status.Reason);
+            : (status.State.ToString().ToLowerInvariant(), WithMigration(status.Reason, placement.Migration));
     }
+
+    private static string WithMigration(string reason, LiveMigration? migration) =>
+        migration switch
+        {
+            null or { Stage: MigrationStage.HandedOver } => reason,
+            { Stage: MigrationStage.Failed } => $"{reason}; its last live migration, to {migration.Target}, failed: {migration.Error}",
+            _ => $"{reason}; migrating live to {migration.Target}",
+        };
 
     private static string MaintenanceWarning(string what, Maintenance maintenance, string end) =>
         $"{what} is in maintenance until {maintenance.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC{(maintenance.Reason is { } reason ? $" ({reason})" : "")}: automatic recovery is disabled. To end it: {end}";

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Holdfast.Linux.Processes;
+using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Blocks.Qemu;
 

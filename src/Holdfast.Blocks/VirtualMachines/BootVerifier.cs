@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Holdfast.Blocks.Nbd;
 using Holdfast.Blocks.Overlays;
 using Holdfast.Blocks.State;
+using Holdfast.Linux.Qemu;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 

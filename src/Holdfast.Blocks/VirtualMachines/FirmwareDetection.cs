@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Blocks.VirtualMachines;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Holdfast.Blocks.Devices;
 using Holdfast.Blocks.Qemu;
+using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Blocks.VirtualMachines;
 

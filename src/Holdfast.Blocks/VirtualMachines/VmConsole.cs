@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Holdfast.Blocks.Nbd;
 using Holdfast.Blocks.Qemu;
+using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Blocks.VirtualMachines;
 

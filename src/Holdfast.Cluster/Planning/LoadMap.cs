@@ -45,7 +45,7 @@ internal sealed class LoadMap
     private static NodeName? Where(RoleState role, LeaseJudgement judgement) => (role.IsWantedOnline, role.Placement.Value) switch
     {
         (false, _) or (_, { Phase: PlacementPhase.Failed }) => null,
-        (_, { Phase: PlacementPhase.Assigned } placement) => judgement.FateOfOwner(placement) is null ? placement.Owner : null,
+        (_, { Phase: PlacementPhase.Assigned } placement) => judgement.FateOfOwner(placement) is null ? (placement.Migration?.IsPending() == true ? placement.Migration.Target : placement.Owner) : null,
         (_, var placement) => placement.Target,
     };
 }

@@ -69,7 +69,7 @@ internal sealed class PlanDraft
 
     public void Place(RoleState role, Placement next, Because because, OwnerFate? lostOwner = null)
     {
-        if (next is { Phase: PlacementPhase.Assigned, Owner: { } owner }) Relations.Assigned(role.Name, owner);
+        if (next is { Phase: PlacementPhase.Assigned, Owner: { } owner }) Relations.Assigned(role.Name, next.Migration?.IsPending() == true ? next.Migration.Target : owner);
         long? replication = role.IsReplicated ? View.Replications.GetValueOrDefault(role.Name).Revision : null;
         Add(new PlanStep.Place(next.Remembering(because, Wall), role.Placement.Revision, lostOwner?.Lease, because) { JudgedReplication = replication });
     }

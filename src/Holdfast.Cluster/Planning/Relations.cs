@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
+using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 
@@ -100,9 +101,10 @@ internal sealed class Relations
     private bool Yields(RoleSpec role, RoleName other) =>
         Find(other) is not { } found || role.Priority < found.Spec.Priority || (role.Priority == found.Spec.Priority && role.Name.CompareTo(other) > 0);
 
-    /// <summary>Whether something of a role may run on a node: also while it is leaving it.</summary>
+    /// <summary>Whether something of a role may run on a node: also while it is leaving it, or migrating to it.</summary>
     private bool MayRunOn(RoleName role, NodeName node) =>
         (_assigned.TryGetValue(role, out var given) && given == node)
+        || (Find(role) is { IsWantedOnline: true, Placement.Value.Migration: { Stage: not MigrationStage.Failed } migration } moving && migration.Target == node && moving.Placement.Value.Owner != node)
         || (Find(role) is { } found && found.Placement.Value is { IsFree: false } placement && placement.Owner == node && _judgement.FateOfOwner(placement) is null);
 
     private sealed class Related

@@ -78,6 +78,7 @@ internal static class RoleExplainer
         { Phase: PlacementPhase.Failed } => $"{role.Name} exceeded its failover limit and is stopped.",
         { Phase: PlacementPhase.Released } => role.IsWantedOnline ? $"{role.Name} has no owner." : $"{role.Name} is offline, as requested.",
         var placement when fate is not null => $"{role.Name} belongs to {placement.Owner}, whose lease ended (epoch {placement.Epoch}).",
+        { Migration: { } migration } placement when migration.IsPending() => $"{role.Name} is migrating live from {placement.Owner} to {migration.Target}.",
         { Phase: PlacementPhase.Releasing } placement =>
             placement.Target is { } target ? $"{role.Name} is moving from {placement.Owner} to {target}." : $"{role.Name} is being taken offline on {placement.Owner}.",
         var placement => $"{role.Name} is {(role.Status?.State ?? OnlineState.Starting).ToString().ToLowerInvariant()} on {placement.Owner} since epoch {placement.Epoch}.",

@@ -41,7 +41,7 @@ internal static class RoleRequests
         if (!chosen.Eligible) throw NotEligible(name, $"{chosen.Node} cannot run {name}: it {chosen.WhyNot}.");
 
         var because = Because.Of("planned-move", $"A move of {name} from {owner} to {chosen.Node} was requested.", $"{chosen}");
-        var next = role.Placement.Value.Releasing(ChangeKind.PlannedMove, chosen.Node).Remembering(because, seen.Wall);
+        var next = role.MovingTo(chosen, ChangeKind.PlannedMove).Remembering(because, seen.Wall);
         return new(next, role.Placement.Revision, LostOwner: null, because);
     }
 
@@ -59,7 +59,7 @@ internal static class RoleRequests
                 better.Count == 0 ? $"{name} has no preferred owner that ranks above {owner}." : $"No preferred owner of {name} that ranks above {owner} is eligible: {string.Join("; ", candidates)}.", $"'holdfast role explain {name}' shows why.");
 
         var because = Because.Of("failback", $"A failback of {name} from {owner} to {chosen.Node} was requested.", $"{chosen}");
-        return new(role.Placement.Value.Releasing(ChangeKind.Failback, chosen.Node).Remembering(because, seen.Wall), role.Placement.Revision, LostOwner: null, because);
+        return new(role.MovingTo(chosen, ChangeKind.Failback).Remembering(because, seen.Wall), role.Placement.Revision, LostOwner: null, because);
     }
 
     public static PlanStep.Place Stay(ClusterView view, Observations seen, RoleName name)
@@ -107,6 +107,8 @@ internal static class RoleRequests
             { Phase: PlacementPhase.Releasing } => throw NotOnline(role, $"is being taken offline on {placement.Owner}", "Try again when it is online."),
             { Phase: PlacementPhase.Released } => throw NotOnline(role, "has no owner yet", $"'holdfast role explain {role.Name}' shows why."),
             _ when judgement.FateOfOwner(placement) is { } fate => throw NotOnline(role, $"lost its owner ({fate.Evidence})", "Failover is in progress; try again when it is online."),
+            { Migration: { } migration } when migration.IsPending() => throw NotOnline(role, $"is migrating to {migration.Target}", "Try again when the migration has ended."),
+            _ when LiveMigrationRule.IsGuestStarting(role) => throw NotOnline(role, $"is starting its guest on {placement.Owner}", "Try again when it is online."),
             _ => placement.Owner!.Value,
         };
     }

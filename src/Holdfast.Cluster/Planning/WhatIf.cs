@@ -164,6 +164,12 @@ public static class WhatIf
         if (placement.IsFree || placement.Owner is not { } owner || judgement.FateOfOwner(placement) is not null) return view;
 
         var revision = view.Revision + 1;
+        if (placement.Migration is { } migration && migration.IsPending())
+        {
+            if (judgement[migration.Target].Standing != LeaseStanding.Live) return view;
+            placement = placement.Releasing(migration.Kind, migration.Target);
+        }
+
         if (placement.Phase == PlacementPhase.Releasing)
         {
             return view with { Placements = view.Placements.SetItem(placement.Role, new(placement with { Phase = PlacementPhase.Released }, revision)), Revision = revision };

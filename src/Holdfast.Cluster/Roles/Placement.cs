@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 
@@ -98,6 +99,10 @@ public sealed record Placement
     /// <summary>Gets whether the present owner was named by the commit with which the one before released it, which had it online: nobody can have taken its addresses between.</summary>
     public bool HandedOver { get; init; }
 
+    /// <summary>Gets the live migration that is under way, that failed last, or that brought the role to its owner.</summary>
+    [Upgrades.SinceFormat(2)]
+    public LiveMigration? Migration { get; init; }
+
     /// <summary>Gets until when a failed role is left alone; null when until somebody starts it, or when it has not failed.</summary>
     public DateTimeOffset? QuarantinedUntil { get; init; }
 
@@ -116,7 +121,7 @@ public sealed record Placement
     /// <inheritdoc/>
     public bool Equals(Placement? other) =>
         other is not null && Role == other.Role && Phase == other.Phase && Epoch == other.Epoch && Owner == other.Owner && OwnerIncarnation == other.OwnerIncarnation
-        && Target == other.Target && Kind == other.Kind && HandedOver == other.HandedOver && QuarantinedUntil == other.QuarantinedUntil && Failures.SequenceEqual(other.Failures) && History.SequenceEqual(other.History);
+        && Target == other.Target && Kind == other.Kind && HandedOver == other.HandedOver && Migration == other.Migration && QuarantinedUntil == other.QuarantinedUntil && Failures.SequenceEqual(other.Failures) && History.SequenceEqual(other.History);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Role, Phase, Epoch, Owner);

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
@@ -99,7 +100,12 @@ public sealed record NodeStatus(string Name, NodeKind Kind, bool Voter, bool Sto
 /// <param name="Maintenance">The maintenance that it is in, its own or the cluster's; null when in none.</param>
 /// <param name="Health">Of a replicated database: healthy, degraded, blocked, unavailable, stopped or unknown; null for other roles.</param>
 /// <param name="Members">Of a replicated database: its members, with states such as primary and standby; null for other roles.</param>
-public sealed record RoleSummary(string Name, string? Owner, string Epoch, PlacementPhase Phase, string State, string Reason, DesiredState Desired, string Because, IReadOnlyList<ResourceSummary> Resources, bool Blocked = false, Maintenance? Maintenance = null, IReadOnlyList<InstanceSummary>? Instances = null, string? Health = null, IReadOnlyList<InstanceSummary>? Members = null);
+public sealed record RoleSummary(string Name, string? Owner, string Epoch, PlacementPhase Phase, string State, string Reason, DesiredState Desired, string Because, IReadOnlyList<ResourceSummary> Resources, bool Blocked = false, Maintenance? Maintenance = null, IReadOnlyList<InstanceSummary>? Instances = null, string? Health = null, IReadOnlyList<InstanceSummary>? Members = null, MigrationSummary? Migration = null);
+
+/// <summary>The live migration of a virtual machine that is under way, or that ended last.</summary>
+/// <param name="Id">Grows with each attempt.</param>
+/// <param name="Error">Why it failed.</param>
+public sealed record MigrationSummary(long Id, string Target, MigrationStage Stage, string? Error);
 
 /// <summary>One node's instance of a role that runs everywhere.</summary>
 public sealed record InstanceSummary(string Node, string Epoch, PlacementPhase Phase, string State, string Reason, IReadOnlyList<ResourceSummary> Resources);

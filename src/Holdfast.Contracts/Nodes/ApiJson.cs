@@ -14,7 +14,7 @@ namespace Holdfast.Contracts.Nodes;
     Converters =
     [
         typeof(NodeNameConverter), typeof(RoleNameConverter), typeof(ResourceNameConverter), typeof(EpochConverter), typeof(PropertyValueConverter),
-        typeof(CamelCaseEnum<PlacementPhase>), typeof(CamelCaseEnum<DesiredState>), typeof(CamelCaseEnum<ChangeKind>), typeof(CamelCaseEnum<NodeKind>), typeof(CamelCaseEnum<NodeIntent>), typeof(CamelCaseEnum<AccessLevel>), typeof(CamelCaseEnum<FindingLevel>), typeof(CamelCaseEnum<JobState>), typeof(CamelCaseEnum<JobStatus>), typeof(CamelCaseEnum<RunStatus>), typeof(CamelCaseEnum<LookKind>), typeof(CamelCaseEnum<SnapshotAct>), typeof(CamelCaseEnum<VaultAct>), typeof(CamelCaseEnum<VaultWorkKind>), typeof(CamelCaseEnum<SharedVolumePlace>),
+        typeof(CamelCaseEnum<PlacementPhase>), typeof(CamelCaseEnum<Cluster.Migration.MigrationStage>), typeof(CamelCaseEnum<DesiredState>), typeof(CamelCaseEnum<ChangeKind>), typeof(CamelCaseEnum<NodeKind>), typeof(CamelCaseEnum<NodeIntent>), typeof(CamelCaseEnum<AccessLevel>), typeof(CamelCaseEnum<FindingLevel>), typeof(CamelCaseEnum<JobState>), typeof(CamelCaseEnum<JobStatus>), typeof(CamelCaseEnum<RunStatus>), typeof(CamelCaseEnum<LookKind>), typeof(CamelCaseEnum<SnapshotAct>), typeof(CamelCaseEnum<VaultAct>), typeof(CamelCaseEnum<VaultWorkKind>), typeof(CamelCaseEnum<SharedVolumePlace>),
     ])]
 [JsonSerializable(typeof(ApiProblem))]
 [JsonSerializable(typeof(AgentInfo))]

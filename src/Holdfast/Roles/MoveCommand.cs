@@ -1,6 +1,7 @@
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
@@ -17,17 +18,18 @@ internal static class MoveCommand
         var to = Arguments.Text("--to", "The target node. The default is the best eligible node.", "NODE");
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
-        return new Verb("move", "Move a role to another node, stopping it first. For a replicated database, this is a switchover.", "holdfast role move web", "holdfast role move web --to b --wait") { role, to, wait, timeout }
+        return new Verb("move", "Move a role to another node, stopping it first. For a replicated database, this is a switchover. A virtual machine migrates live.", "holdfast role move web", "holdfast role move web --to b --wait") { role, to, wait, timeout }
             .Does(async (run, cancellationToken) =>
             {
                 var name = run.Get(role);
                 var target = NodeName.Normalize(run.Get(to));
-                var before = run.Get(wait) ? Epoch.Parse((await run.Agent.CallAsync(RoleApi.Get.At(name), cancellationToken)).Summary.Epoch) : default;
+                var present = run.Get(wait) ? (await run.Agent.CallAsync(RoleApi.Get.At(name), cancellationToken)).Summary : null;
+                var before = present is null ? default : Epoch.Parse(present.Epoch);
                 // The first watch compiles code here and in the agent. That must not compete with the move for the processor.
                 if (run.Get(wait)) await StatusStream.FirstAsync(run, cancellationToken);
                 var done = await run.Agent.CallAsync(RoleApi.Move.At(name), new MoveRequest(target), cancellationToken);
                 RoleSummary? last = null;
-                if (run.Get(wait)) await RoleWait.UntilAsync(run, [name], done.Message, run.Get(timeout), r => HasMoved(last = r, before, target), before, cancellationToken, r => Missed(r, before, target));
+                if (run.Get(wait)) await RoleWait.UntilAsync(run, [name], done.Message, run.Get(timeout), r => HasMoved(last = r, before, target), before, cancellationToken, r => MigrationFailure(r, present!) ?? Missed(r, before, target));
                 run.Report.Done(last is { Health: not null } ? new Done($"The primary of database {name} is now {last.Owner}. Check its standbys with: holdfast database status {name}") : done);
             });
     }
@@ -35,6 +37,12 @@ internal static class MoveCommand
     // The epoch, not the owner, shows that it moved when nobody said where to; a role already there needs no move.
     private static bool HasMoved(RoleSummary? role, Epoch before, string? target) =>
         role is { State: "online" } && (target is null ? Epoch.Parse(role.Epoch) > before : role.Owner == target);
+
+    private static HoldfastException? MigrationFailure(RoleSummary role, RoleSummary before) =>
+        role.Migration is { Stage: MigrationStage.Failed } failed && failed.Id != before.Migration?.Id
+            ? new(ErrorKind.Conflict, "role.migration-failed", $"The live migration of role '{role.Name}' to {failed.Target} failed: {failed.Error}. It stays on {role.Owner}.",
+                "Fix the cause and move it again, or set 'migration: restart' to move it with a restart.")
+            : null;
 
     // Placed by hand, it stays where it came online: the planner does not take it to the target later.
     private static HoldfastException? Missed(RoleSummary role, Epoch before, string? target) =>

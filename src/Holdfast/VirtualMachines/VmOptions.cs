@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Blocks.VirtualMachines;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Cli.VirtualMachines;
 

@@ -6,6 +6,7 @@ using Holdfast.Cli.Disks;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Linux.Qemu;
 using Holdfast.Protection.Databases;
 
 namespace Holdfast.Cli.VirtualMachines;

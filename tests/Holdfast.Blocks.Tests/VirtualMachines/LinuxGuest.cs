@@ -10,7 +10,11 @@ internal static class LinuxGuest
     /// <summary>Gets the unpacked kernel package that the kernel tests also use; null if there is none.</summary>
     public static string? Kernel { get; } = FindKernel();
 
-    public static string Script =>
+    public static string Script => CreateScript();
+
+    /// <param name="modules">Further kernel modules to load.</param>
+    /// <param name="service">A shell command that the guest runs once it has booted.</param>
+    public static string CreateScript(string modules = "", string service = "") =>
         $$"""
             kernel='{{Kernel}}'
             release=$(ls "$kernel/lib/modules")
@@ -23,7 +27,7 @@ internal static class LinuxGuest
             done
 
             echo '#!/bin/sh -e' >initrd/init
-            modules='ahci sd_mod crc32c_generic ext4 button evdev'
+            modules='ahci sd_mod crc32c_generic ext4 button evdev {{modules}}'
             modprobe -d "$kernel" -S "$release" -C /dev/null --show-depends -a $modules |
               awk '$1 == "insmod" && !seen[$2]++ { print $2 }' | while read -r module; do
               cp "$module" initrd
@@ -37,9 +41,11 @@ internal static class LinuxGuest
             exec switch_root /root /bin/init
             END
             printf '#!/bin/sh\npoweroff\n' >root/etc/acpi/PWRF/00000080
+            echo '{{service}}' >root/etc/service
             cat >root/etc/inittab <<'END'
             ::sysinit:/bin/mount -t proc proc /proc
             ::respawn:/bin/acpid -f -l /acpid.log
+            ::once:/bin/sh /etc/service
             ::askfirst:/bin/sh
             ::shutdown:/bin/umount -a -r
             END
@@ -71,7 +77,7 @@ internal static class LinuxGuest
     }
 }
 
-internal sealed class LinuxGuestFactAttribute : FactAttribute
+internal sealed class LinuxGuestFactAttribute : Xunit.FactAttribute
 {
     public LinuxGuestFactAttribute() =>
         Skip =

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Holdfast.Blocks.VirtualMachines;
+using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Blocks.Tests.VirtualMachines;
 

@@ -224,6 +224,9 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
     /// <summary>Plugs the hosts of the cluster into something that can switch them off.</summary>
     internal Task<PowerStrip> PlugInAsync() => PowerStrip.CreateAsync(this, Path.Combine(BeatFolder, "power"));
 
+    /// <summary>Where this process finds a file that the hosts have in <c>/opt/beats</c>.</summary>
+    internal string PathOfShared(string file) => Path.Combine(BeatFolder, file);
+
     internal BeatLog Beats(string role) => new(Path.Combine(BeatFolder, role));
 
     /// <summary>The numbers that a service or a client wrote down, one a line.</summary>

@@ -17,7 +17,8 @@ internal sealed class RecoveryLog(string path)
 
     public string? LastWarning() => Last("warning: ");
 
-    private string? Last(string prefix)
+    /// <summary>Returns the rest of the last line that starts with a prefix.</summary>
+    public string? Last(string prefix)
     {
         var line = ReadTail().Split('\n').LastOrDefault(line => line.StartsWith(prefix, StringComparison.Ordinal));
         var text = line?[prefix.Length..].Trim();

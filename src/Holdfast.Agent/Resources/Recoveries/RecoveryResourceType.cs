@@ -146,7 +146,7 @@ internal abstract class RecoveryResourceType : IResourceType
         NodeName node
     ) => [];
 
-    private static List<SpecProblem> AsProblems(
+    internal static List<SpecProblem> AsProblems(
         RoleSpec role,
         ResourceSpec resource,
         IEnumerable<(string Key, string Message)> problems

@@ -1,5 +1,5 @@
 using System.Net;
-using System.Text.RegularExpressions;
+using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
@@ -8,10 +8,9 @@ using Holdfast.Contracts.Recoveries;
 namespace Holdfast.Agent.Resources.Recoveries;
 
 /// <summary><c>snapshot-vm</c>: a virtual machine that boots from snapshots, by <c>holdfast vm start</c>.</summary>
-internal sealed partial class SnapshotVmType() : RecoveryResourceType("snapshot-vm", RecoveryKind.Vm, Keys)
+internal sealed class SnapshotVmType() : RecoveryResourceType("snapshot-vm", RecoveryKind.Vm, Keys)
 {
     private const int MostDisks = 6;
-    private const string BridgePrefix = "bridge:";
 
     private static readonly TimeSpan DefaultShutdownTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PowerOffTime = TimeSpan.FromSeconds(5);
@@ -25,27 +24,11 @@ internal sealed partial class SnapshotVmType() : RecoveryResourceType("snapshot-
         },
         RecoveryKeys.State,
         RecoveryKey.Choice("firmware", "The firmware: auto (the default), bios or uefi.", "auto", "bios", "uefi"),
-        new("memory", "The guest's memory, from 16M to 4T. The default is 2G.")
-        {
-            Requirement = text =>
-                ByteSize.TryParse(text, out var bytes) && bytes is >= 16L << 20 and <= 4L << 40
-                    ? null
-                    : "a size from 16M to 4T",
-        },
-        RecoveryKey.Number("cpus", "The number of processors. The default is 2.", 1, 255),
-        RecoveryKey.Choice(
-            "disk-bus",
-            "The disk controller: sata (the default), virtio, scsi or nvme.",
-            "sata",
-            "virtio",
-            "scsi",
-            "nvme"
-        ),
-        new("network", "The guest's network: none (the default), user (NAT) or bridge:NAME.")
-        {
-            Requirement = text => Network().IsMatch(text) ? null : "none, user or bridge:NAME",
-        },
-        RecoveryKey.Choice("nic", "The network card: e1000e (the default) or virtio.", "e1000e", "virtio"),
+        VmKeys.Memory,
+        VmKeys.Cpus,
+        VmKeys.DiskBus,
+        VmKeys.Network,
+        VmKeys.Nic,
         RecoveryKey.Choice("accel", "The accelerator: auto (the default), kvm or tcg.", "auto", "kvm", "tcg"),
         new("vnc", "The ADDRESS:PORT of a VNC server for the screen. The default is none.")
         {
@@ -85,16 +68,8 @@ internal sealed partial class SnapshotVmType() : RecoveryResourceType("snapshot-
         RoleSpec role,
         ResourceSpec resource,
         NodeName node
-    )
-    {
-        var problems = RequireProgram("qemu-system-x86_64", "qemu-system-x86", node)
-            .Concat(RequireProgram("qemu-img", "qemu-utils", node));
-        var bridge = resource.Text("network")?.Split(BridgePrefix) is ["", var name] ? name : null;
-        return bridge is null || Directory.Exists($"/sys/class/net/{bridge}/bridge")
-            ? problems
-            : problems.Append(("network", $"there is no bridge {bridge} on node {node}."));
-    }
-
-    [GeneratedRegex(@"^(none|user|bridge:[A-Za-z0-9_.-]{1,15})\z")]
-    private static partial Regex Network();
+    ) =>
+        RequireProgram("qemu-system-x86_64", "qemu-system-x86", node)
+            .Concat(RequireProgram("qemu-img", "qemu-utils", node))
+            .Concat(VmKeys.RequireBridge(resource, node));
 }

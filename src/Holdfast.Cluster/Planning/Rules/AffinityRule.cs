@@ -6,14 +6,14 @@ namespace Holdfast.Cluster.Planning.Rules;
 /// <summary>Takes a role to what it must be with, or away from what it must be apart from.</summary>
 internal static class AffinityRule
 {
-    public static bool TryApply(PlanDraft draft, RoleState role, Placement placement, NodeName owner)
+    public static bool TryApply(PlanDraft draft, RoleState role, NodeName owner)
     {
         if (draft.Relations.WhyMisplaced(role.Spec, owner) is not { } why) return false;
-        Leave(draft, role, placement, owner, why);
+        Leave(draft, role, owner, why);
         return true;
     }
 
-    private static void Leave(PlanDraft draft, RoleState role, Placement placement, NodeName owner, string why)
+    private static void Leave(PlanDraft draft, RoleState role, NodeName owner, string why)
     {
         var candidates = draft.Candidates(role);
         if (candidates.FirstOrDefault(c => c.Eligible && c.Node != owner) is not { } next)
@@ -22,7 +22,7 @@ internal static class AffinityRule
             return;
         }
 
-        draft.Place(role, placement.Releasing(ChangeKind.Affinity, next.Node), Because.Of("affinity", $"{role.Name} moves from {owner} to {next.Node} because {why}.", $"{next}"));
+        draft.Place(role, role.MovingTo(next, ChangeKind.Affinity), Because.Of("affinity", $"{role.Name} moves from {owner} to {next.Node} because {why}.", $"{next}"));
         draft.Loads.Put(role, next.Node);
     }
 }

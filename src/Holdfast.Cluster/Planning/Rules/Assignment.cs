@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 
@@ -10,6 +11,11 @@ internal static class Assignment
     public static void Apply(PlanDraft draft, RoleState role, ChangeKind kind, OwnerFate? lostOwner)
     {
         if (FailedTooOften(draft, role, lostOwner)) return;
+        if (LiveMigrationRule.AwaitsTarget(draft, role))
+        {
+            draft.Wait(role, Because.Of("migration-target", $"{role.Name} waits for {role.Placement.Value.Target}, which holds its paused guest, to renew its lease."));
+            return;
+        }
 
         var candidates = draft.Candidates(role, kind);
         var chosen = candidates.FirstOrDefault(c => c.Eligible && c.Node == role.Placement.Value.Target && (!role.IsReplicated || c.Replica!.Tier == candidates[0].Replica!.Tier)) ?? candidates.FirstOrDefault(c => c.Eligible);
@@ -21,7 +27,7 @@ internal static class Assignment
             return;
         }
 
-        var blocking = draft.Tiers.Blocking(role);
+        var blocking = MigrationRules.IsHandedOver(role.Placement.Value) ? null : draft.Tiers.Blocking(role); // A paused guest is not a new start.
         if (!role.IsOfClient) draft.Tiers.OnItsWay(role); // Nobody waits for a machine that may be asleep.
         if (blocking is not null)
         {

@@ -25,7 +25,7 @@ internal static class FailbackRule
             return false;
         }
 
-        draft.Place(role, placement.Releasing(ChangeKind.Failback, better.Node),
+        draft.Place(role, role.MovingTo(better, ChangeKind.Failback),
             Because.Of("failback", $"{role.Name} fails back to {better.Node}, which is preferred over {owner}.", $"{better}"));
         draft.Loads.Put(role, better.Node);
         return true;

@@ -19,12 +19,12 @@ internal static class LoadSpreadRule
 
         var because = Because.Of("load-spread", $"{best.Role.Name} moves from {best.Role.Placement.Value.Owner} to {best.To.Node}, which has a lower load.",
             $"load {best.LoadHere} versus {best.LoadThere}; {best.Role.Name} has weight {best.Role.Weight}");
-        draft.Place(best.Role, best.Role.Placement.Value.Releasing(ChangeKind.LoadSpread, best.To.Node), because);
+        draft.Place(best.Role, best.Role.MovingTo(best.To, ChangeKind.LoadSpread), because);
     }
 
     private static bool IsBeingSpread(RoleState role) =>
-        role.IsWantedOnline && role.Placement.Value is { Kind: ChangeKind.LoadSpread } placement
-        && (placement.Phase != PlacementPhase.Assigned || !role.HasResult);
+        role.Placement.Value.Migration?.IsPending() == true
+        || (role.IsWantedOnline && role.Placement.Value is { Kind: ChangeKind.LoadSpread } placement && (placement.Phase != PlacementPhase.Assigned || !role.HasResult));
 
     /// <summary>The move that gains most; of equals the one of the first role, to the first node.</summary>
     private static Move? Best(PlanDraft draft)
@@ -62,7 +62,7 @@ internal static class LoadSpreadRule
     private static bool MaySpread(PlanDraft draft, RoleState role) =>
         role is { IsBound: false, IsWantedOnline: true, IsOnline: true, Spec.StandbyOf: null, Placement.Value: { Phase: PlacementPhase.Assigned, Owner: { } owner } placement }
         && draft.Judgement.FateOfOwner(placement) is null && draft.MaintenanceOf(role) is null && draft.View.WhyFrozen(role.Name) is null && !draft.Relations.IsTied(role.Spec)
-        && !SwitchoverBackoff.Applies(draft, role) && FailbackRule.CanMoveFreely(draft, role, placement, owner);
+        && !SwitchoverBackoff.Applies(draft, role) && !LiveMigrationRule.IsBackingOff(draft, role) && FailbackRule.CanMoveFreely(draft, role, placement, owner);
 
     private static IEnumerable<Move> Moves(PlanDraft draft, RoleState role)
     {

@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Replication;
@@ -20,10 +21,11 @@ internal static class OwnedRoleRules
         _ = TryStop(draft, role, placement)
             || TryGiveUp(draft, role, placement, owner)
             || TryKeepMember(draft, role, owner)
+            || LiveMigrationRule.TryApply(draft, role, placement, owner)
             || SwitchoverBackoff.Applies(draft, role)
             || TryMoveAway(draft, role, placement, owner)
-            || NodeHealthRule.TryApply(draft, role, placement, owner)
-            || AffinityRule.TryApply(draft, role, placement, owner)
+            || NodeHealthRule.TryApply(draft, role, owner)
+            || AffinityRule.TryApply(draft, role, owner)
             || RollingRestartRule.TryApply(draft, role, placement, owner)
             || StandbyOfRule.TryApply(draft, role, placement, owner)
             || FailbackRule.TryApply(draft, role, placement, owner);
@@ -87,6 +89,16 @@ internal static class OwnedRoleRules
             }
 
             draft.Wait(role, Because.Of(rule, $"{role.Name} stays on {owner} although {why}: no other node is eligible.", CandidateRanking.Evidence(candidates)));
+            return;
+        }
+
+        if (role.HasLiveGuest())
+        {
+            // Another target gets its turn after a failure.
+            var failed = placement.Migration is { Stage: MigrationStage.Failed } last ? last.Target : owner;
+            var target = candidates.FirstOrDefault(c => c.Eligible && c.Node != owner && c.Node != failed) ?? next;
+            draft.Place(role, role.MovingTo(target, kind), Because.Of(rule, $"{role.Name} moves from {owner} to {target.Node} because {why}.", $"{target}"));
+            draft.Loads.Put(role, target.Node);
             return;
         }
 

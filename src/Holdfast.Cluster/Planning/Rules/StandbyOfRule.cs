@@ -63,7 +63,7 @@ internal static class StandbyOfRule
     private static void Move(PlanDraft draft, RoleState role, Contender to, string why)
     {
         var because = Because.Of("standby-of", $"{role.Name} moves to {to.Node} because {why}.", $"{to}");
-        draft.Place(role, role.Placement.Value.Releasing(ChangeKind.Affinity, to.Node), because);
+        draft.Place(role, role.MovingTo(to, ChangeKind.Affinity), because);
         draft.Loads.Put(role, to.Node);
     }
 }

@@ -3,6 +3,7 @@ using Holdfast.Cli.VirtualMachines;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Linux.Qemu;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Workers;

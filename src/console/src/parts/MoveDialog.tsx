@@ -22,6 +22,7 @@ export function MoveDialog({ role, onClose }: { role: RoleSummary; onClose: () =
   const chosen = to || best;
   const expected = chosen === undefined ? undefined : reach(chosen)?.expectedTakeoverMs;
   const nobody = explain.data !== undefined && best === undefined;
+  const isVirtualMachine = role.resources.some(resource => resource.type === 'virtual-machine');
   const submit = async () => {
     try {
       const answer = await move.mutateAsync({ params: { role: role.name }, body: { to: to || null } });
@@ -48,7 +49,7 @@ export function MoveDialog({ role, onClose }: { role: RoleSummary; onClose: () =
         {!nobody && (
           <div className="panel"><div className="inside">
             <Text size="sm" fw={600}>Impact</Text>
-            <Text size="sm">{role.resources.length === 0 ? 'The role' : role.resources.map(resource => resource.name).reverse().join(', ')} {role.resources.length > 1 ? 'stop' : 'stops'} on {role.owner}, then {role.resources.length > 1 ? 'they start' : 'it starts'} on {chosen ?? 'the next node'}. The service is unavailable during the move{expected ? `, for less than the estimated failover time of ${milliseconds(expected)}` : ''}.</Text>
+            {isVirtualMachine ? <Text size="sm">The virtual machine migrates live to {chosen ?? 'the next node'} and pauses briefly. If the migration fails, it stays on {role.owner}. With <code>migration: restart</code>, it shuts down and boots there instead.</Text> : <Text size="sm">{role.resources.length === 0 ? 'The role' : role.resources.map(resource => resource.name).reverse().join(', ')} {role.resources.length > 1 ? 'stop' : 'stops'} on {role.owner}, then {role.resources.length > 1 ? 'they start' : 'it starts'} on {chosen ?? 'the next node'}. The service is unavailable during the move{expected ? `, for less than the estimated failover time of ${milliseconds(expected)}` : ''}.</Text>}
           </div></div>
         )}
         {!nobody && role.owner && <LossEffects node={role.owner} role={role.name} />}

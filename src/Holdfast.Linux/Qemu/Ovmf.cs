@@ -1,12 +1,12 @@
 using Holdfast.Linux.Files;
 
-namespace Holdfast.Blocks.VirtualMachines;
+namespace Holdfast.Linux.Qemu;
 
 /// <summary>The UEFI firmware of Debian's package <c>ovmf</c>, without Secure Boot.</summary>
-internal static class Ovmf
+public static class Ovmf
 {
     public const string Code = "/usr/share/OVMF/OVMF_CODE_4M.fd";
-    private const string EmptyVariables = "/usr/share/OVMF/OVMF_VARS_4M.fd";
+    public const string EmptyVariables = "/usr/share/OVMF/OVMF_VARS_4M.fd";
 
     /// <summary>Creates a machine's variable store, unless it has one.</summary>
     public static void EnsureVariables(string path)

@@ -1,9 +1,9 @@
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 
-namespace Holdfast.Blocks.VirtualMachines;
+namespace Holdfast.Linux.Qemu;
 
-/// <summary>Builds the arguments of qemu-system-x86_64. The machine starts paused, with QMP on standard I/O.</summary>
+/// <summary>Builds the arguments of qemu-system-x86_64. The machine starts paused.</summary>
 public static class QemuCommandLine
 {
     /// <summary>The ring buffer that receives the first serial port.</summary>
@@ -36,17 +36,22 @@ public static class QemuCommandLine
             Accelerator.Tcg => ("tcg", "max"),
             _ => throw new ArgumentException("The accelerator must be resolved.", nameof(vm)),
         };
-        yield return ("-qmp", "stdio");
+        if (vm.MonitorSockets.Count == 0)
+            yield return ("-qmp", "stdio");
+        foreach (var socket in vm.MonitorSockets)
+            yield return ("-qmp", $"unix:{socket.Replace(",", ",,", StringComparison.Ordinal)},server=on,wait=off");
+        if (vm.IsIncoming)
+            yield return ("-incoming", "defer");
         yield return ("-sandbox", "on,obsolete=deny,elevateprivileges=deny,spawn=deny,resourcecontrol=deny");
         yield return ("-machine", vm.MachineType);
         yield return ("-accel", accelerator);
-        yield return ("-cpu", cpu);
+
+        // Without enforce, a host that lacks a feature of the model would accept the guest and then crash it.
+        yield return ("-cpu", vm.CpuModel is { } model ? $"{model},enforce=on" : cpu);
         yield return ("-smp", $"sockets=1,cores={vm.Hardware.Cpus},threads=1");
         yield return ("-m", $"{vm.Hardware.MemoryBytes >> 20}M");
         yield return ("-boot", "strict=on");
-
-        // The screen and the disk counters must remain readable after a power-off or a panic.
-        yield return ("-action", "shutdown=pause,panic=none");
+        yield return ("-action", $"shutdown={(vm.ExitsAtPowerOff ? "poweroff" : "pause")},panic=none");
         yield return ("-device", "pvpanic");
 
         // Without sleep states, the power button cannot suspend the guest.
@@ -91,7 +96,7 @@ public static class QemuCommandLine
     {
         if (vm.Hardware.DiskBus == DiskBus.Scsi)
             yield return ("-device", "virtio-scsi-pci");
-        foreach (var (index, socket) in vm.NbdSockets.Index())
+        foreach (var (index, node) in vm.NbdSockets.Select(NbdNode).Concat(vm.Images.Select(ImageNode)).Index())
         {
             // By default qemu would pause the guest when the overlay's disk is full. Its NVMe device never does.
             const string ReportErrors = "werror=report,rerror=report";
@@ -102,7 +107,8 @@ public static class QemuCommandLine
                 DiskBus.Scsi => $"scsi-hd,{ReportErrors}",
                 _ => $"nvme,serial=disk{index}",
             };
-            yield return ("-blockdev", NbdNode($"disk{index}", socket));
+            node["node-name"] = $"disk{index}";
+            yield return ("-blockdev", node.ToJsonString());
 
             // The firmware hides a disk without a boot index from the boot loader.
             yield return ("-device", $"{device},drive=disk{index},bootindex={index}");
@@ -131,12 +137,21 @@ public static class QemuCommandLine
             ["read-only"] = readOnly,
         }.ToJsonString();
 
-    private static string NbdNode(string name, string socket) =>
-        new JsonObject
+    private static JsonObject NbdNode(string socket) =>
+        new()
         {
             ["driver"] = "nbd",
-            ["node-name"] = name,
             ["discard"] = "unmap",
             ["server"] = new JsonObject { ["type"] = "unix", ["path"] = socket },
-        }.ToJsonString();
+        };
+
+    // With direct I/O, no node has cached data that another could miss, or that it could write after its lease.
+    private static JsonObject ImageNode(DiskImage image) =>
+        new()
+        {
+            ["driver"] = image.Format,
+            ["discard"] = "unmap",
+            ["cache"] = new JsonObject { ["direct"] = true },
+            ["file"] = new JsonObject { ["driver"] = "file", ["filename"] = image.Path },
+        };
 }

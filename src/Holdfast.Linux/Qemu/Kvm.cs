@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Holdfast.Blocks.VirtualMachines;
+namespace Holdfast.Linux.Qemu;
 
 /// <summary>Decides whether KVM can run an ordinary guest on this host.</summary>
 public static class Kvm
@@ -32,7 +32,7 @@ public static class Kvm
         }
     }
 
-    internal static bool HasVirtualizationFlag(IEnumerable<string> cpuInfo) =>
+    public static bool HasVirtualizationFlag(IEnumerable<string> cpuInfo) =>
         cpuInfo.FirstOrDefault(line => line.StartsWith("flags", StringComparison.Ordinal)) is { } flags
         && flags.Split(' ').Any(flag => flag is "vmx" or "svm");
 }

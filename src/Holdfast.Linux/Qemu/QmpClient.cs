@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Holdfast.Blocks.Qemu;
+namespace Holdfast.Linux.Qemu;
 
 /// <summary>A client of the QEMU Machine Protocol: one JSON object per line, with replies matched by ID.</summary>
-internal sealed class QmpClient
+public sealed class QmpClient
 {
     private readonly TextWriter _output;
     private readonly Lock _lock = new();
@@ -23,7 +23,8 @@ internal sealed class QmpClient
     public Task Ended { get; }
 
     /// <summary>Returns the reply, which has <c>return</c> or <c>error</c>; null if the connection has ended.</summary>
-    public Task<JsonObject?> SendAsync(string command, JsonObject? arguments)
+    /// <param name="outOfBand">Whether it overtakes a command that blocks. The capability <c>oob</c> must be enabled.</param>
+    public Task<JsonObject?> SendAsync(string command, JsonObject? arguments, bool outOfBand = false)
     {
         var reply = new TaskCompletionSource<JsonObject?>(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_lock)
@@ -32,7 +33,7 @@ internal sealed class QmpClient
                 return Task.FromResult<JsonObject?>(null);
             var request = new JsonObject
             {
-                ["execute"] = command,
+                [outOfBand ? "exec-oob" : "execute"] = command,
                 ["arguments"] = arguments?.DeepClone() ?? new JsonObject(),
                 ["id"] = ++_lastId,
             };
@@ -51,7 +52,7 @@ internal sealed class QmpClient
             await _output.WriteLineAsync(line);
             await _output.FlushAsync();
         }
-        catch (IOException)
+        catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
             // QEMU has exited. The end of its output completes the request.
         }
@@ -69,6 +70,10 @@ internal sealed class QmpClient
                 else if ((long?)message?["id"] is { } id)
                     Complete(id, message);
             }
+        }
+        catch (Exception error) when (error is IOException or ObjectDisposedException)
+        {
+            // A socket was reset or closed.
         }
         finally
         {

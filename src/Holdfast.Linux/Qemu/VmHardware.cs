@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Holdfast.Blocks.VirtualMachines;
+namespace Holdfast.Linux.Qemu;
 
 public enum Firmware
 {

@@ -1,0 +1,32 @@
+using Holdfast.Cluster.Migration;
+
+namespace Holdfast.Agent.Resources.VirtualMachines;
+
+/// <summary>The target's side of a live migration. It never lets the guest run: only the role's resource does.</summary>
+internal sealed class MigrationReceiver(MigrationServices services, MigrationAttempt attempt, ResourceContext context)
+{
+    private readonly GuestUnit _unit = new(context);
+
+    private CopyFate Fate => MigrationRules.FateOfCopy(attempt.View, attempt.Role, attempt.Id, services.Node, context.Warrant.Incarnation);
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        await attempt.FailAsync(await attempt.RunAsync([ReceiveAsync], cancellationToken), cancellationToken);
+        await attempt.WaitUntilAsync(() => Fate != CopyFate.Keep, cancellationToken);
+        if (Fate == CopyFate.Discard)
+            await _unit.KillAsync(cancellationToken);
+    }
+
+    private async Task ReceiveAsync(CancellationToken cancellationToken)
+    {
+        await _unit.StartAsync(attempt.Id, cancellationToken);
+        using var qemu = await _unit.ConnectAsync(_unit.MigrationSocket, cancellationToken);
+        var port = await qemu.ListenAsync(attempt.TargetAddress, attempt.Source, MigrationCredentials.Prepare(services.Keys, _unit), cancellationToken);
+        await attempt.CommitAsync(placement => MigrationRules.Listen(placement, attempt.Id, port), cancellationToken);
+        if (await qemu.WaitWhileAsync("inmigrate", cancellationToken) is var state and not GuestMonitor.Received)
+            throw ResourceFailure.Of("start-failed", $"the guest arrived in the state {state}");
+
+        await attempt.CommitAsync(placement => MigrationRules.Receive(placement, attempt.Id), cancellationToken);
+        await qemu.WatchAsync(cancellationToken);
+    }
+}

@@ -1,0 +1,128 @@
+using Holdfast.Agent.Local;
+using Holdfast.Cluster.Migration;
+using Holdfast.Cluster.Roles;
+using Holdfast.Leash.Protocol;
+
+namespace Holdfast.Agent.Resources.VirtualMachines;
+
+/// <summary>A guest on its owner: boots it, or resumes the copy that a live migration has brought here.</summary>
+internal sealed class VirtualMachineResource(ResourceContext context, LiveMigrations migrations) : IResource
+{
+    private static readonly TimeSpan CheckLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PowerButtonInterval = TimeSpan.FromSeconds(5);
+
+    private readonly GuestUnit _unit = new(context);
+    private readonly Epoch _epoch = context.Warrant.Epoch.ToEpoch();
+
+    public TimeSpan? CheckInterval => TimeSpan.FromSeconds(10);
+
+    public int ProcessId { get; private set; }
+
+    public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken)
+    {
+        if (!_unit.Matches(held))
+            return false;
+
+        switch (await TryReadStateAsync(cancellationToken))
+        {
+            case GuestMonitor.Running or GuestMonitor.SwitchingOver or GuestMonitor.Sent:
+                ProcessId = held.ProcessId; // An interrupted migration is ended by its sender.
+                return true;
+            case GuestMonitor.Received:
+                await OnlineAsync(cancellationToken);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    public async Task OnlineAsync(CancellationToken cancellationToken)
+    {
+        var migration = await migrations.WaitForTurnAsync(context.Role.Name, _epoch, cancellationToken);
+        var copy = migration is { } id && await _unit.FindAsync(cancellationToken) is { } held && _unit.IsCopyOf(held, id) ? held : null;
+        var processId = copy?.ProcessId ?? await _unit.StartAsync(migration: null, cancellationToken);
+        using var qemu = await _unit.ConnectAsync(_unit.ControlSocket, cancellationToken);
+        await qemu.ContinueAsync(cancellationToken);
+        await qemu.AnnounceAsync(cancellationToken);
+        ProcessId = processId;
+        if (copy is not null)
+            Tell("role.migrated", $"The guest of {context.Role.Name} has resumed on {context.Node} after its live migration.");
+        else if (context.HandedOver && migration is not null)
+            Tell("role.migration-lost", $"The guest of {context.Role.Name} was restarted on {context.Node}: its migrated copy had exited, or its configuration had changed.");
+    }
+
+    public async Task OfflineAsync(CancellationToken cancellationToken)
+    {
+        var placement = migrations.PlacementOf(context.Role.Name);
+        if (placement is not null && MigrationRules.IsHandedOver(placement))
+        {
+            await _unit.KillAsync(cancellationToken);
+            return;
+        }
+
+        using var timeout = new CancellationTokenSource(context.Resource.StopTimeout, context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            // A stop of the role ends its migration, and no other can begin.
+            await ShutDownAsync(mayTakeBack: placement is { Phase: PlacementPhase.Releasing }, either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            Tell("resource.powered-off", $"The guest of {context.Role.Name} did not shut down within its stop-timeout of {Durations.Format(context.Resource.StopTimeout)}, so its power is cut.");
+        }
+        catch (HoldfastException)
+        {
+            // qemu has exited, or cannot run the guest any more.
+        }
+
+        await _unit.TerminateAsync(cancellationToken);
+    }
+
+    // A qemu that does not answer is usually waiting for its storage, which a restart would not bring back.
+    public async Task<string?> CheckAsync(CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(CheckLimit, context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return await TryReadStateAsync(either.Token) == "internal-error" ? "qemu has stopped the guest after an internal error" : null;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    private async Task ShutDownAsync(bool mayTakeBack, CancellationToken cancellationToken)
+    {
+        using var qemu = await _unit.TryConnectAsync(_unit.ControlSocket, cancellationToken);
+        if (qemu is null)
+            return;
+        if (mayTakeBack)
+            await qemu.TakeBackAsync(cancellationToken);
+
+        // A guest that is still booting misses the button.
+        while (await qemu.StateAsync(cancellationToken) == GuestMonitor.Running)
+        {
+            await qemu.PressPowerButtonAsync(cancellationToken);
+            await await Task.WhenAny(qemu.Ended, Task.Delay(PowerButtonInterval, context.Time, cancellationToken));
+        }
+    }
+
+    private async Task<string?> TryReadStateAsync(CancellationToken cancellationToken)
+    {
+        using var qemu = await _unit.TryConnectAsync(_unit.ControlSocket, cancellationToken);
+        try
+        {
+            return qemu is null ? null : await qemu.StateAsync(cancellationToken);
+        }
+        catch (HoldfastException)
+        {
+            return null; // The leash reports the exit.
+        }
+    }
+
+    private void Tell(string kind, string message) =>
+        migrations.Journal.Add(kind, message, context.Role.Name.Value, context.Resource.Name.Value, _epoch.ToString());
+}

@@ -1,0 +1,42 @@
+namespace Holdfast.Linux.Qemu;
+
+/// <summary>Everything that the qemu command line depends on.</summary>
+/// <param name="Id">At least eight hexadecimal digits, from which the MAC address and the tap device are named.</param>
+/// <param name="NbdSockets">The disks in boot order.</param>
+/// <param name="UefiVariables">The file with this machine's UEFI variables. It is not used with BIOS.</param>
+public sealed record VmDefinition(
+    string Id,
+    VmHardware Hardware,
+    IReadOnlyList<string> NbdSockets,
+    string UefiVariables
+)
+{
+    /// <summary>Gets qemu's machine type. Live migration needs one with a version, such as <c>pc-q35-7.2</c>.</summary>
+    public string MachineType { get; init; } = "q35";
+
+    /// <summary>Gets the VNC password. It is set over QMP and never appears in the command line.</summary>
+    public string? VncPassword { get; init; }
+
+    /// <summary>Gets the processor model; null for all features that the accelerator has on this host.</summary>
+    public string? CpuModel { get; init; }
+
+    /// <summary>Gets the disks that qemu opens itself. They follow <see cref="NbdSockets"/> in the boot order.</summary>
+    public IReadOnlyList<DiskImage> Images { get; init; } = [];
+
+    /// <summary>Gets the paths on which QMP listens. Without any, it is on standard input and output.</summary>
+    public IReadOnlyList<string> MonitorSockets { get; init; } = [];
+
+    /// <summary>Gets whether qemu waits for a live migration instead of booting.</summary>
+    public bool IsIncoming { get; init; }
+
+    /// <summary>Gets whether qemu exits when the guest powers off. Otherwise its screen and counters stay readable.</summary>
+    public bool ExitsAtPowerOff { get; init; }
+
+    public string MacAddress
+    {
+        get => field ?? $"52:54:{Id[..2]}:{Id[2..4]}:{Id[4..6]}:{Id[6..8]}";
+        init;
+    }
+
+    public string TapDevice => $"hfvm{Id[..8]}";
+}

@@ -1,0 +1,270 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Text;
+using Holdfast.Agent.Resources.VirtualMachines;
+using Holdfast.Agent.Trust;
+using Holdfast.Cluster.Migration;
+using Holdfast.Cluster.Roles;
+using Holdfast.Store;
+using Node = Holdfast.Agent.Tests.Resources.VirtualMachines.GuestCluster.GuestNode;
+
+namespace Holdfast.Agent.Tests.Resources.VirtualMachines;
+
+public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
+{
+    private readonly GuestCluster _cluster = new();
+
+    private Node A => _cluster.A;
+
+    private Node B => _cluster.B;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    [Theory]
+    [InlineData("disk-bus: sata, network: user")]
+    [InlineData("disk-bus: virtio, network: user, nic: virtio")]
+    [InlineData("disk-bus: scsi")]
+    public async Task A_guest_migrates_there_and_back_and_runs_only_on_its_owner(string hardware)
+    {
+        await _cluster.StartAsync($"memory: 16M, {hardware}");
+        var revoked = _cluster.Authority.Revoke(null, ["01"], TimeProvider.System.GetUtcNow()).List;
+        A.Keys.InstallRevocations(revoked);
+
+        foreach (var (source, target) in new[] { (A, B), (B, A) })
+        {
+            await _cluster.RequestAsync(target);
+            await _cluster.ReachesAsync(MigrationStage.HandedOver);
+            Assert.Equal((GuestMonitor.Sent, GuestMonitor.Received), (await source.StateAsync(), await target.StateAsync()));
+            await ResumesOnAsync(source, target);
+        }
+
+        await A.Resource().OfflineAsync(_cluster.Token);
+        Assert.Equal((1, 0, 1), (_cluster.Guest.Boots, _cluster.Guest.Conflicts, _cluster.Guest.Shutdowns));
+    }
+
+    [Theory]
+    [InlineData(MigrationStage.Listening, "target's qemu")]
+    [InlineData(MigrationStage.Listening, "target's agent")]
+    [InlineData(MigrationStage.Listening, "source's agent")]
+    [InlineData(MigrationStage.Received, "target's qemu")]
+    [InlineData(MigrationStage.Received, "target's agent")]
+    [InlineData(MigrationStage.Received, "source's agent")]
+    [InlineData(MigrationStage.HandedOver, "target's qemu")]
+    [InlineData(MigrationStage.HandedOver, "target's agent")]
+    [InlineData(MigrationStage.HandedOver, "source's agent")]
+    public async Task A_crash_before_any_commit_leaves_the_guest_running_on_its_source(MigrationStage stage, string victim)
+    {
+        _cluster.SwitchoverLimit = TimeSpan.FromHours(1);
+        await _cluster.StartAsync();
+        var late = await RequestUntilAsync(stage);
+
+        await (victim == "target's qemu" ? B.Leash.KillAsync() : victim == "target's agent" ? B.RestartAgentAsync() : A.RestartAgentAsync());
+
+        await StaysAsync(victim == "target's qemu" ? "on b, qemu exited" : "restarted");
+        Assert.IsType<CommitOutcome.Conflict>(await _cluster.DeliverAsync(late));
+    }
+
+    [Fact]
+    public async Task The_guest_stays_paused_while_its_handover_may_still_arrive()
+    {
+        _cluster.SwitchoverLimit = TimeSpan.FromHours(1);
+        await _cluster.StartAsync();
+        var late = await RequestUntilAsync(MigrationStage.HandedOver, MigrationStage.Failed);
+
+        await A.RestartAgentAsync();
+        Assert.True(await A.Resource().TryAdoptAsync(A.Leash.Held!, _cluster.Token));
+        await _cluster.RetriesAsync(MigrationStage.Failed);
+        Assert.Equal(GuestMonitor.Sent, await A.StateAsync());
+
+        Assert.IsType<CommitOutcome.Committed>(await _cluster.DeliverAsync(late));
+        await _cluster.ReachesAsync(MigrationStage.HandedOver);
+        await ResumesOnAsync(A, B);
+    }
+
+    [Fact]
+    public async Task A_handover_that_times_out_is_not_taken_for_failed()
+    {
+        _cluster.SwitchoverLimit = TimeSpan.FromSeconds(3);
+        await _cluster.StartAsync();
+        _cluster.HeldBackStages = [MigrationStage.HandedOver, MigrationStage.Failed];
+        await _cluster.RequestAsync(B);
+
+        await _cluster.RetriesAsync(MigrationStage.Failed);
+
+        // On a starved machine the limit can pass before a handover is sent, and then the guest may run.
+        Assert.True(!_cluster.WasTried(MigrationStage.HandedOver) || await A.StateAsync() == GuestMonitor.Sent);
+        _cluster.HeldBackStages = [];
+        await StaysAsync("the switchover did not finish");
+    }
+
+    [Fact]
+    public async Task The_guest_resumes_without_the_store_if_no_handover_was_sent()
+    {
+        _cluster.SwitchoverLimit = TimeSpan.FromMilliseconds(300);
+        await _cluster.StartAsync();
+        await RequestUntilAsync(MigrationStage.Received, MigrationStage.Failed);
+
+        await _cluster.RetriesAsync(MigrationStage.Failed);
+        await _cluster.CountsAsync();
+
+        _cluster.HeldBackStages = [];
+        await StaysAsync("the switchover did not finish");
+    }
+
+    [Fact]
+    public async Task A_new_agent_on_the_target_resumes_a_guest_that_was_handed_over()
+    {
+        await _cluster.StartAsync();
+        await _cluster.RequestAsync(B);
+        await _cluster.ReachesAsync(MigrationStage.HandedOver);
+
+        await B.RestartAgentAsync();
+        await _cluster.ReleaseAsync(A, B);
+        Assert.True(await B.Resource().TryAdoptAsync(B.Leash.Held!, _cluster.Token));
+
+        await RunsUndisturbedAsync();
+    }
+
+    [Fact]
+    public async Task A_copy_that_is_lost_after_the_handover_restarts_the_guest_and_says_so()
+    {
+        await _cluster.StartAsync();
+        await _cluster.RequestAsync(B);
+        await _cluster.ReachesAsync(MigrationStage.HandedOver);
+
+        await B.Leash.KillAsync();
+        await _cluster.ReleaseAsync(A, B);
+        await B.Resource().OnlineAsync(_cluster.Token);
+
+        await _cluster.CountsAsync();
+        Assert.Equal((2, 0), (_cluster.Guest.Boots, _cluster.Guest.Conflicts));
+        Assert.Contains(_cluster.Journal.Last(10), item => item.Kind == "role.migration-lost");
+    }
+
+    [Fact]
+    public async Task A_source_whose_qemu_dies_boots_the_guest_only_after_the_failure_is_recorded()
+    {
+        _cluster.SwitchoverLimit = TimeSpan.FromHours(1);
+        await _cluster.StartAsync();
+        await RequestUntilAsync(MigrationStage.HandedOver, MigrationStage.Failed);
+
+        await A.Leash.KillAsync();
+        await A.RestartAgentAsync();
+        var booting = A.Resource().OnlineAsync(_cluster.Token);
+        await _cluster.RetriesAsync(MigrationStage.Failed);
+        Assert.Null(A.Leash.Held);
+
+        _cluster.HeldBackStages = [MigrationStage.HandedOver];
+        await booting;
+        await _cluster.CountsAsync();
+        await _cluster.UntilAsync(() => B.Leash.Held is null);
+        Assert.Equal((2, 0), (_cluster.Guest.Boots, _cluster.Guest.Conflicts));
+    }
+
+    [Fact]
+    public async Task A_stop_during_the_switchover_shuts_the_guest_down_cleanly()
+    {
+        await _cluster.StartAsync();
+        await RequestUntilAsync(MigrationStage.HandedOver);
+        await A.StopAgentAsync();
+
+        await _cluster.PlaceAsync(_cluster.Placement with { Phase = PlacementPhase.Releasing, Migration = null });
+        await A.Resource().OfflineAsync(_cluster.Token);
+
+        await _cluster.UntilAsync(() => B.Leash.Held is null);
+        Assert.Equal((1, 0, 1), (_cluster.Guest.Boots, _cluster.Guest.Conflicts, _cluster.Guest.Shutdowns));
+    }
+
+    [Theory]
+    [InlineData("a", "name")]
+    [InlineData("a", "issuer")]
+    [InlineData("a", "revocation")]
+    [InlineData("b", "name")]
+    [InlineData("b", "issuer")]
+    public async Task A_node_without_its_own_valid_certificate_neither_sends_nor_receives(string name, string fault)
+    {
+        // A guest this small can be in the socket's buffers before the target has refused the source.
+        _cluster.SwitchoverLimit = TimeSpan.FromSeconds(3);
+        _cluster.HeldBackStages = [MigrationStage.Received];
+        await _cluster.StartAsync();
+        var (node, now) = (name == "a" ? A : B, TimeProvider.System.GetUtcNow());
+        node.Certify(fault == "name" ? "c" : name, fault == "issuer" ? ClusterAuthority.Create("other", now) : _cluster.Authority);
+        using var certificate = node.Keys.LoadCertificate();
+        if (fault == "revocation")
+            B.Keys.InstallRevocations(_cluster.Authority.Revoke(null, [certificate.SerialNumber], now).List);
+
+        await _cluster.RequestAsync(B);
+
+        await StaysAsync("on a, ");
+        Assert.False(_cluster.WasTried(MigrationStage.Received));
+    }
+
+    [Fact]
+    public async Task A_transfer_that_takes_too_long_is_cancelled()
+    {
+        await _cluster.StartAsync("memory: 16M, migration-bandwidth: 1K, migration-timeout: 1s");
+
+        await _cluster.RequestAsync(B);
+
+        await StaysAsync("migration-timeout of 1s");
+    }
+
+    [Fact]
+    public async Task A_target_that_falls_silent_during_the_switchover_does_not_keep_the_guest_paused()
+    {
+        // The memory exceeds all socket buffers, and qemu is allowed to send most of it while the guest is paused.
+        var memory = Path.Join(_cluster.Root, "memory");
+        await File.WriteAllBytesAsync(memory, Encoding.ASCII.GetBytes(new string('x', 40 << 20)));
+        A.Leash.ExtraArguments = ["-device", $"loader,file={memory},addr=0x200000,force-raw=on", "-global", "migration.x-downtime-limit=2000000"];
+        _cluster.SwitchoverLimit = TimeSpan.FromMilliseconds(300);
+        await _cluster.StartAsync("memory: 64M, migration-bandwidth: 1M");
+        await B.StopAgentAsync();
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+
+        await _cluster.RequestAsync(B);
+        await _cluster.PlaceAsync(MigrationRules.Listen(_cluster.Placement, _cluster.Placement.Migration!.Id, ((IPEndPoint)listener.LocalEndpoint).Port)!);
+        using var connection = await listener.AcceptTcpClientAsync(_cluster.Token);
+        await using var tls = new SslStream(connection.GetStream());
+        await tls.AuthenticateAsServerAsync(new() { ServerCertificateContext = B.Keys.CurrentCertificate() }, _cluster.Token);
+        var start = new byte[1 << 20];
+        await tls.ReadExactlyAsync(start, _cluster.Token);
+
+        Assert.Equal("QEVM"u8, start.AsSpan(0, 4));
+        await StaysAsync("the switchover did not finish");
+    }
+
+    private async Task<StoreTransaction> RequestUntilAsync(params MigrationStage[] heldBack)
+    {
+        _cluster.HeldBackStages = heldBack;
+        await _cluster.RequestAsync(B);
+        return await _cluster.HeldBack;
+    }
+
+    private async Task ResumesOnAsync(Node source, Node target)
+    {
+        await _cluster.ReleaseAsync(source, target);
+        await target.Resource().OnlineAsync(_cluster.Token);
+        await RunsUndisturbedAsync();
+        Assert.Null(source.Leash.Held);
+    }
+
+    private async Task StaysAsync(string error)
+    {
+        await _cluster.ReachesAsync(MigrationStage.Failed);
+        Assert.Contains(error, _cluster.Placement.Migration!.Error, StringComparison.Ordinal);
+        await _cluster.UntilAsync(() => B.Leash.Held is null && _cluster.Journal.Last(10).Any(item => item.Kind == "role.migration-failed"));
+        await RunsUndisturbedAsync();
+    }
+
+    private async Task RunsUndisturbedAsync()
+    {
+        await _cluster.CountsAsync();
+        Assert.Equal((1, 0), (_cluster.Guest.Boots, _cluster.Guest.Conflicts));
+    }
+}

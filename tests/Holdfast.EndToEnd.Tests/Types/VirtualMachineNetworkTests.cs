@@ -1,0 +1,80 @@
+using System.Diagnostics;
+using Holdfast.Blocks.Tests.VirtualMachines;
+using Holdfast.EndToEnd.Tests.Labs;
+using Holdfast.Lab.Linux;
+using Xunit;
+
+namespace Holdfast.EndToEnd.Tests.Types;
+
+/// <summary>Three members whose second network is a bridge for guests.</summary>
+public sealed class ThreeNodesWithBridge() : ClusterFixture(["a", "b", "c"], profile: "wan")
+{
+    protected override string SecondSubnet => "10.78.0.";
+
+    protected override async Task FinishAsync()
+    {
+        foreach (var host in Cluster.Hosts)
+        {
+            await host.ShellAsync(
+                $"""
+                mkdir -p /dev/net; mknod /dev/net/tun c 10 200
+                ip link add guests up type bridge
+                ip addr flush dev eth1; ip link set eth1 master guests
+                ip addr add {host.SecondAddress}/24 dev guests
+                """
+            );
+        }
+    }
+}
+
+[Trait(Tier.Name, Tier.Long)]
+public sealed class VirtualMachineNetworkTests(ThreeNodesWithBridge lab) : IClassFixture<ThreeNodesWithBridge>
+{
+    private const string Address = "10.78.0.100";
+
+    // One connection, which ends the script when it breaks. Each line is logged once the guest has echoed it.
+    private const string Client = $"""
+        until exec 3<>/dev/tcp/{Address}/7; do sleep 1; done 2>/dev/null
+        n=0
+        while echo $((++n)) >&3 && read -r line <&3; do echo "$line" >>/opt/beats/echoed; sleep 0.02; done
+        """;
+
+    [LinuxGuestFact]
+    public async Task An_open_TCP_connection_to_a_Linux_guest_survives_live_migrations()
+    {
+        var (a, c) = (lab["a"], lab["c"]);
+        var image = LinuxGuest.CreateScript(
+            modules: "virtio_pci virtio_net",
+            service: $"busybox ip addr add {Address}/24 dev eth0; busybox ip link set eth0 up; exec busybox nc -ll -p 7 -e /bin/busybox cat"
+        );
+        var script = $"PATH=$PATH:/usr/sbin; cd \"$0\"\n{image}\nqemu-img convert -O qcow2 disk.img disk.qcow2";
+        using var builder = Process.Start("sh", ["-ec", script, lab.PathOfShared("")]); // Hosts cannot see the kernel.
+        await builder.WaitForExitAsync();
+        Assert.Equal(0, builder.ExitCode);
+        await lab.Cluster.ApplyAsync(
+            a,
+            """
+            roles:
+              linux:
+                preferred-owners: [a]
+                resources:
+                  guest: { type: virtual-machine, disks: /opt/beats/disk.qcow2, memory: 256M, cpus: 1, accel: tcg,
+                    network: "bridge:guests", nic: virtio, mac: "52:54:00:aa:bb:cc" }
+            """
+        );
+        await lab.OnlineAsync("linux", a);
+        var client = c.Start(["bash", "-c", Client]);
+        await Waiting.UntilAsync(() => Task.FromResult(lab.Lines("echoed").Count > 0), TimeSpan.FromMinutes(5), "the guest boots", TimeSpan.FromSeconds(1));
+
+        foreach (var target in new[] { "b", "c", "a" })
+        {
+            await lab.Cluster.MoveAsync(a, "linux", target);
+            var before = lab.Lines("echoed").Count;
+            await lab.UntilAsync(() => lab.Lines("echoed").Count >= before + 20, $"the guest answers on {target}");
+        }
+
+        Assert.False(client.HasExited);
+        var echoed = lab.Numbers("echoed");
+        Assert.Equal(Enumerable.Range(1, echoed.Count), echoed);
+    }
+}
