@@ -200,7 +200,7 @@ public sealed class LiveMigrationTests
 
     [Fact]
     public void A_forecast_follows_the_migration() =>
-        Assert.Equal([(R("vm"), N("b"))], WhatIf.Reboot(Running.View, Running.Seen, N("a")).Moves);
+        Assert.Equal((R("vm"), N("b")), Assert.Single(WhatIf.Reboot(Running.View, Running.Seen, N("a")).Moves));
 
     [Fact]
     public void Only_a_placement_with_a_migration_needs_the_second_record_format()

@@ -21,12 +21,19 @@ internal sealed class MigrationReceiver(MigrationServices services, MigrationAtt
     {
         await _unit.StartAsync(attempt.Id, cancellationToken);
         using var qemu = await _unit.ConnectAsync(_unit.MigrationSocket, cancellationToken);
+
+        // A commit may be retried for long, and must not announce a copy that has exited meanwhile.
+        await await Task.WhenAny(AcceptAsync(qemu, cancellationToken), qemu.WatchAsync(cancellationToken));
+        await qemu.WatchAsync(cancellationToken);
+    }
+
+    private async Task AcceptAsync(GuestMonitor qemu, CancellationToken cancellationToken)
+    {
         var port = await qemu.ListenAsync(attempt.TargetAddress, attempt.Source, MigrationCredentials.Prepare(services.Keys, _unit), cancellationToken);
         await attempt.CommitAsync(placement => MigrationRules.Listen(placement, attempt.Id, port), cancellationToken);
         if (await qemu.WaitWhileAsync("inmigrate", cancellationToken) is var state and not GuestMonitor.Received)
             throw ResourceFailure.Of("start-failed", $"the guest arrived in the state {state}");
 
         await attempt.CommitAsync(placement => MigrationRules.Receive(placement, attempt.Id), cancellationToken);
-        await qemu.WatchAsync(cancellationToken);
     }
 }

@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Migration;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Agent.Resources.VirtualMachines;
 
@@ -20,8 +21,9 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
         {
             var error = await attempt.RunAsync([SendAsync, LimitTransferAsync, LimitSwitchoverAsync], cancellationToken);
             var recording = attempt.FailAsync(error, cancellationToken);
-            if (_mayHaveHandedOver)
-                await recording;
+
+            // The record gets a head start in any case, or the target would report the cut connection as the cause.
+            await (_mayHaveHandedOver ? recording : recording.CompletesWithinAsync(RetryPause, services.Time, cancellationToken));
             if (!_mayHaveHandedOver || MigrationRules.MayResume(attempt.Placement, attempt.SourceEpoch, attempt.Id))
                 await TakeBackAsync(cancellationToken);
             await recording;
@@ -50,7 +52,8 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
         );
         if (cause is not null)
         {
-            // The guest runs again. If the target broke the connection, it knows the better reason.
+            // The guest runs again. If the target broke the connection, it knows the better reason for the record.
+            services.Journal.Add("role.migration-error", $"qemu on {services.Node} could not send the guest of {attempt.Role}: {cause}", attempt.Role.Value);
             await Task.Delay(RetryPause, services.Time, cancellationToken);
             throw Failure($"qemu could not send the guest: {cause}");
         }

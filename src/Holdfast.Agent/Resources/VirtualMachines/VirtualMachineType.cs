@@ -34,11 +34,11 @@ internal sealed partial class VirtualMachineType : IResourceType
         },
         RecoveryKey.Directory("uefi-variables", "The file for the UEFI variables, beside the disks. It is created if missing. Without it, the firmware is BIOS."),
         RecoveryKey.Choice("accel", "The accelerator: kvm (the default) or tcg (emulation).", "kvm", "tcg"),
-        new("cpu-model", $"qemu's processor model, which every owner must support. The default is {GuestSettings.DefaultCpuModel}.")
+        new("cpu-model", $"The processor model, which every owner must support. The default is {GuestSettings.DefaultCpuModel}.")
         {
             Requirement = text => CpuModel().IsMatch(text) ? null : "a name from 'qemu-system-x86_64 -cpu help'",
         },
-        new("machine", $"qemu's machine type, with a version. The default is {GuestSettings.DefaultMachine}.")
+        new("machine", $"The machine type, with its qemu version. The default is {GuestSettings.DefaultMachine}.")
         {
             Requirement = text => Machine().IsMatch(text) ? null : $"a version of q35, such as {GuestSettings.DefaultMachine}",
         },

@@ -64,7 +64,7 @@ internal sealed class GuestCluster : IClusterStore
     public CountingGuest Guest => CountingGuest.Read(Path.Join(Root, "disk.img"));
 
     /// <summary>Boots the guest on node a.</summary>
-    public async Task StartAsync(string keys = "memory: 16M")
+    public async Task StartAsync(string keys = "memory: 16M", bool isCounting = true)
     {
         Assert.Equal(0, (await FakeLeash.ExecuteAsync("sh", "-ec", $"cd {Root}\n{CountingGuest.Script}")).ExitCode);
         _role = TestRole.Of($"{{ type: virtual-machine, accel: tcg, cpus: 1, disks: {Root}/disk.img, {keys} }}");
@@ -81,7 +81,8 @@ internal sealed class GuestCluster : IClusterStore
         await A.RestartAgentAsync();
         await B.RestartAgentAsync();
         await A.Resource().OnlineAsync(Token);
-        await CountsAsync();
+        if (isCounting)
+            await CountsAsync();
     }
 
     public Task RequestAsync(GuestNode target) =>

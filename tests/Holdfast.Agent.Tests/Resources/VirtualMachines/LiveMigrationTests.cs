@@ -6,6 +6,7 @@ using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Roles;
+using Holdfast.Linux.Qemu;
 using Holdfast.Store;
 using Node = Holdfast.Agent.Tests.Resources.VirtualMachines.GuestCluster.GuestNode;
 
@@ -67,6 +68,22 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
 
         await StaysAsync(victim == "target's qemu" ? "on b, qemu exited" : "restarted");
         Assert.IsType<CommitOutcome.Conflict>(await _cluster.DeliverAsync(late));
+    }
+
+    [Fact]
+    public async Task A_UEFI_guest_gets_its_variables_and_takes_them_along()
+    {
+        var variables = Path.Join(_cluster.Root, "variables.fd");
+        await _cluster.StartAsync($"memory: 128M, uefi-variables: {variables}", isCounting: false);
+
+        await _cluster.RequestAsync(B);
+        await _cluster.ReachesAsync(MigrationStage.HandedOver);
+        await _cluster.ReleaseAsync(A, B);
+        await B.Resource().OnlineAsync(_cluster.Token);
+
+        Assert.Equal(GuestMonitor.Running, await B.StateAsync());
+        Assert.Contains(_cluster.Journal.Last(10), item => item.Kind == "role.migrated");
+        Assert.Equal(new FileInfo(Ovmf.EmptyVariables).Length, new FileInfo(variables).Length);
     }
 
     [Fact]
@@ -200,7 +217,7 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
 
         await _cluster.RequestAsync(B);
 
-        await StaysAsync("on a, ");
+        await StaysAsync("on "); // Either side may notice first.
         Assert.False(_cluster.WasTried(MigrationStage.Received));
     }
 
