@@ -45,8 +45,10 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
         b.Send(agent, Signal.Kill);
         await lab.UntilAsync(() => b.Find(ProductProcess.Agent) is [var id] && id != agent, "the agent restarts");
         await ToldAsync("role.adopted");
-        await lab.OnlineAsync("vm", b, asked: b);
-        await Cluster.MoveAsync(b, "vm", "c");
+        await lab.UntilAsync(
+            async () => (await Cluster.TryCommandAsync(b, "role", "move", "vm", "--to", "c", "--wait")).ExitCode == 0,
+            "the adopted guest migrates"
+        );
         await Cluster.CommandAsync(a, "node", "drain", "c");
         await RunsOnlyOnAsync(await lab.OnlineAsync("vm", a), boots: 1);
         await ToldAsync("role.migrating", "role.migration-failed", "role.migrated");
@@ -56,13 +58,26 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
     }
 
     [ClusterFact]
-    public async Task A_source_that_is_cut_off_during_a_migration_restarts_the_guest_elsewhere()
+    public async Task A_source_that_loses_power_during_a_migration_restarts_the_guest_elsewhere()
+    {
+        await StartAsync(Crawling);
+        await BeginMigrationAsync();
+
+        await lab["a"].PowerOffAsync();
+
+        await RunsOnlyOnAsync(await lab.OnlineAsync("vm", lab["b"], asked: lab["c"]), boots: 2);
+    }
+
+    [ClusterFact]
+    [Trait(Tier.Name, Tier.Long)]
+    public async Task A_source_that_is_cut_off_but_keeps_its_locks_delays_the_restart_without_failing_it()
     {
         await StartAsync(Crawling);
         await BeginMigrationAsync();
 
         await lab["a"].PullCableAsync();
 
+        await lab.UntilAsync(async () => (await Cluster.RoleAsync(lab["c"], "vm")).GetRawText().Contains("disks are locked", StringComparison.Ordinal), "b waits for the locks");
         await RunsOnlyOnAsync(await lab.OnlineAsync("vm", lab["b"], asked: lab["c"]), boots: 2);
     }
 

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Holdfast.Agent.Local;
 using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Roles;
@@ -6,8 +7,11 @@ using Holdfast.Leash.Protocol;
 namespace Holdfast.Agent.Resources.VirtualMachines;
 
 /// <summary>A guest on its owner: boots it, or resumes the copy that a live migration has brought here.</summary>
-internal sealed class VirtualMachineResource(ResourceContext context, LiveMigrations migrations) : IResource
+internal sealed partial class VirtualMachineResource(ResourceContext context, LiveMigrations migrations) : IResource
 {
+    // A lost owner that is only suspended keeps its locks until its leash ends it, or the storage revokes them.
+    private static readonly TimeSpan DefaultStartTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan LockRetryPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CheckLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PowerButtonInterval = TimeSpan.FromSeconds(5);
 
@@ -15,6 +19,9 @@ internal sealed class VirtualMachineResource(ResourceContext context, LiveMigrat
     private readonly Epoch _epoch = context.Warrant.Epoch.ToEpoch();
 
     public TimeSpan? CheckInterval => TimeSpan.FromSeconds(10);
+
+    public TimeSpan? StartTimeout =>
+        context.Resource.StartTimeout == ResourceSpec.DefaultStartTimeout ? DefaultStartTimeout : null;
 
     public int ProcessId { get; private set; }
 
@@ -38,17 +45,19 @@ internal sealed class VirtualMachineResource(ResourceContext context, LiveMigrat
 
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
-        var migration = await migrations.WaitForTurnAsync(context.Role.Name, _epoch, cancellationToken);
-        var copy = migration is { } id && await _unit.FindAsync(cancellationToken) is { } held && _unit.IsCopyOf(held, id) ? held : null;
-        var processId = copy?.ProcessId ?? await _unit.StartAsync(migration: null, cancellationToken);
-        using var qemu = await _unit.ConnectAsync(_unit.ControlSocket, cancellationToken);
-        await qemu.ContinueAsync(cancellationToken);
-        await qemu.AnnounceAsync(cancellationToken);
-        ProcessId = processId;
-        if (copy is not null)
-            Tell("role.migrated", $"The guest of {context.Role.Name} has resumed on {context.Node} after its live migration.");
-        else if (context.HandedOver && migration is not null)
-            Tell("role.migration-lost", $"The guest of {context.Role.Name} was restarted on {context.Node}: its migrated copy had exited, or its configuration had changed.");
+        while (true)
+        {
+            try
+            {
+                await RunGuestAsync(cancellationToken);
+                return;
+            }
+            catch (HoldfastException error) when (LockConflict().IsMatch(error.Message))
+            {
+                context.ReportWaiting("its disks are locked by another process, such as the qemu of a lost owner");
+                await Task.Delay(LockRetryPause, context.Time, cancellationToken);
+            }
+        }
     }
 
     public async Task OfflineAsync(CancellationToken cancellationToken)
@@ -92,6 +101,25 @@ internal sealed class VirtualMachineResource(ResourceContext context, LiveMigrat
         {
             return null;
         }
+    }
+
+    // Only a boot waits. A received copy would be stale after the other process has written.
+    [GeneratedRegex("^qemu exited: .*Failed to (get .* lock|lock byte)")]
+    private static partial Regex LockConflict();
+
+    private async Task RunGuestAsync(CancellationToken cancellationToken)
+    {
+        var migration = await migrations.WaitForTurnAsync(context.Role.Name, _epoch, cancellationToken);
+        var copy = migration is { } id && await _unit.FindAsync(cancellationToken) is { } held && _unit.IsCopyOf(held, id) ? held : null;
+        var processId = copy?.ProcessId ?? await _unit.StartAsync(migration: null, cancellationToken);
+        using var qemu = await _unit.ConnectAsync(_unit.ControlSocket, cancellationToken);
+        await qemu.ContinueAsync(cancellationToken);
+        await qemu.AnnounceAsync(cancellationToken);
+        ProcessId = processId;
+        if (copy is not null)
+            Tell("role.migrated", $"The guest of {context.Role.Name} has resumed on {context.Node} after its live migration.");
+        else if (context.HandedOver && migration is not null)
+            Tell("role.migration-lost", $"The guest of {context.Role.Name} was restarted on {context.Node}: its migrated copy had exited, or its configuration had changed.");
     }
 
     private async Task ShutDownAsync(bool mayTakeBack, CancellationToken cancellationToken)

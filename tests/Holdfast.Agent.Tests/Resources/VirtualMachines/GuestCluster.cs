@@ -67,11 +67,10 @@ internal sealed class GuestCluster : IClusterStore
     public async Task StartAsync(string keys = "memory: 16M", bool isCounting = true)
     {
         Assert.Equal(0, (await FakeLeash.ExecuteAsync("sh", "-ec", $"cd {Root}\n{CountingGuest.Script}")).ExitCode);
-        _role = TestRole.Of($"{{ type: virtual-machine, accel: tcg, cpus: 1, disks: {Root}/disk.img, {keys} }}");
+        await DeclareAsync(keys);
         var view = Scene.Of("a", "b").Role("orders").OwnedBy("orders", "a").View;
         await WriteAsync([
             new(RegistryKeys.Settings, RegistryJson.Encode(view.Settings!, RegistryJson.Default.ClusterSettings)),
-            new(RegistryKeys.Role(_role.Name), RegistryJson.Encode(_role, RegistryJson.Default.RoleSpec)),
             Write(view.Placements[_role.Name].Value),
             .. view.Nodes.Select(node => new StoreWrite(
                 RegistryKeys.Node(node.Key),
@@ -93,6 +92,13 @@ internal sealed class GuestCluster : IClusterStore
     {
         await source.Resource().OfflineAsync(Token);
         await PlaceAsync(Placement with { Phase = PlacementPhase.Assigned, Owner = target.Name, Epoch = Placement.Epoch.Next(1), Target = null });
+    }
+
+    /// <summary>Changes the declaration without restarting the guest.</summary>
+    public Task DeclareAsync(string keys)
+    {
+        _role = TestRole.Of($"{{ type: virtual-machine, accel: tcg, cpus: 1, disks: {Root}/disk.img, {keys} }}");
+        return WriteAsync([new(RegistryKeys.Role(_role.Name), RegistryJson.Encode(_role, RegistryJson.Default.RoleSpec))]);
     }
 
     public Task PlaceAsync(Placement next) => WriteAsync([Write(next)]);

@@ -184,6 +184,52 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_new_owner_waits_while_the_qemu_of_a_lost_one_locks_the_disks()
+    {
+        await _cluster.StartAsync();
+        await _cluster.PlaceAsync(_cluster.Placement with { Owner = B.Name, Epoch = _cluster.Placement.Epoch.Next(1) });
+        var waiting = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        var booting = TestRole.Create(B.Context with { ReportWaiting = reason => waiting.TrySetResult(reason) }).OnlineAsync(_cluster.Token);
+        Assert.Same(waiting.Task, await Task.WhenAny(waiting.Task, booting));
+        await A.Leash.KillAsync();
+        await booting;
+
+        await _cluster.CountsAsync();
+        Assert.Equal((2, 0), (_cluster.Guest.Boots, _cluster.Guest.Conflicts));
+    }
+
+    [Fact]
+    public async Task A_guest_is_not_sent_into_other_hardware_than_it_booted_with()
+    {
+        await _cluster.StartAsync();
+        await _cluster.DeclareAsync("memory: 16M, cpu-model: qemu64");
+
+        await _cluster.RequestAsync(B);
+
+        await StaysAsync("restart pending");
+    }
+
+    [Fact]
+    public async Task The_copy_of_a_failed_migration_is_not_resumed_after_a_failover_to_its_node()
+    {
+        await _cluster.StartAsync();
+        await RequestUntilAsync(MigrationStage.HandedOver);
+        await B.StopAgentAsync();
+        await A.RestartAgentAsync();
+        await _cluster.ReachesAsync(MigrationStage.Failed);
+        await _cluster.CountsAsync();
+
+        await A.Leash.KillAsync();
+        await _cluster.PlaceAsync(_cluster.Placement with { Owner = B.Name, Epoch = _cluster.Placement.Epoch.Next(1), Migration = null });
+        await B.RestartAgentAsync();
+        Assert.True(await B.Resource().TryAdoptAsync(B.Leash.Held!, _cluster.Token));
+
+        await _cluster.CountsAsync();
+        Assert.Equal((2, 0), (_cluster.Guest.Boots, _cluster.Guest.Conflicts));
+    }
+
+    [Fact]
     public async Task A_stop_during_the_switchover_shuts_the_guest_down_cleanly()
     {
         await _cluster.StartAsync();
