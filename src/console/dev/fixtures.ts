@@ -9,7 +9,7 @@ export const ago = (seconds: number) => new Date(start - seconds * 1000).toISOSt
 const GiB = 1024 ** 3;
 
 const role = (name: string, owner: string | null, types: Record<string, string>, more: Partial<RoleSummary> = {}): RoleSummary => ({
-  name, owner, epoch: '4.2', phase: owner ? 'assigned' : 'failed', state: owner ? 'online' : 'failed', reason: owner ? 'all probes pass' : 'The budget of 3 failovers in 1 h is spent.', desired: 'online', blocked: false, maintenance: null, instances: null, health: null, members: null,
+  name, owner, epoch: '4.2', phase: owner ? 'assigned' : 'failed', state: owner ? 'online' : 'failed', reason: owner ? 'all probes pass' : 'The budget of 3 failovers in 1 h is spent.', desired: 'online', blocked: false, maintenance: null, instances: null, health: null, members: null, migration: null,
   because: `${owner ?? 'Nobody'} is the first of its preferred owners that is up.`, resources: Object.entries(types).map(([resource, type]) => ({ name: resource, type, state: owner ? 'online' : 'failed', reason: owner ? 'online' : 'exit code 1' })), ...more,
 });
 
