@@ -297,7 +297,9 @@ internal sealed class StatusReport(
             planner.Waiting.TryGetValue(spec.Name, out var waiting)
                 && waiting.Rule is not ("start-tier" or PowerFencing.Rule),
             MaintenanceMode.Of(view, spec, seen.Wall)?.Maintenance,
-            Migration: placement.Migration is { } migration ? new(migration.Id, migration.Target.Value, migration.Stage, migration.Error) : null
+            Migration: placement.Migration is { } migration
+                ? new(migration.Id, migration.Target.Value, migration.Stage, migration.Error)
+                : null
         );
     }
 
@@ -326,7 +328,8 @@ internal sealed class StatusReport(
         migration switch
         {
             null or { Stage: MigrationStage.HandedOver } => reason,
-            { Stage: MigrationStage.Failed } => $"{reason}; its last live migration, to {migration.Target}, failed: {migration.Error}",
+            { Stage: MigrationStage.Failed } =>
+                $"{reason}; its last live migration, to {migration.Target}, failed: {migration.Error}",
             _ => $"{reason}; migrating live to {migration.Target}",
         };
 

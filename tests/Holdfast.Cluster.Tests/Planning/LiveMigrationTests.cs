@@ -12,11 +12,14 @@ public sealed class LiveMigrationTests
 {
     private static readonly ResourceSpec Guest = new() { Name = new("guest"), Type = VirtualMachineRoles.ResourceType };
     private static readonly Scene Running = WithGuest(Of("a", "b", "c"), "vm", "a");
-    private static readonly Scene Requested = Running.Committed(Planner.PlanMove(Running.View, Running.Seen, R("vm"), N("b")));
+    private static readonly Scene Requested = Running.Committed(
+        Planner.PlanMove(Running.View, Running.Seen, R("vm"), N("b"))
+    );
     private static readonly long Id = Requested.PlacementOf("vm").Migration!.Id;
     private static readonly Epoch SourceEpoch = Running.PlacementOf("vm").Epoch;
 
-    public static TheoryData<MigrationStage> PendingStages => [MigrationStage.Requested, MigrationStage.Listening, MigrationStage.Received];
+    public static TheoryData<MigrationStage> PendingStages =>
+        [MigrationStage.Requested, MigrationStage.Listening, MigrationStage.Received];
 
     [Theory]
     [MemberData(nameof(PendingStages))]
@@ -25,7 +28,10 @@ public sealed class LiveMigrationTests
         var scene = At(stage);
         var placement = scene.PlacementOf("vm");
 
-        Assert.Equal((PlacementPhase.Assigned, N("a"), SourceEpoch), (placement.Phase, placement.Owner!.Value, placement.Epoch));
+        Assert.Equal(
+            (PlacementPhase.Assigned, N("a"), SourceEpoch),
+            (placement.Phase, placement.Owner!.Value, placement.Epoch)
+        );
         scene.StaysAsItIs("vm");
         Assert.Equal(CopyFate.Keep, Fate(scene));
         Assert.False(MigrationRules.MayResume(placement, SourceEpoch, Id));
@@ -48,7 +54,10 @@ public sealed class LiveMigrationTests
         Assert.Equal(CopyFate.Keep, Fate(released));
 
         var assigned = released.Planned();
-        Assert.Equal((N("b"), ChangeKind.PlannedMove), (assigned.PlacementOf("vm").Owner!.Value, assigned.PlacementOf("vm").Kind));
+        Assert.Equal(
+            (N("b"), ChangeKind.PlannedMove),
+            (assigned.PlacementOf("vm").Owner!.Value, assigned.PlacementOf("vm").Kind)
+        );
         Assert.Equal(CopyFate.Resume, Fate(assigned));
         Assert.False(MigrationRules.MayResume(assigned.PlacementOf("vm"), SourceEpoch, Id));
         Assert.Equal(CopyFate.Discard, MigrationRules.FateOfCopy(assigned.View, R("vm"), Id - 1, N("b"), 1));
@@ -65,7 +74,10 @@ public sealed class LiveMigrationTests
             (scene.Lost("b"), "the lease of b ended"),
             (scene.Lease("b", lease => lease with { Incarnation = 2 }).Observed("b"), "the lease of b ended"),
             (scene.Node("b", NodeIntent.Draining), "b is being drained"),
-            (scene.Role("vm", role => role with { PossibleOwners = [N("a"), N("c")] }), "b is no longer a possible owner"),
+            (
+                scene.Role("vm", role => role with { PossibleOwners = [N("a"), N("c")] }),
+                "b is no longer a possible owner"
+            ),
             (scene.Role("vm", WithRestart), "the role's configuration changed"),
         ];
         foreach (var (fault, error) in faults)
@@ -162,14 +174,23 @@ public sealed class LiveMigrationTests
             (Running.Unwell("a"), ChangeKind.NodeUnhealthy),
             (spread.Role("vm", role => role with { PreferredOwners = [N("b")] }), ChangeKind.Failback),
             (spread.Role("heavy", role => role with { Weight = 5 }).OnlineOn("heavy", "a"), ChangeKind.LoadSpread),
-            (Running.Role("db").OnlineOn("db", "b").Role("vm", role => role with { Affinity = [new(R("db"), true)] }), ChangeKind.Affinity),
+            (
+                Running
+                    .Role("db")
+                    .OnlineOn("db", "b")
+                    .Role("vm", role => role with { Affinity = [new(R("db"), true)] }),
+                ChangeKind.Affinity
+            ),
         ];
         foreach (var (scene, kind) in moves)
         {
             var migration = scene.Decided("vm").Migration!;
             Assert.Equal((N("b"), kind), (migration.Target, migration.Kind));
             scene.Planned().StaysAsItIs("vm");
-            scene.Planned().Place("vm", placement => MigrationRules.Fail(placement, migration.Id, "no memory", Noon)!).StaysAsItIs("vm");
+            scene
+                .Planned()
+                .Place("vm", placement => MigrationRules.Fail(placement, migration.Id, "no memory", Noon)!)
+                .StaysAsItIs("vm");
         }
     }
 
@@ -193,7 +214,13 @@ public sealed class LiveMigrationTests
     [Fact]
     public void The_target_is_reserved_against_a_role_with_anti_affinity()
     {
-        var scene = Requested.Role("rival", role => role with { PreferredOwners = [N("b")], AntiAffinity = [new(R("vm"), true)] });
+        var scene = Requested.Role("rival", role =>
+            role with
+            {
+                PreferredOwners = [N("b")],
+                AntiAffinity = [new(R("vm"), true)],
+            }
+        );
 
         Assert.Equal(N("c"), scene.Decided("rival").Owner);
     }
@@ -214,21 +241,35 @@ public sealed class LiveMigrationTests
         scene = scene.Role(name, role => role with { Resources = [Guest] }).OnlineOn(name, node);
         var (status, revision) = scene.View.Statuses[R(name)];
         status = status with { Resources = [new(Guest.Name, OnlineState.Online, "running")] };
-        return scene with { View = scene.View with { Statuses = scene.View.Statuses.SetItem(R(name), new(status, revision)) } };
+        return scene with
+        {
+            View = scene.View with { Statuses = scene.View.Statuses.SetItem(R(name), new(status, revision)) },
+        };
     }
 
     private static RoleSpec WithRestart(RoleSpec role) =>
         role with
         {
-            Resources = [Guest with { Properties = ImmutableSortedDictionary<string, PropertyValue>.Empty.Add("migration", PropertyValue.Of("restart")) }],
+            Resources =
+            [
+                Guest with
+                {
+                    Properties = ImmutableSortedDictionary<string, PropertyValue>.Empty.Add(
+                        "migration",
+                        PropertyValue.Of("restart")
+                    ),
+                },
+            ],
         };
 
     private static Scene At(MigrationStage stage) =>
         stage switch
         {
             MigrationStage.Listening => Requested.Place("vm", placement => MigrationRules.Listen(placement, Id, 7800)!),
-            MigrationStage.Received => At(MigrationStage.Listening).Place("vm", placement => MigrationRules.Receive(placement, Id)!),
-            MigrationStage.HandedOver => At(MigrationStage.Received).Place("vm", placement => MigrationRules.HandOver(placement, Id, Noon)!),
+            MigrationStage.Received => At(MigrationStage.Listening)
+                .Place("vm", placement => MigrationRules.Receive(placement, Id)!),
+            MigrationStage.HandedOver => At(MigrationStage.Received)
+                .Place("vm", placement => MigrationRules.HandOver(placement, Id, Noon)!),
             _ => Requested,
         };
 

@@ -64,7 +64,12 @@ public sealed class VirtualMachineNetworkTests(ThreeNodesWithBridge lab) : IClas
         );
         await lab.OnlineAsync("linux", a);
         var client = c.Start(["bash", "-c", Client]);
-        await Waiting.UntilAsync(() => Task.FromResult(lab.Lines("echoed").Count > 0), TimeSpan.FromMinutes(5), "the guest boots", TimeSpan.FromSeconds(1));
+        await Waiting.UntilAsync(
+            () => Task.FromResult(lab.Lines("echoed").Count > 0),
+            TimeSpan.FromMinutes(5),
+            "the guest boots",
+            TimeSpan.FromSeconds(1)
+        );
 
         foreach (var target in new[] { "b", "c", "a" })
         {

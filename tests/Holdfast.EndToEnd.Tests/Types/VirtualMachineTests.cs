@@ -37,7 +37,11 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
         var failed = await Cluster.TryCommandAsync(a, "role", "move", "vm", "--to", "c", "--wait");
         Assert.NotEqual(0, failed.ExitCode);
         Assert.Contains("migration-timeout of 2s. It stays on b.", failed.Output, StringComparison.Ordinal);
-        Assert.Contains("last live migration, to c, failed", (await Cluster.RoleAsync(a, "vm")).Text("reason"), StringComparison.Ordinal);
+        Assert.Contains(
+            "last live migration, to c, failed",
+            (await Cluster.RoleAsync(a, "vm")).Text("reason"),
+            StringComparison.Ordinal
+        );
         await RunsOnlyOnAsync(b, boots: 1);
 
         await Cluster.ApplyAsync(a, Role());
@@ -77,7 +81,13 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
 
         await lab["a"].PullCableAsync();
 
-        await lab.UntilAsync(async () => (await Cluster.RoleAsync(lab["c"], "vm")).GetRawText().Contains("disks are locked", StringComparison.Ordinal), "b waits for the locks");
+        await lab.UntilAsync(
+            async () =>
+                (await Cluster.RoleAsync(lab["c"], "vm"))
+                    .GetRawText()
+                    .Contains("disks are locked", StringComparison.Ordinal),
+            "b waits for the locks"
+        );
         await RunsOnlyOnAsync(await lab.OnlineAsync("vm", lab["b"], asked: lab["c"]), boots: 2);
     }
 
@@ -110,8 +120,21 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
             rm disk.img
             """
         );
-        var recovery = a.Start(["holdfast", "vm", "start", "latest", "--name=shop", "--state=/srv/vm-state", "--memory=16M", "--cpus=1", .. vault]);
-        await lab.UntilAsync(async () => (await Cluster.TryCommandAsync(a, "recovery", "show", "shop")).ExitCode == 0, "the VM runs");
+        var recovery = a.Start([
+            "holdfast",
+            "vm",
+            "start",
+            "latest",
+            "--name=shop",
+            "--state=/srv/vm-state",
+            "--memory=16M",
+            "--cpus=1",
+            .. vault,
+        ]);
+        await lab.UntilAsync(
+            async () => (await Cluster.TryCommandAsync(a, "recovery", "show", "shop")).ExitCode == 0,
+            "the VM runs"
+        );
 
         await Cluster.CommandAsync(a, "recovery", "mirror", "shop", "--target", $"{Shared}/disk.img");
         await Cluster.CommandAsync(a, "recovery", "show", "shop", "--wait");
@@ -147,13 +170,19 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
 
     private async Task BeginMigrationAsync()
     {
-        Assert.Contains("migrating live from a to b", await Cluster.CommandAsync(lab["a"], "role", "move", "vm", "--to", "b"), StringComparison.Ordinal);
+        Assert.Contains(
+            "migrating live from a to b",
+            await Cluster.CommandAsync(lab["a"], "role", "move", "vm", "--to", "b"),
+            StringComparison.Ordinal
+        );
         await ReachesAsync("listening");
     }
 
     private Task ReachesAsync(string stage) =>
         lab.UntilAsync(
-            async () => (await Cluster.RoleAsync(lab["a"], "vm")).TryGetProperty("migration", out var migration) && migration.Text("stage") == stage,
+            async () =>
+                (await Cluster.RoleAsync(lab["a"], "vm")).TryGetProperty("migration", out var migration)
+                && migration.Text("stage") == stage,
             $"the migration is {stage}"
         );
 
@@ -167,7 +196,10 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
 
     private async Task RunsOnlyOnAsync(LabHost owner, int boots)
     {
-        await lab.UntilAsync(() => Cluster.Hosts.Where(RunsQemu).SequenceEqual([owner]), $"only {owner.Name} runs qemu");
+        await lab.UntilAsync(
+            () => Cluster.Hosts.Where(RunsQemu).SequenceEqual([owner]),
+            $"only {owner.Name} runs qemu"
+        );
         var before = Guest.Count;
         await lab.UntilAsync(() => Guest.Count >= before + 3, "the guest counts");
         Assert.Equal((boots, 0), (Guest.Boots, Guest.Conflicts));

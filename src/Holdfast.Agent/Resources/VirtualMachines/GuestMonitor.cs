@@ -49,7 +49,12 @@ internal sealed class GuestMonitor : IDisposable
 
     /// <param name="exited">Describes why qemu has exited.</param>
     /// <returns>Null if qemu does not listen, or exits before it answers.</returns>
-    public static async Task<GuestMonitor?> TryConnectAsync(string path, Func<HoldfastException> exited, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task<GuestMonitor?> TryConnectAsync(
+        string path,
+        Func<HoldfastException> exited,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         var isConnected = false;
@@ -61,7 +66,8 @@ internal sealed class GuestMonitor : IDisposable
             isConnected = await reply.WaitAsync(cancellationToken) is not null;
             return isConnected ? monitor : null;
         }
-        catch (SocketException error) when (error.SocketErrorCode is SocketError.ConnectionRefused or SocketError.AddressNotAvailable)
+        catch (SocketException error)
+            when (error.SocketErrorCode is SocketError.ConnectionRefused or SocketError.AddressNotAvailable)
         {
             return null;
         }
@@ -92,29 +98,74 @@ internal sealed class GuestMonitor : IDisposable
 
     /// <summary>Tells the switches that the guest's MAC address is on this node.</summary>
     public Task AnnounceAsync(CancellationToken cancellationToken) =>
-        ExecuteAsync("announce-self", new() { ["initial"] = 50, ["max"] = 550, ["rounds"] = 10, ["step"] = 100 }, cancellationToken);
+        ExecuteAsync(
+            "announce-self",
+            new()
+            {
+                ["initial"] = 50,
+                ["max"] = 550,
+                ["rounds"] = 10,
+                ["step"] = 100,
+            },
+            cancellationToken
+        );
 
-    public Task PressPowerButtonAsync(CancellationToken cancellationToken) => ExecuteAsync("system_powerdown", null, cancellationToken);
+    public Task PressPowerButtonAsync(CancellationToken cancellationToken) =>
+        ExecuteAsync("system_powerdown", null, cancellationToken);
 
     /// <summary>Waits for the guest, which only the source's certificate may send. Returns the port.</summary>
-    public async Task<int> ListenAsync(string address, NodeName source, string credentials, CancellationToken cancellationToken)
+    public async Task<int> ListenAsync(
+        string address,
+        NodeName source,
+        string credentials,
+        CancellationToken cancellationToken
+    )
     {
         await LoadCredentialsAsync(credentials, "server", cancellationToken);
-        await ExecuteAsync("object-add", new() { ["qom-type"] = "authz-simple", ["id"] = AllowedSource, ["identity"] = $"CN={source}" }, cancellationToken);
-        await ExecuteAsync("migrate-set-parameters", new() { ["tls-creds"] = Credentials, ["tls-authz"] = AllowedSource }, cancellationToken);
+        await ExecuteAsync(
+            "object-add",
+            new()
+            {
+                ["qom-type"] = "authz-simple",
+                ["id"] = AllowedSource,
+                ["identity"] = $"CN={source}",
+            },
+            cancellationToken
+        );
+        await ExecuteAsync(
+            "migrate-set-parameters",
+            new() { ["tls-creds"] = Credentials, ["tls-authz"] = AllowedSource },
+            cancellationToken
+        );
 
         // The disks are neither locked nor read before the guest runs, so the source can still take them back.
         await EnableAsync("late-block-activate", cancellationToken);
-        await ExecuteAsync("migrate-incoming", new() { ["uri"] = $"{UriOf(address, FirstPort)},to={LastPort}" }, cancellationToken);
+        await ExecuteAsync(
+            "migrate-incoming",
+            new() { ["uri"] = $"{UriOf(address, FirstPort)},to={LastPort}" },
+            cancellationToken
+        );
         var listener = (await ExecuteAsync("query-migrate", null, cancellationToken))!["socket-address"]![0]!;
         return int.Parse((string)listener["port"]!, CultureInfo.InvariantCulture);
     }
 
     /// <summary>Sends the guest, and leaves it paused. If that fails, qemu resumes it and the cause is returned.</summary>
-    public async Task<string?> SendAsync(string address, int port, NodeName target, string credentials, long bytesPerSecond, CancellationToken cancellationToken)
+    public async Task<string?> SendAsync(
+        string address,
+        int port,
+        NodeName target,
+        string credentials,
+        long bytesPerSecond,
+        CancellationToken cancellationToken
+    )
     {
         await LoadCredentialsAsync(credentials, "client", cancellationToken);
-        JsonObject parameters = new() { ["tls-creds"] = Credentials, ["tls-hostname"] = target.Value, ["max-bandwidth"] = bytesPerSecond };
+        JsonObject parameters = new()
+        {
+            ["tls-creds"] = Credentials,
+            ["tls-hostname"] = target.Value,
+            ["max-bandwidth"] = bytesPerSecond,
+        };
         await ExecuteAsync("migrate-set-parameters", parameters, cancellationToken);
         await EnableAsync("auto-converge", cancellationToken);
         await ExecuteAsync("migrate", new() { ["uri"] = UriOf(address, port) }, cancellationToken);
@@ -125,7 +176,9 @@ internal sealed class GuestMonitor : IDisposable
             switch ((string?)progress["status"])
             {
                 case "completed":
-                    return await WaitWhileAsync(SwitchingOver, cancellationToken) is var state and not Sent ? $"the guest is {state}" : null;
+                    return await WaitWhileAsync(SwitchingOver, cancellationToken) is var state and not Sent
+                        ? $"the guest is {state}"
+                        : null;
                 case "failed" or "cancelled":
                     return (string?)progress["error-desc"] ?? "the transfer was interrupted";
             }
@@ -178,11 +231,26 @@ internal sealed class GuestMonitor : IDisposable
 
     private Task<JsonNode?> EnableAsync(string capability, CancellationToken cancellationToken)
     {
-        JsonNode[] enabled = [.. new[] { "events", capability }.Select(name => new JsonObject { ["capability"] = name, ["state"] = true })];
-        return ExecuteAsync("migrate-set-capabilities", new() { ["capabilities"] = new JsonArray(enabled) }, cancellationToken);
+        JsonNode[] enabled =
+        [
+            .. new[] { "events", capability }.Select(name => new JsonObject
+            {
+                ["capability"] = name,
+                ["state"] = true,
+            }),
+        ];
+        return ExecuteAsync(
+            "migrate-set-capabilities",
+            new() { ["capabilities"] = new JsonArray(enabled) },
+            cancellationToken
+        );
     }
 
-    private async Task<JsonNode?> ExecuteAsync(string command, JsonObject? arguments, CancellationToken cancellationToken)
+    private async Task<JsonNode?> ExecuteAsync(
+        string command,
+        JsonObject? arguments,
+        CancellationToken cancellationToken
+    )
     {
         var reply = await _qmp.SendAsync(command, arguments).WaitAsync(cancellationToken) ?? throw _exited();
         return reply["error"] is { } error

@@ -26,7 +26,9 @@ internal static class GuestSettings
         };
 
     public static long BytesPerSecondOf(ResourceSpec resource) =>
-        resource.Text("migration-bandwidth") is { } text && ByteSize.TryParseRate(text, out var rate) ? rate : 128 << 20;
+        resource.Text("migration-bandwidth") is { } text && ByteSize.TryParseRate(text, out var rate)
+            ? rate
+            : 128 << 20;
 
     public static TimeSpan MigrationTimeoutOf(ResourceSpec resource) =>
         resource.Duration("migration-timeout", TimeSpan.FromMinutes(30));
@@ -38,14 +40,20 @@ internal static class GuestSettings
         {
             Firmware = resource.Text("uefi-variables") is null ? Firmware.Bios : Firmware.Uefi,
             Accelerator = Choice("accel", Accelerator.Kvm),
-            MemoryBytes = resource.Text("memory") is { } size && ByteSize.TryParse(size, out var bytes) ? bytes : defaults.MemoryBytes,
+            MemoryBytes =
+                resource.Text("memory") is { } size && ByteSize.TryParse(size, out var bytes)
+                    ? bytes
+                    : defaults.MemoryBytes,
             Cpus = resource.Text("cpus") is { } cpus ? int.Parse(cpus, CultureInfo.InvariantCulture) : defaults.Cpus,
             DiskBus = Choice("disk-bus", defaults.DiskBus),
-            Network = resource.Text("network") is null or "none" ? null : new(Choice("nic", NicModel.E1000e), VmKeys.BridgeOf(resource)),
+            Network = resource.Text("network") is null or "none"
+                ? null
+                : new(Choice("nic", NicModel.E1000e), VmKeys.BridgeOf(resource)),
             Vnc = resource.Text("vnc") is { } vnc ? IPEndPoint.Parse(vnc) : null,
         };
 
         T Choice<T>(string key, T otherwise)
-            where T : struct, Enum => resource.Text(key) is { } text ? Enum.Parse<T>(text, ignoreCase: true) : otherwise;
+            where T : struct, Enum =>
+            resource.Text(key) is { } text ? Enum.Parse<T>(text, ignoreCase: true) : otherwise;
     }
 }

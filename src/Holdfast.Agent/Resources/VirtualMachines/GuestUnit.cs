@@ -48,7 +48,9 @@ internal sealed class GuestUnit
     public bool IsCopyOf(HeldUnit held, long migration) => Matches(held) && held.Tag == TagOf(migration);
 
     public async Task<HeldUnit?> FindAsync(CancellationToken cancellationToken) =>
-        (await _context.Leash.GetStateAsync(cancellationToken)).Units.FirstOrDefault(unit => unit.Unit == _context.Unit);
+        (await _context.Leash.GetStateAsync(cancellationToken)).Units.FirstOrDefault(unit =>
+            unit.Unit == _context.Unit
+        );
 
     /// <summary>Replaces any earlier process, and returns once qemu accepts commands and is on its network.</summary>
     /// <param name="migration">The migration that it shall receive; null to boot.</param>
@@ -73,7 +75,9 @@ internal sealed class GuestUnit
             LogFile = _log.Path,
             Tag = TagOf(migration),
         };
-        var processId = await _context.Leash.StartAsync(request, cancellationToken).AsEffectOf("start-failed", $"{_context.Unit} could not be started");
+        var processId = await _context
+            .Leash.StartAsync(request, cancellationToken)
+            .AsEffectOf("start-failed", $"{_context.Unit} could not be started");
         await WaitForMonitorAsync(processId, cancellationToken);
         if (vm.Hardware.Network?.Bridge is { } bridge)
             await AttachAsync(vm.TapDevice, bridge, cancellationToken);
@@ -88,17 +92,26 @@ internal sealed class GuestUnit
         GuestMonitor.TryConnectAsync(socket, Exited, _context.Time, cancellationToken);
 
     /// <summary>Cuts the guest's power, and lets qemu flush its disks.</summary>
-    public Task TerminateAsync(CancellationToken cancellationToken) => StopAsync(SignalNames.Terminate, FlushTime, cancellationToken);
+    public Task TerminateAsync(CancellationToken cancellationToken) =>
+        StopAsync(SignalNames.Terminate, FlushTime, cancellationToken);
 
-    public Task KillAsync(CancellationToken cancellationToken) => StopAsync(SignalNames.Kill, TimeSpan.Zero, cancellationToken);
+    public Task KillAsync(CancellationToken cancellationToken) =>
+        StopAsync(SignalNames.Kill, TimeSpan.Zero, cancellationToken);
 
     private Task StopAsync(int signal, TimeSpan grace, CancellationToken cancellationToken) =>
-        _context.Leash.StopAsync(_context.Unit, signal, grace, cancellationToken).AsEffectOf("stop-failed", $"{_context.Unit} could not be stopped");
+        _context
+            .Leash.StopAsync(_context.Unit, signal, grace, cancellationToken)
+            .AsEffectOf("stop-failed", $"{_context.Unit} could not be stopped");
 
     private string TagOf(long? migration) => migration is null ? _digest : $"{_digest}:{migration}";
 
     private HoldfastException Exited() =>
-        ResourceFailure.Of("start-failed", _log.Last($"{Program}: ") is { } cause ? $"qemu exited: {cause}" : $"qemu exited; its output is in {_log.Path}");
+        ResourceFailure.Of(
+            "start-failed",
+            _log.Last($"{Program}: ") is { } cause
+                ? $"qemu exited: {cause}"
+                : $"qemu exited; its output is in {_log.Path}"
+        );
 
     private async Task WaitForMonitorAsync(int processId, CancellationToken cancellationToken)
     {

@@ -20,7 +20,8 @@ internal sealed class LiveMigrations(MigrationServices services)
 
     public EventJournal Journal => services.Journal;
 
-    public Placement? PlacementOf(RoleName role) => services.Feed.Current?.View.Placements.GetValueOrDefault(role).Value;
+    public Placement? PlacementOf(RoleName role) =>
+        services.Feed.Current?.View.Placements.GetValueOrDefault(role).Value;
 
     /// <summary>Waits until the owner may start the guest, and no migration here can still touch its unit.</summary>
     /// <returns>The migration whose copy it may resume; null if it must boot.</returns>
@@ -84,14 +85,19 @@ internal sealed class LiveMigrations(MigrationServices services)
             return null;
         if (view.Roles.GetValueOrDefault(placement.Role).Value is not { } role)
             return null;
-        if (role.Resources.FirstOrDefault(resource => resource.Type == VirtualMachineRoles.ResourceType) is not { } guest)
+        if (
+            role.Resources.FirstOrDefault(resource => resource.Type == VirtualMachineRoles.ResourceType)
+            is not { } guest
+        )
             return null; // The planner ends the attempt.
 
         // The target's qemu outlives the handover, so it starts at the epoch that the target will be given.
         var epoch = isTarget ? placement.Epoch.Next(view.Settings!.Generation) : placement.Epoch;
         var context = services.CreateContext(role, guest, new(role.Name.Value, incarnation, epoch.ToLeash()));
         var attempt = new MigrationAttempt(services, placement, isInherited: !_hasActed);
-        return isTarget ? new MigrationReceiver(services, attempt, context).RunAsync : new MigrationSender(services, attempt, context).RunAsync;
+        return isTarget
+            ? new MigrationReceiver(services, attempt, context).RunAsync
+            : new MigrationSender(services, attempt, context).RunAsync;
     }
 
     private Task Start(RoleName role, Func<CancellationToken, Task> side, CancellationToken cancellationToken)
@@ -109,7 +115,11 @@ internal sealed class LiveMigrations(MigrationServices services)
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
-                Journal.Add("role.migration-stuck", $"{services.Node} could not clean up after the live migration of {role}: {error.Message}", role.Value);
+                Journal.Add(
+                    "role.migration-stuck",
+                    $"{services.Node} could not clean up after the live migration of {role}: {error.Message}",
+                    role.Value
+                );
             }
         }
     }

@@ -42,10 +42,15 @@ internal sealed class MigrationAttempt(MigrationServices services, Placement fir
             return $"the agent of {services.Node} restarted";
 
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task[] running = [WaitUntilAsync(() => Current?.IsPending() != true, over.Token), .. steps.Select(step => step(over.Token))];
+        Task[] running =
+        [
+            WaitUntilAsync(() => Current?.IsPending() != true, over.Token),
+            .. steps.Select(step => step(over.Token)),
+        ];
         var ended = await Task.WhenAny(running);
         await over.CancelAsync();
-        await Task.WhenAll(running).ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(running)
+            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         return ended.Exception?.InnerException is { } error ? $"on {services.Node}, {error.Message}" : null;
     }
@@ -61,11 +66,19 @@ internal sealed class MigrationAttempt(MigrationServices services, Placement fir
     public async Task<Placement?> CommitAsync(Func<Placement, Placement?> change, CancellationToken cancellationToken)
     {
         Placement? written = null;
-        while (View is var view && view.Placements.TryGetValue(Role, out var judged) && change(judged.Value) is { } next)
+        while (
+            View is var view && view.Placements.TryGetValue(Role, out var judged) && change(judged.Value) is { } next
+        )
         {
             try
             {
-                var outcome = await services.Registry.PutAsync(RegistryKeys.Placement(Role), next, RegistryJson.Default.Placement, judged.Revision, cancellationToken);
+                var outcome = await services.Registry.PutAsync(
+                    RegistryKeys.Placement(Role),
+                    next,
+                    RegistryJson.Default.Placement,
+                    judged.Revision,
+                    cancellationToken
+                );
                 written = outcome is CommitOutcome.Committed ? next : written;
                 if (outcome is CommitOutcome.Unknown)
                     await Task.Delay(RetryPause, services.Time, cancellationToken);
@@ -86,8 +99,17 @@ internal sealed class MigrationAttempt(MigrationServices services, Placement fir
         if (error is null)
             return;
 
-        var failed = await CommitAsync(placement => MigrationRules.Fail(placement, Id, error, services.Time.GetUtcNow()), cancellationToken);
+        var failed = await CommitAsync(
+            placement => MigrationRules.Fail(placement, Id, error, services.Time.GetUtcNow()),
+            cancellationToken
+        );
         if (failed?.History[0].Because is { } because)
-            services.Journal.Add("role.migration-failed", because.Sentence, Role.Value, epoch: SourceEpoch.ToString(), because: because.Rule);
+            services.Journal.Add(
+                "role.migration-failed",
+                because.Sentence,
+                Role.Value,
+                epoch: SourceEpoch.ToString(),
+                because: because.Rule
+            );
     }
 }

@@ -7,7 +7,8 @@ internal sealed class MigrationReceiver(MigrationServices services, MigrationAtt
 {
     private readonly GuestUnit _unit = new(context);
 
-    private CopyFate Fate => MigrationRules.FateOfCopy(attempt.View, attempt.Role, attempt.Id, services.Node, context.Warrant.Incarnation);
+    private CopyFate Fate =>
+        MigrationRules.FateOfCopy(attempt.View, attempt.Role, attempt.Id, services.Node, context.Warrant.Incarnation);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -29,7 +30,12 @@ internal sealed class MigrationReceiver(MigrationServices services, MigrationAtt
 
     private async Task AcceptAsync(GuestMonitor qemu, CancellationToken cancellationToken)
     {
-        var port = await qemu.ListenAsync(attempt.TargetAddress, attempt.Source, MigrationCredentials.Prepare(services.Keys, _unit), cancellationToken);
+        var port = await qemu.ListenAsync(
+            attempt.TargetAddress,
+            attempt.Source,
+            MigrationCredentials.Prepare(services.Keys, _unit),
+            cancellationToken
+        );
         await attempt.CommitAsync(placement => MigrationRules.Listen(placement, attempt.Id, port), cancellationToken);
         if (await qemu.WaitWhileAsync("inmigrate", cancellationToken) is var state and not GuestMonitor.Received)
             throw ResourceFailure.Of("start-failed", $"the guest arrived in the state {state}");

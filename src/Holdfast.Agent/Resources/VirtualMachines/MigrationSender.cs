@@ -9,7 +9,9 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
     private readonly GuestUnit _unit = new(context);
-    private readonly TaskCompletionSource<GuestMonitor> _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<GuestMonitor> _connected = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
     private GuestMonitor? _qemu;
 
     /// <summary>A handover whose commit was sent can still arrive, until another change of the placement is seen.</summary>
@@ -19,11 +21,18 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
     {
         try
         {
-            var error = await attempt.RunAsync([SendAsync, LimitTransferAsync, LimitSwitchoverAsync], cancellationToken);
+            var error = await attempt.RunAsync(
+                [SendAsync, LimitTransferAsync, LimitSwitchoverAsync],
+                cancellationToken
+            );
             var recording = attempt.FailAsync(error, cancellationToken);
 
             // The record gets a head start in any case, or the target would report the cut connection as the cause.
-            await (_mayHaveHandedOver ? recording : recording.CompletesWithinAsync(RetryPause, services.Time, cancellationToken));
+            await (
+                _mayHaveHandedOver
+                    ? recording
+                    : recording.CompletesWithinAsync(RetryPause, services.Time, cancellationToken)
+            );
             if (!_mayHaveHandedOver || MigrationRules.MayResume(attempt.Placement, attempt.SourceEpoch, attempt.Id))
                 await TakeBackAsync(cancellationToken);
             await recording;
@@ -53,14 +62,21 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
         if (cause is not null)
         {
             // The guest runs again. If the target broke the connection, it knows the better reason for the record.
-            services.Journal.Add("role.migration-error", $"qemu on {services.Node} could not send the guest of {attempt.Role}: {cause}", attempt.Role.Value);
+            services.Journal.Add(
+                "role.migration-error",
+                $"qemu on {services.Node} could not send the guest of {attempt.Role}: {cause}",
+                attempt.Role.Value
+            );
             await Task.Delay(RetryPause, services.Time, cancellationToken);
             throw Failure($"qemu could not send the guest: {cause}");
         }
 
         await attempt.WaitUntilAsync(() => attempt.Current?.Stage == MigrationStage.Received, cancellationToken);
         _mayHaveHandedOver = true;
-        await attempt.CommitAsync(placement => MigrationRules.HandOver(placement, attempt.Id, services.Time.GetUtcNow()), cancellationToken);
+        await attempt.CommitAsync(
+            placement => MigrationRules.HandOver(placement, attempt.Id, services.Time.GetUtcNow()),
+            cancellationToken
+        );
     }
 
     // The target has built its hardware from the declaration, which may have changed since this guest booted.
@@ -105,7 +121,11 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
             {
                 await await Task.WhenAny(_qemu.Ended, Task.Delay(RetryPause, services.Time, cancellationToken));
                 if (!_qemu.Ended.IsCompleted && told != error.Message)
-                    services.Journal.Add("role.migration-stuck", $"The guest of {attempt.Role} is paused on {services.Node} and cannot resume yet: {told = error.Message}", attempt.Role.Value);
+                    services.Journal.Add(
+                        "role.migration-stuck",
+                        $"The guest of {attempt.Role} is paused on {services.Node} and cannot resume yet: {told = error.Message}",
+                        attempt.Role.Value
+                    );
             }
         }
     }

@@ -78,7 +78,10 @@ internal sealed partial class VirtualMachineResource(ResourceContext context, Li
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            Tell("resource.powered-off", $"The guest of {context.Role.Name} did not shut down within its stop-timeout of {Durations.Format(context.Resource.StopTimeout)}, so its power is cut.");
+            Tell(
+                "resource.powered-off",
+                $"The guest of {context.Role.Name} did not shut down within its stop-timeout of {Durations.Format(context.Resource.StopTimeout)}, so its power is cut."
+            );
         }
         catch (HoldfastException)
         {
@@ -95,7 +98,9 @@ internal sealed partial class VirtualMachineResource(ResourceContext context, Li
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await TryReadStateAsync(either.Token) == "internal-error" ? "qemu has stopped the guest after an internal error" : null;
+            return await TryReadStateAsync(either.Token) == "internal-error"
+                ? "qemu has stopped the guest after an internal error"
+                : null;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -110,16 +115,25 @@ internal sealed partial class VirtualMachineResource(ResourceContext context, Li
     private async Task RunGuestAsync(CancellationToken cancellationToken)
     {
         var migration = await migrations.WaitForTurnAsync(context.Role.Name, _epoch, cancellationToken);
-        var copy = migration is { } id && await _unit.FindAsync(cancellationToken) is { } held && _unit.IsCopyOf(held, id) ? held : null;
+        var copy =
+            migration is { } id && await _unit.FindAsync(cancellationToken) is { } held && _unit.IsCopyOf(held, id)
+                ? held
+                : null;
         var processId = copy?.ProcessId ?? await _unit.StartAsync(migration: null, cancellationToken);
         using var qemu = await _unit.ConnectAsync(_unit.ControlSocket, cancellationToken);
         await qemu.ContinueAsync(cancellationToken);
         await qemu.AnnounceAsync(cancellationToken);
         ProcessId = processId;
         if (copy is not null)
-            Tell("role.migrated", $"The guest of {context.Role.Name} has resumed on {context.Node} after its live migration.");
+            Tell(
+                "role.migrated",
+                $"The guest of {context.Role.Name} has resumed on {context.Node} after its live migration."
+            );
         else if (context.HandedOver && migration is not null)
-            Tell("role.migration-lost", $"The guest of {context.Role.Name} was restarted on {context.Node}: its migrated copy had exited, or its configuration had changed.");
+            Tell(
+                "role.migration-lost",
+                $"The guest of {context.Role.Name} was restarted on {context.Node}: its migrated copy had exited, or its configuration had changed."
+            );
     }
 
     private async Task ShutDownAsync(bool mayTakeBack, CancellationToken cancellationToken)

@@ -18,7 +18,10 @@ internal sealed partial class VirtualMachineType : IResourceType
 
     private static readonly RecoveryKey[] HardwareKeys =
     [
-        RecoveryKey.File("disks", "The image file of the boot disk, or a list of up to six. A name that ends in .qcow2 is qcow2; any other is raw.") with
+        RecoveryKey.File(
+            "disks",
+            "The image file of the boot disk, or a list of up to six. A name that ends in .qcow2 is qcow2; any other is raw."
+        ) with
         {
             Shape = PropertyShape.Phrases,
             IsRequired = true,
@@ -32,20 +35,29 @@ internal sealed partial class VirtualMachineType : IResourceType
         {
             Requirement = text => UnicastMac().IsMatch(text) ? null : "a unicast address such as 52:54:00:12:34:56",
         },
-        RecoveryKey.Directory("uefi-variables", "The file for the UEFI variables, beside the disks. It is created if missing. Without it, the firmware is BIOS."),
+        RecoveryKey.Directory(
+            "uefi-variables",
+            "The file for the UEFI variables, beside the disks. It is created if missing. Without it, the firmware is BIOS."
+        ),
         RecoveryKey.Choice("accel", "The accelerator: kvm (the default) or tcg (emulation).", "kvm", "tcg"),
-        new("cpu-model", $"The processor model, which every owner must support. The default is {GuestSettings.DefaultCpuModel}.")
+        new(
+            "cpu-model",
+            $"The processor model, which every owner must support. The default is {GuestSettings.DefaultCpuModel}."
+        )
         {
             Requirement = text => CpuModel().IsMatch(text) ? null : "a name from 'qemu-system-x86_64 -cpu help'",
         },
         new("machine", $"The machine type, with its qemu version. The default is {GuestSettings.DefaultMachine}.")
         {
-            Requirement = text => Machine().IsMatch(text) ? null : $"a version of q35, such as {GuestSettings.DefaultMachine}",
+            Requirement = text =>
+                Machine().IsMatch(text) ? null : $"a version of q35, such as {GuestSettings.DefaultMachine}",
         },
         new("vnc", "The loopback ADDRESS:PORT of a VNC server for the screen. The default is none.")
         {
             Requirement = text =>
-                IPEndPoint.TryParse(text, out var endpoint) && endpoint.Port >= VmHardware.FirstVncPort && IPAddress.IsLoopback(endpoint.Address)
+                IPEndPoint.TryParse(text, out var endpoint)
+                && endpoint.Port >= VmHardware.FirstVncPort
+                && IPAddress.IsLoopback(endpoint.Address)
                     ? null
                     : "a loopback address with a port of at least 5900, such as 127.0.0.1:5900",
         },
@@ -53,14 +65,23 @@ internal sealed partial class VirtualMachineType : IResourceType
 
     private static readonly RecoveryKey[] MigrationKeys =
     [
-        RecoveryKey.Choice(VirtualMachineRoles.MigrationKey, "How the role moves: live (the default), or restart, which shuts the guest down.", "live", VirtualMachineRoles.Restart),
+        RecoveryKey.Choice(
+            VirtualMachineRoles.MigrationKey,
+            "How the role moves: live (the default), or restart, which shuts the guest down.",
+            "live",
+            VirtualMachineRoles.Restart
+        ),
         new("migration-bandwidth", "The bandwidth limit of a live migration, per second. The default is 128M.")
         {
-            Requirement = text => ByteSize.TryParseRate(text, out var rate) && rate >= 1 << 10 ? null : "a rate of at least 1K",
+            Requirement = text =>
+                ByteSize.TryParseRate(text, out var rate) && rate >= 1 << 10 ? null : "a rate of at least 1K",
         },
         new("migration-timeout", "How long a live migration may take, from 1s to 24h. The default is 30m.")
         {
-            Requirement = text => Durations.TryParse(text, out var limit) && limit.TotalSeconds is >= 1 and <= 24 * 3600 ? null : "a duration from 1s to 24h",
+            Requirement = text =>
+                Durations.TryParse(text, out var limit) && limit.TotalSeconds is >= 1 and <= 24 * 3600
+                    ? null
+                    : "a duration from 1s to 24h",
         },
     ];
 
@@ -71,30 +92,50 @@ internal sealed partial class VirtualMachineType : IResourceType
     public int SinceFormat => 2;
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
-        [.. HardwareKeys.Select(key => key.Rule), .. MigrationKeys.Select(key => key.Rule with { InPlace = true })];
+    [.. HardwareKeys.Select(key => key.Rule), .. MigrationKeys.Select(key => key.Rule with { InPlace = true })];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
-        List<(string, string)> invalid = [.. HardwareKeys.Concat(MigrationKeys).SelectMany(key => key.Validate(resource), (key, message) => (key.Name, message))];
-        return RecoveryResourceType.AsProblems(role, resource, invalid.Count > 0 ? invalid : ValidateCombination(role, resource));
+        List<(string, string)> invalid =
+        [
+            .. HardwareKeys
+                .Concat(MigrationKeys)
+                .SelectMany(key => key.Validate(resource), (key, message) => (key.Name, message)),
+        ];
+        return RecoveryResourceType.AsProblems(
+            role,
+            resource,
+            invalid.Count > 0 ? invalid : ValidateCombination(role, resource)
+        );
     }
 
-    public Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(
+        RoleSpec role,
+        ResourceSpec resource,
+        NodeCheckContext context,
+        CancellationToken cancellationToken
+    )
     {
         // A disk that the role already uses is not read: its first bytes are the guest's, and its storage may be down.
-        var known = context.Present?.Resources.Where(old => old.Type == Name).SelectMany(old => old.Phrases("disks")) ?? [];
+        var known = context.Present?.Resources.Where(old => old.Type == Name).SelectMany(old => old.Phrases("disks"))
+            ?? [];
         var disks =
             from path in resource.Phrases("disks").Except(known)
             where RoleDisks.Find(role, resource, path) is null
             let problem = CheckDisk(path, context.Node)
             where problem is not null
             select ("disks", problem);
-        var problems = CheckHost(resource, context.Node).Concat(VmKeys.RequireBridge(resource, context.Node)).Concat(disks);
+        var problems = CheckHost(resource, context.Node)
+            .Concat(VmKeys.RequireBridge(resource, context.Node))
+            .Concat(disks);
         return Task.FromResult<IReadOnlyList<SpecProblem>>(RecoveryResourceType.AsProblems(role, resource, problems));
     }
 
     public IResource Create(ResourceContext context) =>
-        new VirtualMachineResource(context, context.Migrations ?? throw new InvalidOperationException("Virtual machines run only in an agent."));
+        new VirtualMachineResource(
+            context,
+            context.Migrations ?? throw new InvalidOperationException("Virtual machines run only in an agent.")
+        );
 
     private static IEnumerable<(string Key, string Message)> ValidateCombination(RoleSpec role, ResourceSpec resource)
     {
@@ -104,13 +145,22 @@ internal sealed partial class VirtualMachineType : IResourceType
         foreach (var twice in disks.CountBy(path => path).Where(count => count.Value > 1))
             yield return ("disks", $"names {twice.Key} more than once.");
         if (VmKeys.BridgeOf(resource) is not null && resource.Text("mac") is null)
-            yield return ("mac", "is missing. A guest on a bridge needs an address that is unique in its network, such as 52:54:00:12:34:56.");
+            yield return (
+                "mac",
+                "is missing. A guest on a bridge needs an address that is unique in its network, such as 52:54:00:12:34:56."
+            );
         if (role.Mode == RoleMode.Everywhere)
             yield return ("type", "is virtual-machine, which can be on one node only; this role runs everywhere.");
         if (role.Resources.Any(other => other.Type == Postgres.PostgresKeys.Type))
-            yield return ("type", "is virtual-machine, which cannot be in the role of a replicated database; give it its own role.");
+            yield return (
+                "type",
+                "is virtual-machine, which cannot be in the role of a replicated database; give it its own role."
+            );
         if (role.Resources.First(other => other.Type == resource.Type) is var first && first.Name != resource.Name)
-            yield return ("type", $"is virtual-machine, and so is {first.Name}; give each virtual machine its own role.");
+            yield return (
+                "type",
+                $"is virtual-machine, and so is {first.Name}; give each virtual machine its own role."
+            );
         if (!VirtualMachineRoles.MigratesLive(resource))
             yield break;
 
@@ -118,19 +168,36 @@ internal sealed partial class VirtualMachineType : IResourceType
             yield return ("disk-bus", $"is nvme, which qemu cannot migrate; choose another bus, or {UseRestart}.");
         foreach (var path in resource.Text("uefi-variables") is { } variables ? disks.Add(variables) : disks)
         {
-            if (role.Resources.FirstOrDefault(other => RoleDisks.FolderOf(other) is { } top && RoleDisks.IsWithin(path, top)) is { } disk)
-                yield return (VirtualMachineRoles.MigrationKey, $"is live, but {path} is on {disk.Name}, which one node mounts at a time; use storage that all owners share, or {UseRestart}.");
+            if (
+                role.Resources.FirstOrDefault(other =>
+                    RoleDisks.FolderOf(other) is { } top && RoleDisks.IsWithin(path, top)
+                ) is
+                { } disk
+            )
+                yield return (
+                    VirtualMachineRoles.MigrationKey,
+                    $"is live, but {path} is on {disk.Name}, which one node mounts at a time; use storage that all owners share, or {UseRestart}."
+                );
         }
     }
 
     private static IEnumerable<(string Key, string Message)> CheckHost(ResourceSpec resource, NodeName node)
     {
         if (CommandCheck.FindProgram(GuestUnit.Program) is null)
-            yield return ("type", $"there is no program '{GuestUnit.Program}' on node {node}; install the Debian package qemu-system-x86.");
+            yield return (
+                "type",
+                $"there is no program '{GuestUnit.Program}' on node {node}; install the Debian package qemu-system-x86."
+            );
         if (resource.Text("accel") != "tcg" && Kvm.FindObstacle() is { } obstacle)
-            yield return ("accel", $"KVM cannot be used on node {node}: {obstacle}; fix that, or set 'accel: tcg' for emulation.");
+            yield return (
+                "accel",
+                $"KVM cannot be used on node {node}: {obstacle}; fix that, or set 'accel: tcg' for emulation."
+            );
         if (resource.Text("uefi-variables") is not null && !File.Exists(Ovmf.Code))
-            yield return ("uefi-variables", $"there is no UEFI firmware on node {node}; install the Debian package ovmf.");
+            yield return (
+                "uefi-variables",
+                $"there is no UEFI firmware on node {node}; install the Debian package ovmf."
+            );
     }
 
     private static string? CheckDisk(string path, NodeName node)
@@ -139,7 +206,8 @@ internal sealed partial class VirtualMachineType : IResourceType
         {
             using var image = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
             var magic = new byte[4];
-            var isQcow2 = RandomAccess.Read(image, magic, 0) == magic.Length && magic is [(byte)'Q', (byte)'F', (byte)'I', 0xFB];
+            var isQcow2 =
+                RandomAccess.Read(image, magic, 0) == magic.Length && magic is [(byte)'Q', (byte)'F', (byte)'I', 0xFB];
             return isQcow2 == (DiskImage.FromName(path).Format == DiskImage.Qcow2) ? null
                 : isQcow2 ? $"{path} is a qcow2 image; rename it to end in .qcow2."
                 : $"{path} is not a qcow2 image; give a raw image another extension.";

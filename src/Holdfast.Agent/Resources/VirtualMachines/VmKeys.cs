@@ -14,7 +14,8 @@ internal static partial class VmKeys
         new("memory", "The guest's memory, from 16M to 4T. The default is 2G.")
         {
             Requirement = text =>
-                ByteSize.TryParse(text, out var bytes) && bytes is >= VmHardware.MinMemoryBytes and <= VmHardware.MaxMemoryBytes
+                ByteSize.TryParse(text, out var bytes)
+                && bytes is >= VmHardware.MinMemoryBytes and <= VmHardware.MaxMemoryBytes
                     ? null
                     : "a size from 16M to 4T",
         };
@@ -23,7 +24,14 @@ internal static partial class VmKeys
         RecoveryKey.Number("cpus", "The number of processors. The default is 2.", 1, VmHardware.MaxCpus);
 
     public static RecoveryKey DiskBus { get; } =
-        RecoveryKey.Choice("disk-bus", "The disk controller: sata (the default), virtio, scsi or nvme.", "sata", "virtio", "scsi", "nvme");
+        RecoveryKey.Choice(
+            "disk-bus",
+            "The disk controller: sata (the default), virtio, scsi or nvme.",
+            "sata",
+            "virtio",
+            "scsi",
+            "nvme"
+        );
 
     public static RecoveryKey Network { get; } =
         new("network", "The guest's network: none (the default), user (NAT) or bridge:NAME.")

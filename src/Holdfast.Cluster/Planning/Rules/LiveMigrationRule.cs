@@ -45,7 +45,12 @@ internal static class LiveMigrationRule
         role.HasLiveGuest()
             ? role.Placement.Value with
             {
-                Migration = new(role.Placement.Revision, target.Node, target.Standing.Lease!.Value.Value.Incarnation, kind),
+                Migration = new(
+                    role.Placement.Revision,
+                    target.Node,
+                    target.Standing.Lease!.Value.Value.Incarnation,
+                    kind
+                ),
             }
             : role.Placement.Value.Releasing(kind, target.Node);
 
@@ -60,7 +65,10 @@ internal static class LiveMigrationRule
     public static bool IsBackingOff(PlanDraft draft, RoleState role) =>
         role.Placement.Value is { Migration.Stage: MigrationStage.Failed } placement
         && role.HasLiveGuest()
-        && draft.IsWithin(IsDraining(draft, placement) ? DrainRetryDelay : RetryDelay, placement.History.FirstOrDefault()?.At);
+        && draft.IsWithin(
+            IsDraining(draft, placement) ? DrainRetryDelay : RetryDelay,
+            placement.History.FirstOrDefault()?.At
+        );
 
     /// <summary>Whether the node that holds the guest is only late with a renewal. Any other node would restart it.</summary>
     public static bool AwaitsTarget(PlanDraft draft, RoleState role) =>

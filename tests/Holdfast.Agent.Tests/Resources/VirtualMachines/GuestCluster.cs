@@ -28,7 +28,9 @@ internal sealed class GuestCluster : IClusterStore
     private readonly CancellationTokenSource _end = new(TimeSpan.FromMinutes(2));
     private readonly ClusterFeed _feed;
     private readonly Task _following;
-    private readonly TaskCompletionSource<StoreTransaction> _heldBack = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<StoreTransaction> _heldBack = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
     private readonly ConcurrentQueue<MigrationStage> _tried = new();
     private RoleSpec _role = null!;
 
@@ -85,20 +87,35 @@ internal sealed class GuestCluster : IClusterStore
     }
 
     public Task RequestAsync(GuestNode target) =>
-        PlaceAsync(Placement with { Migration = new(_feed.Current!.View.Revision, target.Name, 1, ChangeKind.PlannedMove) });
+        PlaceAsync(
+            Placement with
+            {
+                Migration = new(_feed.Current!.View.Revision, target.Name, 1, ChangeKind.PlannedMove),
+            }
+        );
 
     /// <summary>Stops the source's qemu and assigns the role, as its runner does after a handover.</summary>
     public async Task ReleaseAsync(GuestNode source, GuestNode target)
     {
         await source.Resource().OfflineAsync(Token);
-        await PlaceAsync(Placement with { Phase = PlacementPhase.Assigned, Owner = target.Name, Epoch = Placement.Epoch.Next(1), Target = null });
+        await PlaceAsync(
+            Placement with
+            {
+                Phase = PlacementPhase.Assigned,
+                Owner = target.Name,
+                Epoch = Placement.Epoch.Next(1),
+                Target = null,
+            }
+        );
     }
 
     /// <summary>Changes the declaration without restarting the guest.</summary>
     public Task DeclareAsync(string keys)
     {
         _role = TestRole.Of($"{{ type: virtual-machine, accel: tcg, cpus: 1, disks: {Root}/disk.img, {keys} }}");
-        return WriteAsync([new(RegistryKeys.Role(_role.Name), RegistryJson.Encode(_role, RegistryJson.Default.RoleSpec))]);
+        return WriteAsync([
+            new(RegistryKeys.Role(_role.Name), RegistryJson.Encode(_role, RegistryJson.Default.RoleSpec)),
+        ]);
     }
 
     public Task PlaceAsync(Placement next) => WriteAsync([Write(next)]);
@@ -128,7 +145,8 @@ internal sealed class GuestCluster : IClusterStore
             await Task.Delay(TimeSpan.FromMilliseconds(10), Time, Token);
     }
 
-    public Task<StoreView> ReadAsync(string prefix, CancellationToken cancellationToken) => _store.ReadAsync(prefix, cancellationToken);
+    public Task<StoreView> ReadAsync(string prefix, CancellationToken cancellationToken) =>
+        _store.ReadAsync(prefix, cancellationToken);
 
     public Task<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancellationToken)
     {
@@ -140,8 +158,11 @@ internal sealed class GuestCluster : IClusterStore
         return Task.FromResult<CommitOutcome>(new CommitOutcome.Unknown("timed out"));
     }
 
-    public IAsyncEnumerable<StoreChange> WatchAsync(string prefix, long afterRevision, CancellationToken cancellationToken) =>
-        _store.WatchAsync(prefix, afterRevision, cancellationToken);
+    public IAsyncEnumerable<StoreChange> WatchAsync(
+        string prefix,
+        long afterRevision,
+        CancellationToken cancellationToken
+    ) => _store.WatchAsync(prefix, afterRevision, cancellationToken);
 
     public async ValueTask DisposeAsync()
     {
@@ -184,12 +205,22 @@ internal sealed class GuestCluster : IClusterStore
 
         public QemuLeash Leash { get; } = new();
 
-        public ResourceContext Context => ContextOf(_cluster._role, _cluster._role.Resources[0], new("orders", 1, _cluster.Placement.Epoch.ToLeash()));
+        public ResourceContext Context =>
+            ContextOf(
+                _cluster._role,
+                _cluster._role.Resources[0],
+                new("orders", 1, _cluster.Placement.Epoch.ToLeash())
+            );
 
         public void Certify(string name, ClusterAuthority issuer)
         {
             using var certificate = issuer.Sign(Keys.Request(new(name)), new(name), "127.0.0.1", Time.GetUtcNow());
-            Keys.Install(_cluster.Authority.Certificate.ExportCertificatePem(), certificate.ExportCertificatePem(), new byte[32], null);
+            Keys.Install(
+                _cluster.Authority.Certificate.ExportCertificatePem(),
+                certificate.ExportCertificatePem(),
+                new byte[32],
+                null
+            );
         }
 
         public IResource Resource() => TestRole.Create(Context);

@@ -40,7 +40,10 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
         {
             await _cluster.RequestAsync(target);
             await _cluster.ReachesAsync(MigrationStage.HandedOver);
-            Assert.Equal((GuestMonitor.Sent, GuestMonitor.Received), (await source.StateAsync(), await target.StateAsync()));
+            Assert.Equal(
+                (GuestMonitor.Sent, GuestMonitor.Received),
+                (await source.StateAsync(), await target.StateAsync())
+            );
             await ResumesOnAsync(source, target);
         }
 
@@ -58,13 +61,20 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
     [InlineData(MigrationStage.HandedOver, "target's qemu")]
     [InlineData(MigrationStage.HandedOver, "target's agent")]
     [InlineData(MigrationStage.HandedOver, "source's agent")]
-    public async Task A_crash_before_any_commit_leaves_the_guest_running_on_its_source(MigrationStage stage, string victim)
+    public async Task A_crash_before_any_commit_leaves_the_guest_running_on_its_source(
+        MigrationStage stage,
+        string victim
+    )
     {
         _cluster.SwitchoverLimit = TimeSpan.FromHours(1);
         await _cluster.StartAsync();
         var late = await RequestUntilAsync(stage);
 
-        await (victim == "target's qemu" ? B.Leash.KillAsync() : victim == "target's agent" ? B.RestartAgentAsync() : A.RestartAgentAsync());
+        await (
+            victim == "target's qemu" ? B.Leash.KillAsync()
+            : victim == "target's agent" ? B.RestartAgentAsync()
+            : A.RestartAgentAsync()
+        );
 
         await StaysAsync(victim == "target's qemu" ? "on b, qemu exited" : "restarted");
         Assert.IsType<CommitOutcome.Conflict>(await _cluster.DeliverAsync(late));
@@ -190,7 +200,9 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
         await _cluster.PlaceAsync(_cluster.Placement with { Owner = B.Name, Epoch = _cluster.Placement.Epoch.Next(1) });
         var waiting = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        var booting = TestRole.Create(B.Context with { ReportWaiting = reason => waiting.TrySetResult(reason) }).OnlineAsync(_cluster.Token);
+        var booting = TestRole
+            .Create(B.Context with { ReportWaiting = reason => waiting.TrySetResult(reason) })
+            .OnlineAsync(_cluster.Token);
         Assert.Same(waiting.Task, await Task.WhenAny(waiting.Task, booting));
         await A.Leash.KillAsync();
         await booting;
@@ -221,7 +233,14 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
         await _cluster.CountsAsync();
 
         await A.Leash.KillAsync();
-        await _cluster.PlaceAsync(_cluster.Placement with { Owner = B.Name, Epoch = _cluster.Placement.Epoch.Next(1), Migration = null });
+        await _cluster.PlaceAsync(
+            _cluster.Placement with
+            {
+                Owner = B.Name,
+                Epoch = _cluster.Placement.Epoch.Next(1),
+                Migration = null,
+            }
+        );
         await B.RestartAgentAsync();
         Assert.True(await B.Resource().TryAdoptAsync(B.Leash.Held!, _cluster.Token));
 
@@ -256,7 +275,10 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
         _cluster.HeldBackStages = [MigrationStage.Received];
         await _cluster.StartAsync();
         var (node, now) = (name == "a" ? A : B, TimeProvider.System.GetUtcNow());
-        node.Certify(fault == "name" ? "c" : name, fault == "issuer" ? ClusterAuthority.Create("other", now) : _cluster.Authority);
+        node.Certify(
+            fault == "name" ? "c" : name,
+            fault == "issuer" ? ClusterAuthority.Create("other", now) : _cluster.Authority
+        );
         using var certificate = node.Keys.LoadCertificate();
         if (fault == "revocation")
             B.Keys.InstallRevocations(_cluster.Authority.Revoke(null, [certificate.SerialNumber], now).List);
@@ -283,7 +305,13 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
         // The memory exceeds all socket buffers, and qemu is allowed to send most of it while the guest is paused.
         var memory = Path.Join(_cluster.Root, "memory");
         await File.WriteAllBytesAsync(memory, Encoding.ASCII.GetBytes(new string('x', 40 << 20)));
-        A.Leash.ExtraArguments = ["-device", $"loader,file={memory},addr=0x200000,force-raw=on", "-global", "migration.x-downtime-limit=2000000"];
+        A.Leash.ExtraArguments =
+        [
+            "-device",
+            $"loader,file={memory},addr=0x200000,force-raw=on",
+            "-global",
+            "migration.x-downtime-limit=2000000",
+        ];
         _cluster.SwitchoverLimit = TimeSpan.FromMilliseconds(300);
         await _cluster.StartAsync("memory: 64M, migration-bandwidth: 1M");
         await B.StopAgentAsync();
@@ -291,10 +319,19 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
         listener.Start();
 
         await _cluster.RequestAsync(B);
-        await _cluster.PlaceAsync(MigrationRules.Listen(_cluster.Placement, _cluster.Placement.Migration!.Id, ((IPEndPoint)listener.LocalEndpoint).Port)!);
+        await _cluster.PlaceAsync(
+            MigrationRules.Listen(
+                _cluster.Placement,
+                _cluster.Placement.Migration!.Id,
+                ((IPEndPoint)listener.LocalEndpoint).Port
+            )!
+        );
         using var connection = await listener.AcceptTcpClientAsync(_cluster.Token);
         await using var tls = new SslStream(connection.GetStream());
-        await tls.AuthenticateAsServerAsync(new() { ServerCertificateContext = B.Keys.CurrentCertificate() }, _cluster.Token);
+        await tls.AuthenticateAsServerAsync(
+            new() { ServerCertificateContext = B.Keys.CurrentCertificate() },
+            _cluster.Token
+        );
         var start = new byte[1 << 20];
         await tls.ReadExactlyAsync(start, _cluster.Token);
 
@@ -321,7 +358,9 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
     {
         await _cluster.ReachesAsync(MigrationStage.Failed);
         Assert.Contains(error, _cluster.Placement.Migration!.Error, StringComparison.Ordinal);
-        await _cluster.UntilAsync(() => B.Leash.Held is null && _cluster.Journal.Last(10).Any(item => item.Kind == "role.migration-failed"));
+        await _cluster.UntilAsync(() =>
+            B.Leash.Held is null && _cluster.Journal.Last(10).Any(item => item.Kind == "role.migration-failed")
+        );
         await RunsUndisturbedAsync();
     }
 

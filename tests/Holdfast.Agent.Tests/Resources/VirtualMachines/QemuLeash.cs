@@ -35,7 +35,14 @@ internal sealed class QemuLeash : ILeash
         var child = ChildProcess.StartTethered(
             new("sh", ["-c", "exec \"$@\" >>\"$0\" 2>&1", request.LogFile!, .. request.Command, .. ExtraArguments])
         );
-        var unit = new HeldUnit(request.Unit, UnitKind.Process, request.Warrant.Role, request.Warrant.Epoch, request.Tag, child.Id);
+        var unit = new HeldUnit(
+            request.Unit,
+            UnitKind.Process,
+            request.Warrant.Role,
+            request.Warrant.Epoch,
+            request.Tag,
+            child.Id
+        );
         _running = new(unit, child, child.WaitForExitAsync(CancellationToken.None));
         return Task.FromResult(child.Id);
     }
@@ -54,25 +61,33 @@ internal sealed class QemuLeash : ILeash
 
     public Task<long> MintAsync(long floor, CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public Task<LeashInstant> ArmAsync(long incarnation, LeashInstant deadline, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task<LeashInstant> ArmAsync(long incarnation, LeashInstant deadline, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
-    public Task CapAsync(long incarnation, LeashInstant deadline, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task CapAsync(long incarnation, LeashInstant deadline, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
-    public Task ExpireAsync(long incarnation, string reason, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task ExpireAsync(long incarnation, string reason, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
-    public Task<RunResult> RunAsync(RunRequest request, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task<RunResult> RunAsync(RunRequest request, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
-    public Task AddAddressAsync(AddressRequest request, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task AddAddressAsync(AddressRequest request, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
-    public Task RemoveAddressAsync(string unit, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task RemoveAddressAsync(string unit, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
     public Task AnnounceAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public Task MountAsync(MountRequest request, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task MountAsync(MountRequest request, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
     public Task UnmountAsync(string unit, CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public Task CloseEpochAsync(string role, RoleEpoch epoch, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task CloseEpochAsync(string role, RoleEpoch epoch, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
     public Task EndAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 

@@ -36,7 +36,13 @@ public sealed class VirtualMachineDeclarationTests
 
     [Fact]
     public void A_guest_that_moves_by_restart_may_use_the_disk_of_its_role() =>
-        Assert.Empty(TestRole.Read($"{Disk}\nvm: {{ {Vm}, disks: /srv/own/a, depends-on: [disk], disk-bus: nvme, migration: restart }}").Problems);
+        Assert.Empty(
+            TestRole
+                .Read(
+                    $"{Disk}\nvm: {{ {Vm}, disks: /srv/own/a, depends-on: [disk], disk-bus: nvme, migration: restart }}"
+                )
+                .Problems
+        );
 
     [Fact]
     public void A_role_has_one_guest()
@@ -51,14 +57,19 @@ public sealed class VirtualMachineDeclarationTests
     {
         var role = TestRole.Of($"{{ {Vm}, disks: /a }}");
 
-        Assert.Equal("format.not-yet", Assert.Throws<HoldfastException>(() => ResourceTypes.RequireFormat(role, 1)).Code);
+        Assert.Equal(
+            "format.not-yet",
+            Assert.Throws<HoldfastException>(() => ResourceTypes.RequireFormat(role, 1)).Code
+        );
     }
 
     [Fact]
     public void Migration_keys_change_without_a_restart()
     {
         var before = TestRole.Of($"{{ {Vm}, disks: /a }}");
-        var after = TestRole.Of($"{{ {Vm}, disks: /a, migration: restart, migration-bandwidth: 1G, migration-timeout: 1h }}");
+        var after = TestRole.Of(
+            $"{{ {Vm}, disks: /a, migration: restart, migration-bandwidth: 1G, migration-timeout: 1h }}"
+        );
 
         Assert.True(SpecEffects.Between(before, after).IsInPlace);
     }
@@ -71,8 +82,13 @@ public sealed class VirtualMachineDeclarationTests
         var arguments = QemuCommandLine.Build(GuestSettings.DefinitionOf(role.Resources[0], "0123abcd"));
 
         Assert.Subset(arguments.ToHashSet(), new HashSet<string> { "-S", "kvm", "pc-q35-7.2", "Westmere,enforce=on" });
-        var disks = arguments.Where(argument => argument.StartsWith('{')).Select(json => System.Text.Json.Nodes.JsonNode.Parse(json)!);
-        Assert.Equal([("raw", true), ("qcow2", true)], disks.Select(disk => ((string)disk["driver"]!, (bool)disk["cache"]!["direct"]!)));
+        var disks = arguments
+            .Where(argument => argument.StartsWith('{'))
+            .Select(json => System.Text.Json.Nodes.JsonNode.Parse(json)!);
+        Assert.Equal(
+            [("raw", true), ("qcow2", true)],
+            disks.Select(disk => ((string)disk["driver"]!, (bool)disk["cache"]!["direct"]!))
+        );
     }
 
     [Theory]
@@ -89,7 +105,11 @@ public sealed class VirtualMachineDeclarationTests
                 await File.WriteAllBytesAsync(path, Convert.FromHexString(content));
             var role = TestRole.Of($"{{ {Vm}, disks: {path} }}");
 
-            Assert.Contains(message, Assert.Single(await TestRole.CheckOnNodeAsync(role)).Message, StringComparison.Ordinal);
+            Assert.Contains(
+                message,
+                Assert.Single(await TestRole.CheckOnNodeAsync(role)).Message,
+                StringComparison.Ordinal
+            );
             Assert.Empty(await TestRole.CheckOnNodeAsync(role, present: role));
         }
         finally
