@@ -43,15 +43,16 @@ public sealed class TraceTests(DevService untraced) : IAsyncLifetime
 
         var run = await _receiver.WaitForAsync(span => span is { Trace: Trace, Name: "job run" });
         var program = await _receiver.WaitForAsync(span => span is { Trace: Trace, Name: "program" });
+        var way = await WayUpAsync(program);
         Assert.Equal(
             [
                 ("holdfast-agent", "program"), ("holdfast-agent", "job run"), ("holdfast-agent", "agent POST /v1/jobs/{job}/run"), ("holdfast-management", "ask agent"),
                 ("holdfast-management", "management POST /api/v1/jobs/{job}/run"), ("holdfast-agent", "pass on here"), ("holdfast-agent", "door POST"),
-            ], WayUp(program).Select(span => (span.Service, span.Name)));
-        Assert.Equal(Asker, WayUp(program)[^1].Parent);
+            ], way.Select(span => (span.Service, span.Name)));
+        Assert.Equal(Asker, way[^1].Parent);
         Assert.Equal("completed", run.Tags["holdfast.outcome"]);
-        Assert.All(WayUp(program).Zip(WayUp(program).Skip(1)), pair => Assert.True(pair.First.Began >= pair.Second.Began, $"{pair.First} began before {pair.Second}"));
-        Assert.Contains(_receiver.Spans, span => span is { Trace: Trace, Name: "store commit" } && span.Parent == run.Id && span.Tags["holdfast.store.keys"].Contains("ledger/hello", StringComparison.Ordinal));
+        Assert.All(way.Zip(way.Skip(1)), pair => Assert.True(pair.First.Began >= pair.Second.Began, $"{pair.First} began before {pair.Second}"));
+        await _receiver.WaitForAsync(span => span is { Trace: Trace, Name: "store commit" } && span.Parent == run.Id && span.Tags["holdfast.store.keys"].Contains("ledger/hello", StringComparison.Ordinal));
         Assert.Equal($"00-{Trace}-{run.Id}-01", (await File.ReadAllTextAsync(file)).Trim());
 
         // A command is the first of its trace.
@@ -59,7 +60,7 @@ public sealed class TraceTests(DevService untraced) : IAsyncLifetime
         var command = await _receiver.WaitForAsync(span => span.Name == "holdfast job run");
         var second = await _receiver.WaitForAsync(span => span.Trace == command.Trace && span.Name == "program");
         Assert.Equal(("holdfast", ""), (command.Service, command.Parent));
-        Assert.Equal(command, WayUp(second)[^1]);
+        Assert.Equal(command, (await WayUpAsync(second))[^1]);
 
         // Nobody asked a node to renew its lease.
         Assert.DoesNotContain(_receiver.Spans, span => span.Tags.TryGetValue("holdfast.store.keys", out var keys) && keys.Contains("leases/", StringComparison.Ordinal));
@@ -67,11 +68,11 @@ public sealed class TraceTests(DevService untraced) : IAsyncLifetime
         Assert.False(Loads(untraced), "OpenTelemetry is loaded where nobody wants spans.");
     }
 
-    /// <summary>From a span to the first of its trace that arrived.</summary>
-    private IReadOnlyList<SeenSpan> WayUp(SeenSpan span)
+    /// <summary>From a span to the first of its trace. A parent may end later, or in another process, and so arrive in a later batch.</summary>
+    private async Task<IReadOnlyList<SeenSpan>> WayUpAsync(SeenSpan span)
     {
         List<SeenSpan> way = [span];
-        while (_receiver.Spans.FirstOrDefault(other => other.Trace == span.Trace && other.Id == way[^1].Parent) is { } parent) way.Add(parent);
+        while (way[^1].Parent is not ("" or Asker)) way.Add(await _receiver.WaitForAsync(other => other.Trace == span.Trace && other.Id == way[^1].Parent));
         return way;
     }
 
