@@ -51,7 +51,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         {
             // After a cancellation or a vault error. These have their full size, so nothing else gives them away.
             foreach (var file in _files.Where(file => file is { IsStarted: true, Remaining: > 0 }))
-                Fail(file, "This file is incomplete, because the restore stopped while writing it. Restore it again with overwriting.");
+                Fail(file, "This file is incomplete, because the restore stopped while writing it. Restore it again, and overwrite it.");
         }
     }
 

@@ -1,10 +1,11 @@
-import { Code, SimpleGrid, Text } from '@mantine/core';
+import { Code, SimpleGrid } from '@mantine/core';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
-import type { JobDetail, RunInfo } from '../api/jobs';
+import { touches, type JobDetail, type RunInfo } from '../api/jobs';
 import { Act } from '../parts/Act';
 import { rerunConfirmation } from '../parts/rerun';
 import { State } from '../parts/Badge';
+import { CancelRun } from '../parts/CancelRun';
 import { NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
 import { Details } from '../parts/Details';
@@ -59,8 +60,6 @@ export const runFacts = (run: Omit<RunInfo, 'state'>): [string, React.ReactNode]
   ...Object.entries(run.figures ?? {}).map(([key, value]): [string, React.ReactNode] => [figureName(key), figure(key, value)]),
 ];
 
-const touches = ['/jobs', '/operations', '/overview', '/schedulers', '/policy-status'];
-
 function Actions({ of }: { of: JobDetail }) {
   const { job } = of;
   return (
@@ -71,12 +70,5 @@ function Actions({ of }: { of: JobDetail }) {
         ? <Act needs="POST /jobs/{job}/resume" params={{ job: job.name }} touches={touches}>Resume</Act>
         : <Act needs="POST /jobs/{job}/pause" params={{ job: job.name }} body={{ reason: null }} touches={touches}>Pause</Act>}
     </>
-  );
-}
-
-export function CancelRun({ job }: { job: JobDetail['job'] }) {
-  return (
-    <Act needs="POST /jobs/{job}/cancel" params={{ job: job.name }} touches={touches}
-      confirm={{ title: `Cancel the run of ${job.name}?`, verb: 'Cancel run', danger: true, children: <Text size="sm">The run ends as cancelled and is not retried. {job.kind === 'restore' ? 'Files that were already restored stay in the target. The log names any file that is left incomplete.' : 'What it has already written is not undone.'}</Text> }}>Cancel run</Act>
   );
 }

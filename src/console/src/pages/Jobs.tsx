@@ -1,10 +1,11 @@
 import { Group, Tabs, Text } from '@mantine/core';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
-import type { JobInfo } from '../api/jobs';
+import { touches, type JobInfo } from '../api/jobs';
 import { Act } from '../parts/Act';
 import { rerunConfirmation } from '../parts/rerun';
 import { State } from '../parts/Badge';
+import { CancelRun } from '../parts/CancelRun';
 import { JobLink, NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
 import { Filters, useFilters } from '../parts/Filters';
@@ -48,7 +49,6 @@ function Runs() {
 
 function JobTable() {
   const { data, error, isPending } = useGet('/jobs', {}, 10_000);
-  const touches = ['/jobs', '/operations', '/overview'];
   return (
     <DataTable<JobInfo> label="Jobs" rows={Array.isArray(data) ? data : []} find={row => `${row.name} ${row.kind} ${statusOf(row)} ${row.owner ?? ''}`} error={error} pending={isPending} rowKey={row => row.name} empty="No jobs. Create a policy, or apply a configuration file with kind: Job."
       choices={[{ name: 'now', label: 'State', of: statusOf }, { name: 'work', label: 'Kind', of: row => row.kind }, { name: 'ended', label: 'Last run', of: row => row.last?.status ?? 'none yet' }]} columns={[
@@ -62,8 +62,7 @@ function JobTable() {
       { title: '', cell: row => (
         <Group gap={6} wrap="nowrap">
           {!row.present && <Act size="compact-xs" needs="POST /jobs/{job}/run" label={`Run now: ${row.name}`} params={{ job: row.name }} confirm={rerunConfirmation(row)} touches={touches}>Run now</Act>}
-          {row.present && <Act size="compact-xs" needs="POST /jobs/{job}/cancel" label={`Cancel the run of ${row.name}`} params={{ job: row.name }} touches={touches}
-            confirm={{ title: `Cancel the run of ${row.name}?`, verb: 'Cancel run', danger: true }}>Cancel</Act>}
+          {row.present && <CancelRun job={row} inRow />}
         </Group>
       ) },
     ]} />

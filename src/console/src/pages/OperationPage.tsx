@@ -8,7 +8,8 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { JobProgress } from '../parts/JobProgress';
-import { CancelRun, runFacts } from './Job';
+import { CancelRun } from '../parts/CancelRun';
+import { runFacts } from './Job';
 import { termFor } from '../parts/terms';
 
 /** One run. */

@@ -14,7 +14,7 @@ it.each([
   ['things[0].name', 'Path of item 1'],
   ['things[1].name', 'Name of item 2'],
   ['things[1].server.data', 'Data directory of item 2'],
-  ['things[0].exclude[3]', 'Exclude of item 1'],
+  ['things[0].exclude[3]', 'Exclude pattern of item 1'],
   ['things[1]', 'Item 2'],
   ['retention.keep.daily', 'Keep daily'],
   ['verification.checkWhen', 'Vault check schedule'],

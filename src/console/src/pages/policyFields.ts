@@ -32,7 +32,7 @@ const ofItem = labelsFrom({
   kind: 'Kind',
   node: 'Node or role',
   with: 'Node or role',
-  exclude: 'Exclude',
+  exclude: 'Exclude pattern',
   allowEmpty: 'Allow empty',
   server: 'Server',
   'server.engine': 'Engine',

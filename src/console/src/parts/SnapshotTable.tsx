@@ -20,7 +20,7 @@ export function SnapshotTable({ query }: { query: Query<'/snapshots'> }) {
   const snapshots = usePaged('/snapshots', row => `${row.vault}/${row.id}`, query);
   return (
     <DataTable label="Snapshots" rows={snapshots.items} error={snapshots.error} pending={snapshots.pending} more={snapshots.more} loadingMore={snapshots.loadingMore} rowKey={row => `${row.vault}/${row.id}`} empty="No snapshots." columns={[
-      { title: 'Status', cell: row => (row.vaultUnreachable ? <VaultUnreachable /> : <State of={row.status} />), look: 'tight' },
+      { title: 'Status', cell: row => <Group gap={4}>{row.vaultUnreachable && <VaultUnreachable />}{!(row.vaultUnreachable && row.status === 'complete') && <State of={row.status} />}</Group>, look: 'tight' },
       { title: 'Name', cell: row => <>{row.name || row.id.slice(0, 8)}<Text size="xs" c="dimmed">{row.paths.join(', ')}</Text></> },
       { title: 'Created', cell: row => <When at={row.taken} absolute />, look: 'tight' },
       { title: 'Type', cell: row => row.type, look: 'tight' },
