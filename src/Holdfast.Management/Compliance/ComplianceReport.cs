@@ -52,6 +52,7 @@ public static class ComplianceReport
         var (rpo, where) = (facts.Policy.Rpo, $" in vault {copy.Vault}");
         var run = copy.Job is null ? null : $"See 'holdfast job show {copy.Job}'; to back up now: 'holdfast job run {copy.Job}'.";
         if (facts.Policy.Suspended) return new(ComplianceState.Unknown, null, null, null, null, $"Policy {facts.Policy.Name} is suspended: nothing is backed up.", "Resume the policy.");
+        if (copy.IsJobPending) return new(ComplianceState.Unknown, null, null, null, null, $"No backup job exists for vault {copy.Vault} yet.", $"It is created within two minutes. To create it now, apply policy {facts.Policy.Name} again.");
         if (copy.Job is null) return new(ComplianceState.Broken, null, null, null, null, $"No backup job exists for vault {copy.Vault}.", $"Apply policy {facts.Policy.Name} again.");
         if (copy.Snapshots is not { } all) return new(ComplianceState.Unknown, null, null, null, null, $"The snapshots{where} could not be listed.", "Check that the vault and the history database are reachable.");
         var snapshots = all.RemoveAll(snapshot => snapshot.IsIncomplete);

@@ -20,6 +20,8 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan SampleInterval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan JobPatience = 2 * PolicyKeeper.Interval;
+    private readonly Dictionary<string, DateTimeOffset> _missingSince = [];
     private DateTimeOffset _sampled;
     private ImmutableArray<ThingCompliance> _reported = [];
 
@@ -104,13 +106,20 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
 
     private async Task<VaultCopy> CopyAsync(string vault, PolicyJob? job, IReadOnlyList<JobInfo> jobs, CancellationToken cancellationToken)
     {
-        if (job is null || jobs.FirstOrDefault(known => known.Name == job.Name) is not { } info) return new VaultCopy(vault, null, null, [], null, null, false);
+        if (job is null || jobs.FirstOrDefault(known => known.Name == job.Name) is not { } info) return new VaultCopy(vault, null, null, [], null, null, false, IsJobPending: job is not null && IsPending(job.Name));
+        _missingSince.Remove(job.Name);
         var detail = await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken);
         var winner = await WinnerAsync(job.Name, cancellationToken);
         var progress = detail.Progress is { Total: > 0 } present ? Math.Clamp((double)present.Done / present.Total.Value, 0, 1) : (double?)null;
         return new VaultCopy(
             vault, job.Name, await SnapshotsAsync(job, detail, cancellationToken), [.. detail.Runs.Select(Describe)], info.Next,
             Takeover(winner), winner is not null, progress, info.Status is JobStatus.Retrying or JobStatus.Blocked or JobStatus.Paused or JobStatus.Disabled ? info.Reason : null);
+    }
+
+    private bool IsPending(string job)
+    {
+        _missingSince.TryAdd(job, time.GetUtcNow());
+        return time.GetUtcNow() - _missingSince[job] < JobPatience;
     }
 
     // From the history while the database answers, else from the runs that the ledger keeps: protection is judged without the database too.

@@ -40,8 +40,9 @@ public sealed record ThingFacts
 /// <param name="CanMove">Whether another node would take the job over.</param>
 /// <param name="Progress">How much of the present run is done, from 0 to 1; null when nobody knows.</param>
 /// <param name="Trouble">What keeps the job from its work, in its own words: the reason of its state; null when nothing does.</param>
+/// <param name="IsJobPending">Whether the job has been missing so briefly that it may still be created automatically.</param>
 public sealed record VaultCopy(
-    string Vault, string? Job, ImmutableArray<TakenSnapshot>? Snapshots, ImmutableArray<JobRun> Runs, DateTimeOffset? NextDue, TimeSpan? Takeover, bool CanMove, double? Progress = null, string? Trouble = null);
+    string Vault, string? Job, ImmutableArray<TakenSnapshot>? Snapshots, ImmutableArray<JobRun> Runs, DateTimeOffset? NextDue, TimeSpan? Takeover, bool CanMove, double? Progress = null, string? Trouble = null, bool IsJobPending = false);
 
 /// <summary>A snapshot that can be restored.</summary>
 /// <param name="Taken">Of when its content is.</param>

@@ -8,8 +8,8 @@ namespace Holdfast.Management.Policies;
 /// <summary>Gives new things the jobs that policies want for them: a volume that was mounted, a machine that joined. The only jobs it deletes are log jobs that would split a WAL archive.</summary>
 internal sealed partial class PolicyKeeper(PolicyDesk policies, TimeProvider time, ILogger<PolicyKeeper> logger)
 {
+    public static readonly TimeSpan Interval = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(2);
 
     /// <summary>Keeps until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)

@@ -47,6 +47,20 @@ public sealed class SourceTests
     }
 
     [Fact]
+    public void Without_an_RPO_a_snapshot_closes_the_alert()
+    {
+        var world = new AlertWorld { Settings = new([AlertWorld.Rule("rpo-broken", AlertTrigger.RpoBroken)], ["admins"], []) };
+        void See(ThingCompliance thing) => world.Tell(new AlertInput.Observed(ComplianceSignals.Source, ComplianceSignals.Of([thing], new HashSet<string>(), world.State.Alerts.Values, _ => [], world.Now)));
+
+        See(Thing(ComplianceState.Broken));
+        See(Thing(ComplianceState.Unknown) with { AgeSeconds = 5, RpoSeconds = 60 });
+        Assert.Equal(AlertStatus.Open, world.Only.Status);
+        See(Thing(ComplianceState.Unknown) with { AgeSeconds = 5 });
+
+        Assert.Equal(AlertStatus.Closed, world.Only.Status);
+    }
+
+    [Fact]
     public void Redundancy_is_lost_when_one_loss_more_would_stop_the_cluster_or_a_role_that_could_be_elsewhere()
     {
         var cluster = Cluster(Node("a", "up"), Node("b", "down"), Node("c", "up"));
