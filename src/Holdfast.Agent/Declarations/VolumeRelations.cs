@@ -1,6 +1,8 @@
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Shares;
+using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Agent.Resources.Volumes;
+using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
@@ -17,7 +19,7 @@ internal static class VolumeRelations
         RoleSpec role,
         Dictionary<RoleName, RoleSpec> all,
         bool isComplete
-    ) => [.. CheckNames(role, all, isComplete), .. CheckShares(role, all), .. CheckConflicts(role, all.Values)];
+    ) => [.. CheckNames(role, all, isComplete), .. CheckShares(role, all), .. CheckGuests(role, all.Values), .. CheckConflicts(role, all.Values)];
 
     /// <summary>A role cannot become or cease to be a volume while it runs or other roles depend on it.</summary>
     public static IEnumerable<SpecProblem> ValidateChange(
@@ -72,11 +74,17 @@ internal static class VolumeRelations
 
     /// <summary>The mount points of the volumes that a role depends on.</summary>
     public static IEnumerable<string> PathsOf(RoleSpec role, IReadOnlyDictionary<RoleName, RoleSpec> all) =>
-        role
-            .SharedVolumes.Select(name =>
-                all.TryGetValue(name, out var other) ? VolumeSettings.Find(other)?.Path : null
-            )
-            .OfType<string>();
+        role.SharedVolumes.Select(name => PathOf(all.GetValueOrDefault(name))).OfType<string>();
+
+    /// <summary>The mount points of a role's volumes that a node cannot read now: they are empty, or a read would wait.</summary>
+    public static IEnumerable<string> UnavailablePathsOf(RoleSpec role, IEnumerable<RoleSpec> declared, ClusterView view, NodeName node) =>
+        from name in role.SharedVolumes
+        let present = view.Roles.GetValueOrDefault(name).Value
+        let path = PathOf(declared.FirstOrDefault(other => other.Name == name) ?? present)
+        where path is not null && (path != PathOf(present) || !view.IsServing(name) || !view.IsServing(name.On(node)))
+        select path;
+
+    private static string? PathOf(RoleSpec? role) => role?.Volume is null ? null : VolumeSettings.Find(role)?.Path;
 
     private static int? PortOf(RoleSpec? role) =>
         role?.Volume is null ? null : VolumeSettings.Find(role)?.Resource.Port();
@@ -115,6 +123,19 @@ internal static class VolumeRelations
                 ResourceProperties.PathOf(role, share, key),
                 $"{path} is not on a disk in depends-on or a volume in shared-volumes; move it to one of them."
             );
+
+    // Without the dependency, a drain would unmount the disks of a guest that is still migrating.
+    private static IEnumerable<SpecProblem> CheckGuests(RoleSpec role, IEnumerable<RoleSpec> all) =>
+        from user in role.Volume is null ? [role] : all
+        from guest in user.Resources
+        where guest.Type == VirtualMachineRoles.ResourceType && !user.Deleting
+        from volume in role.Volume is null ? all : [role]
+        where !volume.Deleting && !user.SharedVolumes.Contains(volume.Name) && PathOf(volume) is not null
+        from file in GuestSettings.FilesOf(guest).Where(file => RoleDisks.IsWithin(file, PathOf(volume)!)).Take(1)
+        select new SpecProblem(
+            $"roles.{role.Name}.resources.{role.Volume?.Resource ?? guest.Name}",
+            $"{file} is on shared volume {volume.Name}; add {volume.Name} to the shared-volumes of role {user.Name}."
+        );
 
     private static IEnumerable<SpecProblem> CheckConflicts(RoleSpec role, IEnumerable<RoleSpec> all)
     {

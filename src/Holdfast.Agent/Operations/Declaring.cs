@@ -134,7 +134,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         List<SpecProblem> problems = [];
         foreach (var role in roles.Where(role => MayRun(role, self, view)))
         {
-            var context = new NodeCheckContext(self, held, peers, view.Roles.TryGetValue(role.Name, out var present) ? present.Value : null);
+            var context = new NodeCheckContext(self, held, peers, view.Roles.TryGetValue(role.Name, out var present) ? present.Value : null) { UnavailablePaths = [.. VolumeRelations.UnavailablePathsOf(role, roles, view, self)] };
             foreach (var resource in role.Resources.Where(resource => MayOwn(role, self, view) || resource.Name == role.Volume?.Resource))
             {
                 if (!ResourceTypes.TryFind(resource.Type, out var type)) continue;

@@ -36,7 +36,11 @@ public interface IResourceType
 /// <param name="HeldHere">What the leash holds here, so that an address or mount of our own is not taken for a stranger's.</param>
 /// <param name="Peers">The other nodes.</param>
 /// <param name="Present">The role as the cluster has it now, so that an address that its present owner holds is not taken for a stranger's; null when it is new.</param>
-public sealed record NodeCheckContext(NodeName Node, IReadOnlyList<HeldUnit> HeldHere, IPeers Peers, RoleSpec? Present = null);
+public sealed record NodeCheckContext(NodeName Node, IReadOnlyList<HeldUnit> HeldHere, IPeers Peers, RoleSpec? Present = null)
+{
+    /// <summary>Gets the mount points of the role's shared volumes that must not be read on this node now.</summary>
+    public IReadOnlyList<string> UnavailablePaths { get; init; } = [];
+}
 
 /// <summary>Questions to the other nodes that are up; those that do not answer within a short limit are left out, the dead are never waited for.</summary>
 public interface IPeers

@@ -65,13 +65,22 @@ public static class VolumeRoles
         return null;
     }
 
+    /// <summary>Whether a node has lost none of a role's mounts, but has yet to report one as online.</summary>
+    internal static bool AwaitsMounts(this ClusterView view, RoleSpec role, NodeName node) =>
+        view.WhyNotMounted(role, node) is not null
+        && role.SharedVolumes.All(volume => view.WhyExcluded(volume, node) is null && !view.IsMountLost(volume, node));
+
     /// <summary>Why a node must not mount a volume, to follow the volume's name; null if it may.</summary>
     internal static string? WhyExcluded(this ClusterView view, RoleName volume, NodeName node) =>
+        view.WhyStopped(volume)
+        ?? (view.Roles[volume].Value.Volume!.InMaintenance && view.PlacementOf(volume)?.Owner != node ? "is in maintenance mode" : null);
+
+    /// <summary>Why no node may mount a volume, to follow its name; null if it is set to online.</summary>
+    internal static string? WhyStopped(this ClusterView view, RoleName volume) =>
         view.Roles.GetValueOrDefault(volume).Value switch
         {
             null or { Volume: null } or { Deleting: true } => "does not exist",
             { Desired: DesiredState.Offline } => "is set to offline",
-            { Volume.InMaintenance: true } when view.PlacementOf(volume)?.Owner != node => "is in maintenance mode",
             _ => null,
         };
 

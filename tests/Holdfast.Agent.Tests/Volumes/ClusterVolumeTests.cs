@@ -1,7 +1,10 @@
 using System.Text;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Jobs.Volumes;
+using Holdfast.Agent.Resources;
+using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Agent.Resources.Volumes;
+using Holdfast.Agent.Tests.Resources;
 using Holdfast.Agent.Volumes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Tests.Planning;
@@ -23,6 +26,8 @@ public sealed class ClusterVolumeTests
     private const string Data = $"data: {{ resources: {{ {Disk}, {Volume} }} }}";
     private const string Share =
         "ip: { type: ip-address, address: 10.0.0.9/24 }, share: { type: file-share, depends-on: [ip]";
+
+    private const string Guest = "guest: { type: virtual-machine, accel: tcg";
 
     private static Scene Running => VolumeScene.Running(VolumeScene.Declared().Role("data", _ => Read(Data)[0]));
 
@@ -81,6 +86,8 @@ public sealed class ClusterVolumeTests
         $"{Data}, app: {{ shared-volumes: [data], resources: {{ {Share}, protocol: nfs, path: /srv/data/a }} }} }}",
         "cannot export"
     )]
+    [InlineData($"{Data}, vm: {{ resources: {{ {Guest}, disks: [/a, /srv/data/b] }} }} }}", "/srv/data/b is on shared volume data; add data to the shared-volumes of role vm")]
+    [InlineData($"{Data}, vm: {{ resources: {{ {Guest}, disks: /a, uefi-variables: /srv/data/v }} }} }}", "/srv/data/v is on shared volume data")]
     public void A_mistake_is_reported(string roles, string expected)
     {
         var read = DeclarationReader.Read($"roles: {{ {roles} }}", "f", null);
@@ -90,6 +97,36 @@ public sealed class ClusterVolumeTests
             : read.Problems.Select(problem => problem.ToString());
 
         Assert.Contains(expected, string.Join('\n', problems), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("[]", "/srv/data/a", 1)]
+    [InlineData("[data]", "/srv/data/a", 0)]
+    [InlineData("[]", "/srv/database/a", 0)]
+    public void A_volume_and_a_guest_on_it_are_checked_whichever_comes_later(string volumes, string disk, int problems)
+    {
+        var roles = Read($"{Data}, vm: {{ shared-volumes: {volumes}, resources: {{ {Guest}, disks: {disk} }} }} }}");
+
+        Assert.All(roles, later => Assert.Equal(problems, SpecRelations.Validate([later], roles).Count));
+    }
+
+    [Fact]
+    public async Task A_node_looks_for_the_disks_of_a_guest_only_while_it_can_read_their_volume()
+    {
+        var vm = Read($"vm: {{ shared-volumes: [data], resources: {{ {Guest}, disks: /srv/data/missing.img }} }} }}")[0];
+        async Task<int> CountProblemsAsync(Scene scene, params RoleSpec[] declared)
+        {
+            var context = new NodeCheckContext(N("c"), [], new FakePeers())
+            {
+                UnavailablePaths = [.. VolumeRelations.UnavailablePathsOf(vm, declared, scene.View, N("c"))],
+            };
+            return (await VirtualMachineType.Instance.CheckOnNodeAsync(vm, vm.Resources[0], context, default)).Count;
+        }
+
+        Assert.Equal(1, await CountProblemsAsync(Running));
+        Assert.Equal(0, await CountProblemsAsync(Running.MountIs("data@c", OnlineState.Starting)));
+        Assert.Equal(0, await CountProblemsAsync(Running.Says("data", OnlineState.Starting)));
+        Assert.Equal(0, await CountProblemsAsync(Of("c"), Read(Data)[0]));
     }
 
     [Fact]

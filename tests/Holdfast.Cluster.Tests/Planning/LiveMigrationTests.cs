@@ -236,7 +236,7 @@ public sealed class LiveMigrationTests
         Assert.Equal((2, "migration"), SinceFormatAttribute.UsedBy(Requested.PlacementOf("vm")));
     }
 
-    private static Scene WithGuest(Scene scene, string name, string node)
+    internal static Scene WithGuest(Scene scene, string name, string node)
     {
         scene = scene.Role(name, role => role with { Resources = [Guest] }).OnlineOn(name, node);
         var (status, revision) = scene.View.Statuses[R(name)];

@@ -193,6 +193,19 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
             $"{host.Name} keeps its lease");
     }
 
+    /// <summary>Kills a host's agent, and waits until its standby has adopted a role. A cold start could outlast the lease.</summary>
+    public async Task ReplaceAgentAsync(LabHost host, string role)
+    {
+        await UntilAsync(() => host.Find(ProductProcess.StandbyAgent).Count == 1, $"{host.Name} has a standby agent");
+        var before = AdoptionsIn(await Cluster.SeeAsync(host, Events())).ToList();
+        host.Send(Assert.Single(host.Find(ProductProcess.Agent)), Signal.Kill);
+        await UntilAsync(async () => await host.LookAsync(Events()) is { } events && AdoptionsIn(events).Except(before).Any(), $"the next agent of {host.Name} adopts {role}");
+
+        string Events() => $"events?node={host.Name}&role={role}";
+
+        static IEnumerable<string> AdoptionsIn(System.Text.Json.JsonElement events) => events.EnumerateArray().Where(item => item.Text("kind") == "role.adopted").Select(item => item.GetRawText());
+    }
+
     /// <summary>Waits until the agent of a host answers.</summary>
     public Task AgentAnswersAsync(LabHost host) =>
         UntilAsync(async () => (await host.RunAsync(["test", "-S", "/run/holdfast/agent.sock"], Limit)).ExitCode == 0, $"the agent of {host.Name} answers");

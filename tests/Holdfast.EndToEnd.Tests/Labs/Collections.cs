@@ -31,6 +31,14 @@ public sealed class SharedByDisks : ICollectionFixture<ThreeNodesWithDisk>
     public const string Name = "disks";
 }
 
+/// <summary>So do tests of cluster shared volumes, and of the virtual machines on them.</summary>
+[CollectionDefinition(Name)]
+public sealed class SharedByVolumes : ICollectionFixture<ThreeNodesWithDiskAndStandbys>
+{
+    /// <summary>Its name.</summary>
+    public const string Name = "volumes";
+}
+
 /// <summary>So do tests that remove a node and let it join again.</summary>
 [CollectionDefinition(Name)]
 public sealed class SharedByRemovals : ICollectionFixture<ThreePatientNodes>

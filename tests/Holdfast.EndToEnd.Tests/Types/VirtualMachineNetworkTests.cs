@@ -1,15 +1,18 @@
 using System.Diagnostics;
 using Holdfast.Blocks.Tests.VirtualMachines;
 using Holdfast.EndToEnd.Tests.Labs;
+using Holdfast.EndToEnd.Tests.Volumes;
 using Holdfast.Lab.Linux;
 using Xunit;
 
 namespace Holdfast.EndToEnd.Tests.Types;
 
-/// <summary>Three members whose second network is a bridge for guests.</summary>
+/// <summary>Three members whose second network is a bridge for guests, and a disk for their volume.</summary>
 public sealed class ThreeNodesWithBridge() : ClusterFixture(["a", "b", "c"], profile: "wan")
 {
     protected override string SecondSubnet => "10.78.0.";
+
+    protected override Task PrepareAsync() => Lab.AddSharedDiskAsync("orders", 256 << 20);
 
     protected override async Task FinishAsync()
     {
@@ -40,7 +43,7 @@ public sealed class VirtualMachineNetworkTests(ThreeNodesWithBridge lab) : IClas
         """;
 
     [LinuxGuestFact]
-    public async Task An_open_TCP_connection_to_a_Linux_guest_survives_live_migrations()
+    public async Task An_open_TCP_connection_to_a_Linux_guest_survives_live_migrations_a_volume_move_and_a_drain()
     {
         var (a, c) = (lab["a"], lab["c"]);
         var image = LinuxGuest.CreateScript(
@@ -51,14 +54,18 @@ public sealed class VirtualMachineNetworkTests(ThreeNodesWithBridge lab) : IClas
         using var builder = Process.Start("sh", ["-ec", script, lab.PathOfShared("")]); // Hosts cannot see the kernel.
         await builder.WaitForExitAsync();
         Assert.Equal(0, builder.ExitCode);
+        var volume = new LabVolume(lab);
+        await volume.CreateAsync();
+        await a.ShellAsync($"cp /opt/beats/disk.qcow2 {LabVolume.Path}");
         await lab.Cluster.ApplyAsync(
             a,
-            """
+            $$"""
             roles:
               linux:
                 preferred-owners: [a]
+                shared-volumes: [{{LabVolume.Name}}]
                 resources:
-                  guest: { type: virtual-machine, disks: /opt/beats/disk.qcow2, memory: 256M, cpus: 1, accel: tcg,
+                  guest: { type: virtual-machine, disks: {{LabVolume.Path}}/disk.qcow2, memory: 256M, cpus: 1, accel: tcg,
                     network: "bridge:guests", nic: virtio, mac: "52:54:00:aa:bb:cc" }
             """
         );
@@ -74,12 +81,24 @@ public sealed class VirtualMachineNetworkTests(ThreeNodesWithBridge lab) : IClas
         foreach (var target in new[] { "b", "c", "a" })
         {
             await lab.Cluster.MoveAsync(a, "linux", target);
-            var before = lab.Lines("echoed").Count;
-            await lab.UntilAsync(() => lab.Lines("echoed").Count >= before + 20, $"the guest answers on {target}");
+            await AnswersAsync();
         }
+
+        await volume.MoveAsync("b");
+        await AnswersAsync();
+        await volume.MoveAsync("a");
+        await lab.Cluster.CommandAsync(c, "node", "drain", "a");
+        Assert.NotEqual(a, await lab.OnlineAsync("linux", asked: c));
+        await AnswersAsync();
 
         Assert.False(client.HasExited);
         var echoed = lab.Numbers("echoed");
         Assert.Equal(Enumerable.Range(1, echoed.Count), echoed);
+    }
+
+    private Task AnswersAsync()
+    {
+        var before = lab.Lines("echoed").Count;
+        return lab.UntilAsync(() => lab.Lines("echoed").Count >= before + 20, "the guest answers");
     }
 }

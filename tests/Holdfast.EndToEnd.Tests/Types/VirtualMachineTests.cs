@@ -1,37 +1,46 @@
 using Holdfast.EndToEnd.Tests.Labs;
+using Holdfast.EndToEnd.Tests.Volumes;
 using Holdfast.Lab.Clusters;
 using Holdfast.Lab.Hosts;
-using Holdfast.Lab.Linux;
 using Xunit;
 
 namespace Holdfast.EndToEnd.Tests.Types;
 
-[Collection(SharedByRoles.Name)]
-public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
+[Collection(SharedByVolumes.Name)]
+public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAsyncLifetime
 {
     private const string Shared = "/opt/beats";
     private const string Crawling = "migration-bandwidth: 1K";
 
+    private readonly LabVolume _volume = new(lab);
+
+    /// <summary>Whether the disk is on the cluster shared volume, or on storage that the cluster does not manage.</summary>
+    private bool _isOnVolume = true;
+
     private LabCluster Cluster => lab.Cluster;
 
-    private CountingGuest Guest => CountingGuest.Read(lab.PathOfShared("disk.img"));
+    private string Disk => $"{(_isOnVolume ? LabVolume.Path : Shared)}/disk.img";
 
     public async Task InitializeAsync()
     {
         await lab.ReadyAsync();
-        await lab["a"].ShellAsync($"cd {Shared}\n{CountingGuest.Script}");
+        await _volume.CreateAsync(owners: "preferred-owners: [a, c]");
+        await lab["a"].ShellAsync($"cd {Shared}\n{CountingGuest.Script}\ncp disk.img {Disk}; sync {Disk}");
     }
 
     public Task DisposeAsync() => Task.CompletedTask;
 
     [ClusterFact]
-    public async Task A_guest_survives_a_move_a_failed_move_a_new_agent_and_a_drain()
+    public async Task A_guest_survives_moves_of_itself_and_its_volume_a_new_agent_a_drain_and_volume_maintenance()
     {
         var (a, b, c) = (lab["a"], lab["b"], lab["c"]);
         await StartAsync();
 
         await Cluster.MoveAsync(c, "vm", "b");
         await RunsOnlyOnAsync(b, boots: 1);
+        await _volume.MoveAsync("c");
+        await RunsOnlyOnAsync(b, boots: 1);
+        Assert.NotEqual(0, (await a.RunAsync(["qemu-io", "-f", "raw", "-c", "quit", Disk], ClusterFixture.Limit)).ExitCode); // It is locked.
 
         await Cluster.ApplyAsync(a, Role($"{Crawling}, migration-timeout: 2s"));
         var failed = await Cluster.TryCommandAsync(a, "role", "move", "vm", "--to", "c", "--wait");
@@ -45,27 +54,59 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
         await RunsOnlyOnAsync(b, boots: 1);
 
         await Cluster.ApplyAsync(a, Role());
-        var agent = Assert.Single(b.Find(ProductProcess.Agent));
-        b.Send(agent, Signal.Kill);
-        await lab.UntilAsync(() => b.Find(ProductProcess.Agent) is [var id] && id != agent, "the agent restarts");
-        await ToldAsync("role.adopted");
+        await lab.ReplaceAgentAsync(b, "vm");
         await lab.UntilAsync(
             async () => (await Cluster.TryCommandAsync(b, "role", "move", "vm", "--to", "c", "--wait")).ExitCode == 0,
             "the adopted guest migrates"
         );
         await Cluster.CommandAsync(a, "node", "drain", "c");
         await RunsOnlyOnAsync(await lab.OnlineAsync("vm", a), boots: 1);
+        await _volume.UntilAsync("a=attached b=online c=offline");
         await ToldAsync("role.migrating", "role.migration-failed", "role.migrated");
 
+        await _volume.MoveAsync("b");
+        Assert.Contains("Role vm moves from a to b.", await Cluster.CommandAsync(b, "volume", "maintenance", LabVolume.Name), StringComparison.Ordinal);
+        await RunsOnlyOnAsync(await lab.OnlineAsync("vm", b), boots: 1);
+
         await Cluster.CommandAsync(a, "role", "stop", "vm", "--wait");
-        Assert.Equal((1, 0, 1), (Guest.Boots, Guest.Conflicts, Guest.Shutdowns));
+        var guest = await ReadGuestAsync(b);
+        Assert.Equal((1, 0, 1), (guest.Boots, guest.Conflicts, guest.Shutdowns));
     }
 
     [ClusterFact]
-    public async Task A_source_that_loses_power_during_a_migration_restarts_the_guest_elsewhere()
+    public async Task A_new_agent_on_the_target_keeps_the_guest_that_was_handed_over_to_it()
+    {
+        await StartAsync();
+
+        // This resource stops only when it is told to, which holds the role between the handover and the assignment.
+        await Cluster.ApplyAsync(
+            lab["a"],
+            $$"""
+            {{Role()}}
+                  gate:
+                    type: process
+                    stop-timeout: 2m
+                    command: [sh, -c, "trap 'until [ -e {{Shared}}/open ]; do sleep 0.05; done; exit' TERM; echo >{{Shared}}/armed; while :; do sleep 0.05; done"]
+            """
+        );
+        await lab.UntilAsync(() => File.Exists(lab.PathOfShared("armed")), "the gate runs");
+        await lab.OnlineAsync("vm", lab["a"], asked: lab["a"]);
+        await Cluster.CommandAsync(lab["a"], "role", "move", "vm", "--to", "b");
+        await lab.UntilAsync(async () => (await Cluster.RoleAsync(lab["b"], "vm")).Text("phase") == "releasing", "the guest is handed over");
+
+        await lab.ReplaceAgentAsync(lab["b"], $"{LabVolume.Name}@b");
+        await File.WriteAllTextAsync(lab.PathOfShared("open"), "");
+
+        await RunsOnlyOnAsync(await lab.OnlineAsync("vm", lab["b"]), boots: 1);
+    }
+
+    [ClusterFact]
+    public async Task A_source_that_loses_power_with_the_attachment_during_a_migration_restarts_the_guest_elsewhere()
     {
         await StartAsync(Crawling);
         await BeginMigrationAsync();
+        await lab["a"].ShellAsync($"sync {Disk}"); // The guest never flushes, and its first boot must stay recorded.
+        await lab.RenewedAsync(lab["a"]);
 
         await lab["a"].PowerOffAsync();
 
@@ -74,8 +115,25 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
 
     [ClusterFact]
     [Trait(Tier.Name, Tier.Long)]
+    public async Task A_guest_loses_no_write_when_another_node_loses_power_with_the_attachment()
+    {
+        await _volume.MoveAsync("c");
+        await StartAsync();
+        await lab.RenewedAsync(lab["c"]);
+
+        await lab["c"].PowerOffAsync();
+
+        await _volume.UntilAsync("a=attached b=online c=offline");
+        await RunsOnlyOnAsync(lab["a"], boots: 1);
+        await Cluster.MoveAsync(lab["a"], "vm", "b");
+        await RunsOnlyOnAsync(lab["b"], boots: 1);
+    }
+
+    [ClusterFact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_source_that_is_cut_off_but_keeps_its_locks_delays_the_restart_without_failing_it()
     {
+        _isOnVolume = false;
         await StartAsync(Crawling);
         await BeginMigrationAsync();
 
@@ -117,7 +175,7 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
             cd {Shared}; rm -rf vm-vault /srv/vm-state; echo secret >key
             holdfast vault init {string.Join(' ', vault)}
             holdfast backup --image {Shared}/disk.img {string.Join(' ', vault)}
-            rm disk.img
+            rm disk.img {Disk}
             """
         );
         var recovery = a.Start([
@@ -132,17 +190,16 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
             .. vault,
         ]);
         await lab.UntilAsync(
-            async () => (await Cluster.TryCommandAsync(a, "recovery", "show", "shop")).ExitCode == 0,
+            async () => (await Cluster.TryCommandAsync(a, "recovery", "show", "shop", "--wait")).ExitCode == 0,
             "the VM runs"
         );
 
-        await Cluster.CommandAsync(a, "recovery", "mirror", "shop", "--target", $"{Shared}/disk.img");
+        await Cluster.CommandAsync(a, "recovery", "mirror", "shop", "--target", Disk);
         await Cluster.CommandAsync(a, "recovery", "show", "shop", "--wait");
         await Cluster.CommandAsync(a, "recovery", "mirror", "shop", "--finish");
-        await lab.UntilAsync(() => Guest.Boots == 1, "the guest has booted");
-        await Cluster.CommandAsync(a, "recovery", "stop", "shop");
-        await recovery.WaitForExitAsync();
-        await Cluster.CommandAsync(a, ["recovery", "discard", "/srv/vm-state", "--yes", vault[1]]);
+        await lab.UntilAsync(async () => (await ReadGuestAsync(a)).Boots == 1, "the guest has booted");
+        await Cluster.CommandAsync(a, "recovery", "discard", "shop", "--yes");
+        await lab.UntilAsync(() => recovery.HasExited, "the recovery ends");
         await Cluster.ApplyAsync(a, Role());
         await RunsOnlyOnAsync(await lab.OnlineAsync("vm", a), boots: 2);
 
@@ -150,13 +207,14 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
         await RunsOnlyOnAsync(lab["b"], boots: 2);
     }
 
-    private static string Role(string keys = "migration: live") =>
+    private string Role(string keys = "migration: live") =>
         $$"""
             roles:
               vm:
                 preferred-owners: [a, b]
+                shared-volumes: [{{(_isOnVolume ? LabVolume.Name : "")}}]
                 resources:
-                  guest: { type: virtual-machine, disks: {{Shared}}/disk.img, memory: 16M, cpus: 1, accel: tcg, {{keys}} }
+                  guest: { type: virtual-machine, disks: {{Disk}}, memory: 16M, cpus: 1, accel: tcg, {{keys}} }
             """;
 
     private static bool RunsQemu(LabHost host) =>
@@ -200,8 +258,12 @@ public sealed class VirtualMachineTests(ThreePatientNodes lab) : IAsyncLifetime
             () => Cluster.Hosts.Where(RunsQemu).SequenceEqual([owner]),
             $"only {owner.Name} runs qemu"
         );
-        var before = Guest.Count;
-        await lab.UntilAsync(() => Guest.Count >= before + 3, "the guest counts");
-        Assert.Equal((boots, 0), (Guest.Boots, Guest.Conflicts));
+        var guest = await ReadGuestAsync(owner);
+        var before = guest.Count;
+        await lab.UntilAsync(async () => (guest = await ReadGuestAsync(owner)).Count >= before + 3, "the guest counts");
+        Assert.Equal((boots, 0), (guest.Boots, guest.Conflicts));
     }
+
+    private async Task<CountingGuest> ReadGuestAsync(LabHost host) =>
+        CountingGuest.Parse(Convert.FromBase64String(await host.ShellAsync($"head -c 1024 {Disk} | base64")));
 }

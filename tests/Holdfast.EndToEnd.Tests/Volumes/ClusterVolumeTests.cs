@@ -7,8 +7,8 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Volumes;
 
 /// <summary>Three nodes use one disk at once.</summary>
-[Collection(SharedByDisks.Name)]
-public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
+[Collection(SharedByVolumes.Name)]
+public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsyncLifetime
 {
     private const string Data = LabVolume.Path;
     private const string Journal = $"{Data}/journal";
@@ -62,11 +62,11 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         Assert.False(await LabVolume.IsMountedAsync(lab["c"]));
         await lab.UntilAsync(() => CanLockAsync("of-c"), "the lock is released");
         await lab["c"].PlugCableAsync();
+        await lab.SettledAsync(lab["c"]);
         await _volume.UntilAsync("a=attached b=online c=online");
         var writers = (await AssertJournalAsync(lab["c"])).Select(line => line[..1]);
         Assert.DoesNotContain("c", writers.SkipWhile(node => node == "c"));
         await lab["c"].ShellAsync("kill $(cat /tmp/of-c)");
-        await lab.SettledAsync(lab["c"]);
     }
 
     [ClusterFact]
@@ -76,16 +76,8 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         await Cluster.ApplyAsync(lab["a"], Writer("preferred-owners: [c, b]"));
         await WriteOnAsync("c");
 
-        var agent = Assert.Single(lab["c"].Find(ProductProcess.Agent));
-        lab["c"].Send(agent, Signal.Kill);
         lab["a"].Send(LabVolume.WorkerOn(lab["a"], "server"), Signal.Kill);
-        await lab.UntilAsync(
-            async () =>
-                (await lab["c"].LookAsync("events?role=app"))
-                    ?.ToString()
-                    .Contains("role.adopted", StringComparison.Ordinal) == true,
-            "the next agent adopts the role"
-        );
+        await lab.ReplaceAgentAsync(lab["c"], "app");
         await WriteOnAsync("c");
         Assert.Equal(["c"], Runs());
 
@@ -146,6 +138,8 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
     public async Task A_shutdown_of_the_attached_node_and_a_cluster_stop_end_the_writers_before_their_mounts()
     {
         await _volume.CreateAsync(owners: "preferred-owners: [a, b]");
+        foreach (var host in Cluster.Hosts)
+            await host.ShellAsync("rm -f /var/lib/holdfast/log/app@*");
         await Cluster.ApplyAsync(lab["a"], Writer("mode: everywhere"));
         await WriteOnAsync("a", "b", "c");
 
@@ -203,7 +197,7 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         Assert.Contains("on node c, /srv/used is not empty", used, StringComparison.Ordinal);
         Assert.Equal("old\n", await lab["c"].ShellAsync($"cat {Data}/old"));
         Assert.Equal("700\n", await lab["a"].ShellAsync("stat -c %a /run/holdfast-volumes"));
-        Assert.Matches(@"vol +online +/srv/data +a +a, b, c", await Cluster.CommandAsync(lab["c"], "volume", "list"));
+        Assert.Matches(@"vol +online +/srv/data +a +a, b, c", await Cluster.CommandAsync(lab["b"], "volume", "list"));
 
         // Without a server, I/O fails after the owner timeout, and works again once there is one.
         await Cluster.CommandAsync(lab["b"], "resource", "offline", LabVolume.Name, "volume");
@@ -250,11 +244,7 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         await Cluster.ApplyAsync(lab["a"], Job("1GiB"));
         await _volume.MoveAsync("b");
         await lab.UntilAsync(
-            async () =>
-                (await lab["b"].ShellAsync($"holdfast snapshots {vault} --json")).Contains(
-                    "\"id\"",
-                    StringComparison.Ordinal
-                ),
+            async () => (await Cluster.QueryAsync(lab["a"], "job", "show", "backup")).GetProperty("runs")[0].Text("state") == "completed",
             "the backup completes"
         );
         await _volume.MoveAsync("c");
@@ -281,6 +271,24 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
             await lab["a"].ShellAsync($"sha256sum <{Data}/large"),
             await lab["b"].ShellAsync($"sha256sum <{Data}/restored{Data}/large")
         );
+    }
+
+    [ClusterFact]
+    public async Task Mounts_reconnect_with_renewed_certificates()
+    {
+        await _volume.CreateAsync();
+        await Cluster.ApplyAsync(lab["a"], Writer("mode: everywhere"));
+        await WriteOnAsync("a", "b", "c");
+
+        // Twice, because a node's former certificate stays pinned.
+        foreach (var node in (string[])["b", "c", "b", "c"])
+            await Cluster.CommandAsync(lab[node], "node", "renew-certificate", node);
+        await WriteOnAsync("a", "b", "c");
+        await _volume.MoveAsync("c");
+        await WriteOnAsync("a", "b", "c");
+
+        Assert.Equal(["a", "b", "c"], Runs());
+        await AssertJournalAsync(lab["b"]);
     }
 
     private static string Writer(string placement) =>
@@ -314,7 +322,7 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
     private async Task<string[]> AssertJournalAsync(LabHost reader)
     {
         var acknowledged = lab.Lines("acknowledged");
-        var lines = (await reader.ShellAsync($"cat {Journal}")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var lines = (await reader.ShellAsync($"cat {Journal}")).Split('\n')[..^1]; // The last may be half written.
         Assert.Empty(acknowledged.Except(lines));
         Assert.Equal(lines.Distinct(), lines);
         return lines;
@@ -322,8 +330,9 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDisk lab) : IAsyncLifetime
 
     private async Task HoldLockAsync(LabHost host, string file)
     {
-        host.Start(["sh", "-c", $"echo $$ >/tmp/{file}; exec 9>{Data}/{file}; flock 9; exec sleep infinity"]);
-        await lab.UntilAsync(async () => !await CanLockAsync(file), $"{host.Name} holds its lock");
+        host.Start(["sh", "-c", $"echo $$ >/tmp/{file}; exec 9>{Data}/{file}; flock 9; echo >/opt/beats/{file}; exec sleep infinity"]);
+        await lab.UntilAsync(() => File.Exists(lab.PathOfShared(file)), $"{host.Name} holds its lock");
+        Assert.False(await CanLockAsync(file));
     }
 
     private async Task<bool> CanLockAsync(string file) =>

@@ -11,21 +11,25 @@ internal sealed class LabVolume(ClusterFixture lab)
     public const string Path = "/srv/data";
     public const string Device = "/dev/shared/orders";
 
-    /// <summary>Creates it, attached to a, and removes the files of earlier tests.</summary>
-    public async Task CreateAsync(string properties = "", string owners = "preferred-owners: [a]")
-    {
-        await lab.Cluster.ApplyAsync(
-            lab["a"],
-            $$"""
+    public static string Declaration(string properties = "", string owners = "preferred-owners: [a]") =>
+        $$"""
             roles:
               {{Name}}:
                 {{owners}}
                 resources:
                   disk: { type: disk, device: {{Device}}, fence: lease }
                   volume: { type: shared-volume, path: {{Path}}, {{properties}} }
-            """
-        );
-        await UntilAsync("a=attached b=online c=online");
+            """;
+
+    /// <summary>Replaces the ext4 of a new lab disk, which must have 300 MiB.</summary>
+    public static Task FormatAsXfsAsync(LabHost host) => host.ShellAsync($"mkfs.xfs -q -f -K {Device}");
+
+    /// <summary>Creates it, attached to a, and removes the files of earlier tests.</summary>
+    public async Task CreateAsync(string properties = "", string owners = "preferred-owners: [a]")
+    {
+        await lab.Cluster.ApplyAsync(lab["a"], Declaration(properties, owners));
+        foreach (var host in lab.Cluster.Hosts)
+            await UntilAsync("a=attached b=online c=online", host);
         await lab["b"].ShellAsync($"find {Path} -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {{}} +");
     }
 

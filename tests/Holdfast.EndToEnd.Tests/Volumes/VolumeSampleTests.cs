@@ -15,8 +15,8 @@ public sealed class DhcpFactAttribute()
     ]);
 
 /// <summary>The samples that use a shared volume, with only their addresses and names changed for the lab.</summary>
-[Collection(SharedByDisks.Name)]
-public sealed class VolumeSampleTests(ThreeNodesWithDisk lab) : IAsyncLifetime
+[Collection(SharedByVolumes.Name)]
+public sealed class VolumeSampleTests(ThreeNodesWithDiskAndStandbys lab) : IAsyncLifetime
 {
     private readonly LabVolume _volume = new(lab);
 
@@ -35,7 +35,7 @@ public sealed class VolumeSampleTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         await ApplyAsync("dnsmasq");
         await GatherOnAAsync("dhcp");
         var address = await LeaseAsync("laptop");
-        Assert.Equal(address, await ResolveAsync("laptop"));
+        await lab.UntilAsync(async () => await ResolveAsync("laptop") == address, "the name resolves");
 
         await lab.RenewedAsync(lab["a"]);
         await lab["a"].PowerOffAsync();
@@ -60,6 +60,7 @@ public sealed class VolumeSampleTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         await ApplyAsync("file-server");
         await GatherOnAAsync("files");
         await SaveAsync("before");
+        await lab["a"].ShellAsync($"sync {LabVolume.Path}/public/before"); // smbclient does not flush.
 
         await lab.RenewedAsync(lab["a"]);
         await lab["a"].PowerOffAsync();
@@ -70,6 +71,7 @@ public sealed class VolumeSampleTests(ThreeNodesWithDisk lab) : IAsyncLifetime
                 await lab["c"].ShellAsync("cat /srv/mirror/before /srv/mirror/after 2>&1 || true") == "before\nafter\n",
             "the mirror has both files"
         );
+        await lab.OnlineAsync("backup-files", await lab.OnlineAsync(LabVolume.Name));
         await Cluster.CommandAsync(lab["b"], "job", "run", "backup-files", "--wait");
         foreach (var name in (string[])["before", "after"])
             Assert.Equal(

@@ -25,6 +25,10 @@ internal static class GuestSettings
             ExitsAtPowerOff = true,
         };
 
+    /// <summary>The files that every owner must share, as normalized paths.</summary>
+    public static IEnumerable<string> FilesOf(ResourceSpec resource) =>
+        resource.Phrases("disks").Append(resource.Text("uefi-variables")).OfType<string>().Select(Path.GetFullPath);
+
     public static long BytesPerSecondOf(ResourceSpec resource) =>
         resource.Text("migration-bandwidth") is { } text && ByteSize.TryParseRate(text, out var rate)
             ? rate

@@ -122,6 +122,7 @@ internal sealed partial class VirtualMachineType : IResourceType
         var disks =
             from path in resource.Phrases("disks").Except(known)
             where RoleDisks.Find(role, resource, path) is null
+            where !context.UnavailablePaths.Any(volume => RoleDisks.IsWithin(path, volume))
             let problem = CheckDisk(path, context.Node)
             where problem is not null
             select ("disks", problem);
@@ -166,7 +167,7 @@ internal sealed partial class VirtualMachineType : IResourceType
 
         if (resource.Text("disk-bus") == "nvme")
             yield return ("disk-bus", $"is nvme, which qemu cannot migrate; choose another bus, or {UseRestart}.");
-        foreach (var path in resource.Text("uefi-variables") is { } variables ? disks.Add(variables) : disks)
+        foreach (var path in GuestSettings.FilesOf(resource))
         {
             if (
                 role.Resources.FirstOrDefault(other =>
@@ -176,7 +177,7 @@ internal sealed partial class VirtualMachineType : IResourceType
             )
                 yield return (
                     VirtualMachineRoles.MigrationKey,
-                    $"is live, but {path} is on {disk.Name}, which one node mounts at a time; use storage that all owners share, or {UseRestart}."
+                    $"is live, but {path} is on {disk.Name}, which one node mounts at a time; use a shared volume, or {UseRestart}."
                 );
         }
     }

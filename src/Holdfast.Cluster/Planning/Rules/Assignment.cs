@@ -11,9 +11,9 @@ internal static class Assignment
     public static void Apply(PlanDraft draft, RoleState role, ChangeKind kind, OwnerFate? lostOwner)
     {
         if (FailedTooOften(draft, role, lostOwner)) return;
-        if (LiveMigrationRule.AwaitsTarget(draft, role))
+        if (LiveMigrationRule.AwaitedOfHolder(draft, role) is { } awaited)
         {
-            draft.Wait(role, Because.Of("migration-target", $"{role.Name} waits for {role.Placement.Value.Target}, which holds its paused guest, to renew its lease."));
+            draft.Wait(role, Because.Of("migration-target", $"{role.Name} waits for {role.Placement.Value.Target}, which holds its paused guest, to {awaited}."));
             return;
         }
 
@@ -21,7 +21,7 @@ internal static class Assignment
         var chosen = candidates.FirstOrDefault(c => c.Eligible && c.Node == role.Placement.Value.Target && (!role.IsReplicated || c.Replica!.Tier == candidates[0].Replica!.Tier)) ?? candidates.FirstOrDefault(c => c.Eligible);
         if (role.IsReplicated && PromotionWait.TryApply(draft, role, chosen, candidates, Facts(lostOwner))) return;
         if (chosen is null && ComesWithItsNode(draft, role)) return;
-        if (VolumeRule.TryDelayStart(draft, role, candidates, kind)) return;
+        if (VolumeRule.TryDelayStart(draft, role, chosen, candidates, kind)) return;
         if (chosen is null)
         {
             draft.Wait(role, Because.Of("no-candidate", $"No node is currently eligible to run {role.Name}.", [.. Facts(lostOwner), .. CandidateRanking.Evidence(candidates)]));

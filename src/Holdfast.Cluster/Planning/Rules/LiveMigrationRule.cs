@@ -2,6 +2,7 @@ using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Volumes;
 
 namespace Holdfast.Cluster.Planning.Rules;
 
@@ -28,15 +29,28 @@ internal static class LiveMigrationRule
 
         if (!IsBackingOff(draft, role))
             return IsGuestStarting(role);
-        if (IsDraining(draft, placement))
+        if (WhyMustLeave(draft, role) is { } cause)
         {
             var sentence =
-                $"{role.Name} stays on {owner}, which is being drained: its live migration to "
+                $"{role.Name} stays on {owner}, which {cause}: its live migration to "
                 + $"{placement.Migration!.Target} failed ({placement.Migration.Error}) and is retried every minute. "
                 + "To move it with a restart instead, set 'migration: restart'.";
             draft.Wait(role, Because.Of(MigrationRules.FailureRule, sentence));
         }
 
+        return true;
+    }
+
+    /// <summary>Takes a guest off a node that can still run it. Returns false if it can only be stopped.</summary>
+    public static bool TryEvacuate(PlanDraft draft, RoleState role, NodeName owner, ChangeKind kind, Because because)
+    {
+        if (TryApply(draft, role, role.Placement.Value, owner))
+            return true;
+        if (!role.HasLiveGuest() || draft.Candidates(role).FirstOrDefault(one => one.Eligible) is not { } target)
+            return false;
+
+        draft.Place(role, role.MovingTo(target, kind), because);
+        draft.Loads.Put(role, target.Node);
         return true;
     }
 
@@ -66,16 +80,24 @@ internal static class LiveMigrationRule
         role.Placement.Value is { Migration.Stage: MigrationStage.Failed } placement
         && role.HasLiveGuest()
         && draft.IsWithin(
-            IsDraining(draft, placement) ? DrainRetryDelay : RetryDelay,
+            WhyMustLeave(draft, role) is null ? RetryDelay : DrainRetryDelay,
             placement.History.FirstOrDefault()?.At
         );
 
-    /// <summary>Whether the node that holds the guest is only late with a renewal. Any other node would restart it.</summary>
-    public static bool AwaitsTarget(PlanDraft draft, RoleState role) =>
-        role.Placement.Value.Migration is { Stage: MigrationStage.HandedOver } migration
-        && MigrationRules.IsHandedOver(role.Placement.Value)
-        && draft.Judgement[migration.Target] is { IsFresh: false } target
-        && IsAlive(target, migration);
+    /// <summary>The node that has a guest which was handed over and is still paused.</summary>
+    public static NodeName? HolderOf(PlanDraft draft, RoleState role) =>
+        role.Placement.Value is { Migration: { } migration } placement
+        && MigrationRules.IsHandedOver(placement)
+        && IsAlive(draft.Judgement[migration.Target], migration)
+            ? migration.Target
+            : null;
+
+    /// <summary>What the holder of a paused guest is only late with, if anything. Any other node would restart it.</summary>
+    public static string? AwaitedOfHolder(PlanDraft draft, RoleState role) =>
+        HolderOf(draft, role) is not { } holder ? null
+        : !draft.Judgement[holder].IsFresh ? "renew its lease"
+        : draft.View.AwaitsMounts(role.Spec, holder) ? "report its shared volumes as mounted"
+        : null;
 
     private static string? WhyImpossible(PlanDraft draft, RoleState role, LiveMigration migration)
     {
@@ -89,13 +111,21 @@ internal static class LiveMigrationRule
         var why =
             target.Record?.Intent != NodeIntent.Active ? target.WhyNotAvailable
             : !CandidateRanking.IsPossible(role.Spec, target.Node) ? "is no longer a possible owner"
-            : draft.Relations.WhyNot(role.Spec, target.Node);
+            : draft.Relations.WhyNot(role.Spec, target.Node) ?? draft.View.WhyNotMounted(role.Spec, target.Node);
         return why is null ? null : $"{target.Node} {why}";
     }
 
     private static bool IsAlive(NodeStanding target, LiveMigration migration) =>
         target.Standing == LeaseStanding.Live && target.Lease?.Value.Incarnation == migration.TargetIncarnation;
 
-    private static bool IsDraining(PlanDraft draft, Placement placement) =>
-        draft.Judgement[placement.Owner!.Value].Record?.Intent == NodeIntent.Draining;
+    private static string? WhyMustLeave(PlanDraft draft, RoleState role)
+    {
+        var owner = role.Placement.Value.Owner!.Value;
+        return draft.Judgement[owner].Record?.Intent == NodeIntent.Draining
+            ? "is being drained"
+            : role
+                .Spec.SharedVolumes.Where(volume => draft.View.WhyExcluded(volume, owner) is not null)
+                .Select(volume => $"must unmount shared volume {volume}")
+                .FirstOrDefault();
+    }
 }

@@ -22,10 +22,20 @@ internal static class VolumeRule
         role.Spec.Volume is not null && HasUsers(view, role);
 
     /// <summary>Holds back a mount or a dependent role until its volumes can serve it.</summary>
-    public static bool TryDelayStart(PlanDraft draft, RoleState role, ImmutableArray<Contender> ranked, ChangeKind kind)
+    public static bool TryDelayStart(
+        PlanDraft draft,
+        RoleState role,
+        Contender? chosen,
+        ImmutableArray<Contender> ranked,
+        ChangeKind kind
+    )
     {
         if (role is { IsInstance: true, Spec.Volume: not null })
             return !IsOnline(draft, role.Name.Role);
+
+        // A guest that was handed over has its disks open, and waits for a moving attachment like any running program.
+        if (chosen is not null && chosen.Node == LiveMigrationRule.HolderOf(draft, role))
+            return false;
 
         foreach (var volume in role.Spec.SharedVolumes)
         {
@@ -54,6 +64,9 @@ internal static class VolumeRule
             if (why is null)
                 continue;
             var because = Because.Of(Rule, $"{role.Name} leaves {owner} because shared volume {volume} {why}.");
+            if (CanStayForNow(draft.View, role.Spec, owner)
+                && LiveMigrationRule.TryEvacuate(draft, role, owner, ChangeKind.SharedVolume, because))
+                return true;
             draft.Place(role, placement.Releasing(ChangeKind.SharedVolume), because);
             draft.Loads.Remove(role);
             return true;
@@ -61,6 +74,10 @@ internal static class VolumeRule
 
         return false;
     }
+
+    // In maintenance mode a mount works until its dependents have left.
+    private static bool CanStayForNow(ClusterView view, RoleSpec role, NodeName owner) =>
+        role.SharedVolumes.All(volume => view.WhyStopped(volume) is null && !view.IsMountLost(volume, owner));
 
     private static bool IsOnline(PlanDraft draft, RoleName volume) =>
         HasOwner(draft, volume) && draft.View.IsServing(volume);

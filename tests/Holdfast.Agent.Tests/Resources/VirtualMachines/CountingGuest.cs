@@ -38,10 +38,16 @@ internal sealed record CountingGuest(int Count, int Boots, int Conflicts, int Sh
     public static CountingGuest Read(string image)
     {
         using var file = File.OpenHandle(image, share: FileShare.ReadWrite);
-        var record = new byte[8];
-        RandomAccess.Read(file, record, 512);
+        var sectors = new byte[1024];
+        RandomAccess.Read(file, sectors, 0);
+        return Parse(sectors);
+    }
+
+    /// <param name="sectors">The first two sectors of the disk.</param>
+    public static CountingGuest Parse(byte[] sectors)
+    {
         return new(Word(0), Word(2), Word(4), Word(6));
 
-        int Word(int offset) => BinaryPrimitives.ReadUInt16LittleEndian(record.AsSpan(offset));
+        int Word(int offset) => BinaryPrimitives.ReadUInt16LittleEndian(sectors.AsSpan(512 + offset));
     }
 }

@@ -32,6 +32,7 @@ internal sealed class GuestCluster : IClusterStore
         TaskCreationOptions.RunContinuationsAsynchronously
     );
     private readonly ConcurrentQueue<MigrationStage> _tried = new();
+    private readonly SwitchoverClock _clock = new();
     private RoleSpec _role = null!;
 
     public GuestCluster()
@@ -53,7 +54,7 @@ internal sealed class GuestCluster : IClusterStore
 
     public CancellationToken Token => _end.Token;
 
-    public TimeSpan SwitchoverLimit { get; set; } = TimeSpan.FromMinutes(1);
+    public TimeSpan SwitchoverLimit { get; set; } = SwitchoverClock.Limit;
 
     /// <summary>Gets or sets the stages whose commits time out without reaching the store.</summary>
     public MigrationStage[] HeldBackStages { get; set; } = [];
@@ -127,6 +128,8 @@ internal sealed class GuestCluster : IClusterStore
         await UntilAsync(() => Placement.Migration!.Stage == stage || !Placement.Migration.IsPending());
         Assert.True(Placement.Migration!.Stage == stage, $"{Placement.Migration}");
     }
+
+    public Task ExpireSwitchoverAsync() => _clock.ExpireAsync(Token);
 
     public bool WasTried(MigrationStage stage) => _tried.Contains(stage);
 
@@ -250,7 +253,7 @@ internal sealed class GuestCluster : IClusterStore
                     Feed = _cluster._feed,
                     Registry = new(_cluster),
                     Journal = _cluster.Journal,
-                    Time = Time,
+                    Time = _cluster._clock,
                     Keys = Keys,
                     IncarnationFor = _ => 1,
                     CreateContext = ContextOf,

@@ -66,7 +66,6 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
         string victim
     )
     {
-        _cluster.SwitchoverLimit = TimeSpan.FromHours(1);
         await _cluster.StartAsync();
         var late = await RequestUntilAsync(stage);
 
@@ -99,7 +98,6 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
     [Fact]
     public async Task The_guest_stays_paused_while_its_handover_may_still_arrive()
     {
-        _cluster.SwitchoverLimit = TimeSpan.FromHours(1);
         await _cluster.StartAsync();
         var late = await RequestUntilAsync(MigrationStage.HandedOver, MigrationStage.Failed);
 
@@ -116,15 +114,13 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
     [Fact]
     public async Task A_handover_that_times_out_is_not_taken_for_failed()
     {
-        _cluster.SwitchoverLimit = TimeSpan.FromSeconds(3);
         await _cluster.StartAsync();
-        _cluster.HeldBackStages = [MigrationStage.HandedOver, MigrationStage.Failed];
-        await _cluster.RequestAsync(B);
+        await RequestUntilAsync(MigrationStage.HandedOver, MigrationStage.Failed);
 
+        await _cluster.ExpireSwitchoverAsync();
         await _cluster.RetriesAsync(MigrationStage.Failed);
 
-        // On a starved machine the limit can pass before a handover is sent, and then the guest may run.
-        Assert.True(!_cluster.WasTried(MigrationStage.HandedOver) || await A.StateAsync() == GuestMonitor.Sent);
+        Assert.Equal(GuestMonitor.Sent, await A.StateAsync());
         _cluster.HeldBackStages = [];
         await StaysAsync("the switchover did not finish");
     }
@@ -132,10 +128,10 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
     [Fact]
     public async Task The_guest_resumes_without_the_store_if_no_handover_was_sent()
     {
-        _cluster.SwitchoverLimit = TimeSpan.FromMilliseconds(300);
         await _cluster.StartAsync();
         await RequestUntilAsync(MigrationStage.Received, MigrationStage.Failed);
 
+        await _cluster.ExpireSwitchoverAsync();
         await _cluster.RetriesAsync(MigrationStage.Failed);
         await _cluster.CountsAsync();
 
@@ -176,7 +172,6 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
     [Fact]
     public async Task A_source_whose_qemu_dies_boots_the_guest_only_after_the_failure_is_recorded()
     {
-        _cluster.SwitchoverLimit = TimeSpan.FromHours(1);
         await _cluster.StartAsync();
         await RequestUntilAsync(MigrationStage.HandedOver, MigrationStage.Failed);
 
@@ -312,7 +307,6 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
             "-global",
             "migration.x-downtime-limit=2000000",
         ];
-        _cluster.SwitchoverLimit = TimeSpan.FromMilliseconds(300);
         await _cluster.StartAsync("memory: 64M, migration-bandwidth: 1M");
         await B.StopAgentAsync();
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -334,6 +328,7 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
         );
         var start = new byte[1 << 20];
         await tls.ReadExactlyAsync(start, _cluster.Token);
+        await _cluster.ExpireSwitchoverAsync();
 
         Assert.Equal("QEVM"u8, start.AsSpan(0, 4));
         await StaysAsync("the switchover did not finish");
