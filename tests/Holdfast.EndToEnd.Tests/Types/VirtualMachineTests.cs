@@ -200,6 +200,7 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
         await lab.UntilAsync(async () => (await ReadGuestAsync(a)).Boots == 1, "the guest has booted");
         await Cluster.CommandAsync(a, "recovery", "discard", "shop", "--yes");
         await lab.UntilAsync(() => recovery.HasExited, "the recovery ends");
+        Assert.Equal(1, (await ReadGuestAsync(a)).Shutdowns);
         await Cluster.ApplyAsync(a, Role());
         await RunsOnlyOnAsync(await lab.OnlineAsync("vm", a), boots: 2);
 

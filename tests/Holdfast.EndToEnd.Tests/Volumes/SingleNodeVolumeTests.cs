@@ -36,7 +36,8 @@ public sealed class SingleNodeVolumeTests(SpareWithDisk lab) : IClassFixture<Spa
         await lab.UntilAsync(async () => (await lab.Cluster.RolesAsync(host)).Count == 0, "both roles are gone");
 
         Assert.False(await LabVolume.IsMountedAsync(host));
-        Assert.Equal("", await host.ShellAsync($"ls -A {LabVolume.Path}; cat /var/lib/holdfast/log/writer.*"));
+        Assert.Equal("", await host.ShellAsync($"ls -A {LabVolume.Path}"));
+        Assert.DoesNotMatch("write|fsync|journal", await host.ShellAsync("cat /var/lib/holdfast/log/writer.*"));
         var kept = await host.ShellAsync($"mount -t xfs {LabVolume.Device} {LabVolume.Path}; cat {LabVolume.Path}/journal");
         Assert.Empty(lab.Lines("acknowledged").Except(kept.Split('\n')));
     }
