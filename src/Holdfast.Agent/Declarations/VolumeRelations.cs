@@ -19,7 +19,13 @@ internal static class VolumeRelations
         RoleSpec role,
         Dictionary<RoleName, RoleSpec> all,
         bool isComplete
-    ) => [.. CheckNames(role, all, isComplete), .. CheckShares(role, all), .. CheckGuests(role, all.Values), .. CheckConflicts(role, all.Values)];
+    ) =>
+        [
+            .. CheckNames(role, all, isComplete),
+            .. CheckShares(role, all),
+            .. CheckGuests(role, all.Values),
+            .. CheckConflicts(role, all.Values),
+        ];
 
     /// <summary>A role cannot become or cease to be a volume while it runs or other roles depend on it.</summary>
     public static IEnumerable<SpecProblem> ValidateChange(
@@ -77,7 +83,12 @@ internal static class VolumeRelations
         role.SharedVolumes.Select(name => PathOf(all.GetValueOrDefault(name))).OfType<string>();
 
     /// <summary>The mount points of a role's volumes that a node cannot read now: they are empty, or a read would wait.</summary>
-    public static IEnumerable<string> UnavailablePathsOf(RoleSpec role, IEnumerable<RoleSpec> declared, ClusterView view, NodeName node) =>
+    public static IEnumerable<string> UnavailablePathsOf(
+        RoleSpec role,
+        IEnumerable<RoleSpec> declared,
+        ClusterView view,
+        NodeName node
+    ) =>
         from name in role.SharedVolumes
         let present = view.Roles.GetValueOrDefault(name).Value
         let path = PathOf(declared.FirstOrDefault(other => other.Name == name) ?? present)

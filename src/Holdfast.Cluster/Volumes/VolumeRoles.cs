@@ -73,7 +73,11 @@ public static class VolumeRoles
     /// <summary>Why a node must not mount a volume, to follow the volume's name; null if it may.</summary>
     internal static string? WhyExcluded(this ClusterView view, RoleName volume, NodeName node) =>
         view.WhyStopped(volume)
-        ?? (view.Roles[volume].Value.Volume!.InMaintenance && view.PlacementOf(volume)?.Owner != node ? "is in maintenance mode" : null);
+        ?? (
+            view.Roles[volume].Value.Volume!.InMaintenance && view.PlacementOf(volume)?.Owner != node
+                ? "is in maintenance mode"
+                : null
+        );
 
     /// <summary>Why no node may mount a volume, to follow its name; null if it is set to online.</summary>
     internal static string? WhyStopped(this ClusterView view, RoleName volume) =>

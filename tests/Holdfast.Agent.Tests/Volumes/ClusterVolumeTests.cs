@@ -86,8 +86,14 @@ public sealed class ClusterVolumeTests
         $"{Data}, app: {{ shared-volumes: [data], resources: {{ {Share}, protocol: nfs, path: /srv/data/a }} }} }}",
         "cannot export"
     )]
-    [InlineData($"{Data}, vm: {{ resources: {{ {Guest}, disks: [/a, /srv/data/b] }} }} }}", "/srv/data/b is on shared volume data; add data to the shared-volumes of role vm")]
-    [InlineData($"{Data}, vm: {{ resources: {{ {Guest}, disks: /a, uefi-variables: /srv/data/v }} }} }}", "/srv/data/v is on shared volume data")]
+    [InlineData(
+        $"{Data}, vm: {{ resources: {{ {Guest}, disks: [/a, /srv/data/b] }} }} }}",
+        "/srv/data/b is on shared volume data; add data to the shared-volumes of role vm"
+    )]
+    [InlineData(
+        $"{Data}, vm: {{ resources: {{ {Guest}, disks: /a, uefi-variables: /srv/data/v }} }} }}",
+        "/srv/data/v is on shared volume data"
+    )]
     public void A_mistake_is_reported(string roles, string expected)
     {
         var read = DeclarationReader.Read($"roles: {{ {roles} }}", "f", null);
@@ -113,7 +119,9 @@ public sealed class ClusterVolumeTests
     [Fact]
     public async Task A_node_looks_for_the_disks_of_a_guest_only_while_it_can_read_their_volume()
     {
-        var vm = Read($"vm: {{ shared-volumes: [data], resources: {{ {Guest}, disks: /srv/data/missing.img }} }} }}")[0];
+        var vm = Read($"vm: {{ shared-volumes: [data], resources: {{ {Guest}, disks: /srv/data/missing.img }} }} }}")[
+            0
+        ];
         async Task<int> CountProblemsAsync(Scene scene, params RoleSpec[] declared)
         {
             var context = new NodeCheckContext(N("c"), [], new FakePeers())

@@ -97,16 +97,21 @@ public sealed class GuestOnVolumeTests
             Running.Role("app", role => role with { PossibleOwners = [N("b"), N("c")] }).InMaintenance(),
         ];
 
-        Assert.All(scenes, scene => Assert.Equal((PlacementPhase.Releasing, null), (scene.Decided("app").Phase, scene.Decided("app").Migration)));
+        Assert.All(scenes, scene =>
+            Assert.Equal((PlacementPhase.Releasing, null), (scene.Decided("app").Phase, scene.Decided("app").Migration))
+        );
     }
 
     private static Scene Move(Scene scene, string role, string to) =>
         scene.Committed(Planner.PlanMove(scene.View, scene.Seen, R(role), N(to)));
 
-    private static Scene HandedOver(Scene scene) =>
-        scene.Place("app", placement =>
+    private static Scene HandedOver(Scene scene) => scene.Place("app", placement =>
         {
             var id = placement.Migration!.Id;
-            return MigrationRules.HandOver(MigrationRules.Receive(MigrationRules.Listen(placement, id, 7800)!, id)!, id, Noon)!;
+            return MigrationRules.HandOver(
+                MigrationRules.Receive(MigrationRules.Listen(placement, id, 7800)!, id)!,
+                id,
+                Noon
+            )!;
         });
 }

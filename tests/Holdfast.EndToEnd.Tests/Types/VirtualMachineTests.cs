@@ -40,7 +40,10 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
         await RunsOnlyOnAsync(b, boots: 1);
         await _volume.MoveAsync("c");
         await RunsOnlyOnAsync(b, boots: 1);
-        Assert.NotEqual(0, (await a.RunAsync(["qemu-io", "-f", "raw", "-c", "quit", Disk], ClusterFixture.Limit)).ExitCode); // It is locked.
+        Assert.NotEqual(
+            0,
+            (await a.RunAsync(["qemu-io", "-f", "raw", "-c", "quit", Disk], ClusterFixture.Limit)).ExitCode
+        ); // It is locked.
 
         await Cluster.ApplyAsync(a, Role($"{Crawling}, migration-timeout: 2s"));
         var failed = await Cluster.TryCommandAsync(a, "role", "move", "vm", "--to", "c", "--wait");
@@ -65,7 +68,11 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
         await ToldAsync("role.migrating", "role.migration-failed", "role.migrated");
 
         await _volume.MoveAsync("b");
-        Assert.Contains("Role vm moves from a to b.", await Cluster.CommandAsync(b, "volume", "maintenance", LabVolume.Name), StringComparison.Ordinal);
+        Assert.Contains(
+            "Role vm moves from a to b.",
+            await Cluster.CommandAsync(b, "volume", "maintenance", LabVolume.Name),
+            StringComparison.Ordinal
+        );
         await RunsOnlyOnAsync(await lab.OnlineAsync("vm", b), boots: 1);
 
         await Cluster.CommandAsync(a, "role", "stop", "vm", "--wait");
@@ -92,7 +99,10 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
         await lab.UntilAsync(() => File.Exists(lab.PathOfShared("armed")), "the gate runs");
         await lab.OnlineAsync("vm", lab["a"], asked: lab["a"]);
         await Cluster.CommandAsync(lab["a"], "role", "move", "vm", "--to", "b");
-        await lab.UntilAsync(async () => (await Cluster.RoleAsync(lab["b"], "vm")).Text("phase") == "releasing", "the guest is handed over");
+        await lab.UntilAsync(
+            async () => (await Cluster.RoleAsync(lab["b"], "vm")).Text("phase") == "releasing",
+            "the guest is handed over"
+        );
 
         await lab.ReplaceAgentAsync(lab["b"], $"{LabVolume.Name}@b");
         await File.WriteAllTextAsync(lab.PathOfShared("open"), "");

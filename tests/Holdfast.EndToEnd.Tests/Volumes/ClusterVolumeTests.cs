@@ -244,7 +244,9 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsy
         await Cluster.ApplyAsync(lab["a"], Job("1GiB"));
         await _volume.MoveAsync("b");
         await lab.UntilAsync(
-            async () => (await Cluster.QueryAsync(lab["a"], "job", "show", "backup")).GetProperty("runs")[0].Text("state") == "completed",
+            async () =>
+                (await Cluster.QueryAsync(lab["a"], "job", "show", "backup")).GetProperty("runs")[0].Text("state")
+                == "completed",
             "the backup completes"
         );
         await _volume.MoveAsync("c");
@@ -330,7 +332,11 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsy
 
     private async Task HoldLockAsync(LabHost host, string file)
     {
-        host.Start(["sh", "-c", $"echo $$ >/tmp/{file}; exec 9>{Data}/{file}; flock 9; echo >/opt/beats/{file}; exec sleep infinity"]);
+        host.Start([
+            "sh",
+            "-c",
+            $"echo $$ >/tmp/{file}; exec 9>{Data}/{file}; flock 9; echo >/opt/beats/{file}; exec sleep infinity",
+        ]);
         await lab.UntilAsync(() => File.Exists(lab.PathOfShared(file)), $"{host.Name} holds its lock");
         Assert.False(await CanLockAsync(file));
     }

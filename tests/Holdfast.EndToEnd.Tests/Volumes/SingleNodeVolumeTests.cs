@@ -38,7 +38,9 @@ public sealed class SingleNodeVolumeTests(SpareWithDisk lab) : IClassFixture<Spa
         Assert.False(await LabVolume.IsMountedAsync(host));
         Assert.Equal("", await host.ShellAsync($"ls -A {LabVolume.Path}"));
         Assert.DoesNotMatch("write|fsync|journal", await host.ShellAsync("cat /var/lib/holdfast/log/writer.*"));
-        var kept = await host.ShellAsync($"mount -t xfs {LabVolume.Device} {LabVolume.Path}; cat {LabVolume.Path}/journal");
+        var kept = await host.ShellAsync(
+            $"mount -t xfs {LabVolume.Device} {LabVolume.Path}; cat {LabVolume.Path}/journal"
+        );
         Assert.Empty(lab.Lines("acknowledged").Except(kept.Split('\n')));
     }
 }

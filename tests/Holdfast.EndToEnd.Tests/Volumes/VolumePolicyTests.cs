@@ -37,8 +37,13 @@ public sealed class VolumePolicyTests(ThreeManagedNodesWithDisk lab) : IClassFix
             """
         );
         await lab.OnlineAsync(LabVolume.Name, a);
-        await a.ShellAsync($"head -c 8M /dev/urandom >{LabVolume.Path}/large; echo secret >/opt/beats/key; holdfast vault init {Vault}");
-        await lab.UntilAsync(async () => await Cluster.TryQueryAsync(a, "policy", "list") is not null, "the management service answers");
+        await a.ShellAsync(
+            $"head -c 8M /dev/urandom >{LabVolume.Path}/large; echo secret >/opt/beats/key; holdfast vault init {Vault}"
+        );
+        await lab.UntilAsync(
+            async () => await Cluster.TryQueryAsync(a, "policy", "list") is not null,
+            "the management service answers"
+        );
         await a.ShellAsync("holdfast vault set office location=/opt/beats/vault passwordFile=/opt/beats/key");
         await Cluster.ApplyAsync(
             a,
@@ -76,7 +81,9 @@ public sealed class VolumePolicyTests(ThreeManagedNodesWithDisk lab) : IClassFix
     }
 
     private async Task<string[]> JobsAsync() =>
-        (await lab["a"].ShellAsync("holdfast job list | awk '/^gold-/ && $2 == \"backup\" { print $1 }'")).Split('\n')[..^1];
+        (await lab["a"].ShellAsync("holdfast job list | awk '/^gold-/ && $2 == \"backup\" { print $1 }'")).Split('\n')[
+            ..^1
+        ];
 
     /// <summary>Changes a file, runs the job where it is expected, and returns the run's figures.</summary>
     private async Task<JsonElement> BackUpAsync(string job, string node)

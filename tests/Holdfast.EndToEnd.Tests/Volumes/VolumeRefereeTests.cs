@@ -59,7 +59,11 @@ public sealed class VolumeRefereeTests(ThreeNodesWithRefereeDisk lab, ITestOutpu
 
         await CommitsAsync(3);
         await File.WriteAllTextAsync(lab.PathOfShared("stop"), "");
-        await Waiting.UntilAsync(() => _processes.All(one => one.HasExited), 3 * ClusterFixture.Limit, "the referees end");
+        await Waiting.UntilAsync(
+            () => _processes.All(one => one.HasExited),
+            3 * ClusterFixture.Limit,
+            "the referees end"
+        );
         AssertNoneFailed();
         var passed = lab.Lines("passed").CountBy(line => line.Split(' ')[1]).ToDictionary();
         output.WriteLine($"Passed: {string.Join(", ", passed)}");
@@ -101,7 +105,9 @@ public sealed class VolumeRefereeTests(ThreeNodesWithRefereeDisk lab, ITestOutpu
         await lab.AllUpAsync();
         await lab.UntilAsync(() => survivor.ResumeNodeAsync(host.Name), $"{host.Name} is not quarantined");
         await lab.UntilAsync(
-            async () => (await survivor.LookAsync($"shared-volumes/{LabVolume.Name}"))?.Text("state") == "online" && await LabVolume.IsMountedAsync(host),
+            async () =>
+                (await survivor.LookAsync($"shared-volumes/{LabVolume.Name}"))?.Text("state") == "online"
+                && await LabVolume.IsMountedAsync(host),
             $"{host.Name} mounts the volume"
         );
         StartReferees(host);
@@ -117,5 +123,6 @@ public sealed class VolumeRefereeTests(ThreeNodesWithRefereeDisk lab, ITestOutpu
         AssertNoneFailed();
     }
 
-    private void AssertNoneFailed() => Assert.True(lab.Lines("failed").Count == 0, string.Join('\n', lab.Lines("failed")));
+    private void AssertNoneFailed() =>
+        Assert.True(lab.Lines("failed").Count == 0, string.Join('\n', lab.Lines("failed")));
 }

@@ -64,8 +64,10 @@ internal static class VolumeRule
             if (why is null)
                 continue;
             var because = Because.Of(Rule, $"{role.Name} leaves {owner} because shared volume {volume} {why}.");
-            if (CanStayForNow(draft.View, role.Spec, owner)
-                && LiveMigrationRule.TryEvacuate(draft, role, owner, ChangeKind.SharedVolume, because))
+            if (
+                CanStayForNow(draft.View, role.Spec, owner)
+                && LiveMigrationRule.TryEvacuate(draft, role, owner, ChangeKind.SharedVolume, because)
+            )
                 return true;
             draft.Place(role, placement.Releasing(ChangeKind.SharedVolume), because);
             draft.Loads.Remove(role);

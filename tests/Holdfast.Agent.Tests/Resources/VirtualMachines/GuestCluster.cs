@@ -133,8 +133,9 @@ internal sealed class GuestCluster : IClusterStore
 
     public bool WasTried(MigrationStage stage) => _tried.Contains(stage);
 
-    /// <summary>Waits for several tries of a commit that is held back, to show that nothing else happens.</summary>
-    public Task RetriesAsync(MigrationStage stage) => UntilAsync(() => _tried.Count(tried => tried == stage) >= 3);
+    /// <summary>Waits for many tries of a commit that is held back, to show that nothing else happens.</summary>
+    /// <remarks>They take longer than the second for which a source waits before it takes its guest back.</remarks>
+    public Task RetriesAsync(MigrationStage stage) => UntilAsync(() => _tried.Count(tried => tried == stage) >= 15);
 
     public Task CountsAsync()
     {
