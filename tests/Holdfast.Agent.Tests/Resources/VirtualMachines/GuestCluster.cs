@@ -32,6 +32,7 @@ internal sealed class GuestCluster : IClusterStore
         TaskCreationOptions.RunContinuationsAsynchronously
     );
     private readonly ConcurrentQueue<MigrationStage> _tried = new();
+    private readonly SwitchoverClock _clock = new();
     private RoleSpec _role = null!;
 
     public GuestCluster()
@@ -53,7 +54,7 @@ internal sealed class GuestCluster : IClusterStore
 
     public CancellationToken Token => _end.Token;
 
-    public TimeSpan SwitchoverLimit { get; set; } = TimeSpan.FromMinutes(1);
+    public TimeSpan SwitchoverLimit { get; set; } = SwitchoverClock.Limit;
 
     /// <summary>Gets or sets the stages whose commits time out without reaching the store.</summary>
     public MigrationStage[] HeldBackStages { get; set; } = [];
@@ -128,10 +129,13 @@ internal sealed class GuestCluster : IClusterStore
         Assert.True(Placement.Migration!.Stage == stage, $"{Placement.Migration}");
     }
 
+    public Task ExpireSwitchoverAsync() => _clock.ExpireAsync(Token);
+
     public bool WasTried(MigrationStage stage) => _tried.Contains(stage);
 
-    /// <summary>Waits for several tries of a commit that is held back, to show that nothing else happens.</summary>
-    public Task RetriesAsync(MigrationStage stage) => UntilAsync(() => _tried.Count(tried => tried == stage) >= 3);
+    /// <summary>Waits for many tries of a commit that is held back, to show that nothing else happens.</summary>
+    /// <remarks>They take longer than the second for which a source waits before it takes its guest back.</remarks>
+    public Task RetriesAsync(MigrationStage stage) => UntilAsync(() => _tried.Count(tried => tried == stage) >= 15);
 
     public Task CountsAsync()
     {
@@ -250,7 +254,7 @@ internal sealed class GuestCluster : IClusterStore
                     Feed = _cluster._feed,
                     Registry = new(_cluster),
                     Journal = _cluster.Journal,
-                    Time = Time,
+                    Time = _cluster._clock,
                     Keys = Keys,
                     IncarnationFor = _ => 1,
                     CreateContext = ContextOf,
