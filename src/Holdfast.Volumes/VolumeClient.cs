@@ -34,6 +34,12 @@ public sealed class VolumeClient : IAsyncDisposable
     /// <summary>Gets a task that completes when anyone has unmounted the volume.</summary>
     public Task Ended => _mount.Ended;
 
+    /// <inheritdoc cref="CallQueue.IsConnected"/>
+    public bool IsConnected => _calls.IsConnected;
+
+    /// <inheritdoc cref="ClientConnection.SessionLost"/>
+    public Task<string> SessionLost => _connection.SessionLost;
+
     /// <summary>Mounts at once, even if there is no server yet. It needs root, and replaces a dead mount.</summary>
     /// <exception cref="FuseMountException">It could not be mounted.</exception>
     public static async Task<VolumeClient> MountAsync(
@@ -76,6 +82,9 @@ public sealed class VolumeClient : IAsyncDisposable
         await _mount.UnmountAsync();
         await CloseAsync(waitForSync: true);
     }
+
+    /// <summary>Fails all I/O from now on. The mount stays, and keeps its users from the directory beneath.</summary>
+    public ValueTask AbandonAsync() => _connection.DisposeAsync();
 
     /// <summary>Detaches the mount even if it is in use. Open files get errors.</summary>
     public async ValueTask DisposeAsync()

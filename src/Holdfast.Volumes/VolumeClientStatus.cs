@@ -6,7 +6,7 @@ public enum VolumeClientState
     Connecting,
     Online,
 
-    /// <summary>I/O fails with EIO. The client still tries to connect.</summary>
+    /// <summary>I/O fails with EIO. The client still tries to connect, unless its session is lost.</summary>
     Unavailable,
 }
 

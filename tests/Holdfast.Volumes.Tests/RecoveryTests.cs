@@ -39,6 +39,18 @@ public sealed class RecoveryTests
     }
 
     [RootFact]
+    public async Task A_closed_file_survives_a_power_cut_that_also_ends_its_node()
+    {
+        await using var lab = await VolumeLab.StartAsync();
+        using (var file = lab.A.Open("f"))
+            file.Write("closed");
+
+        await FailOverWithoutAsync(lab, lab.A);
+
+        Assert.Equal("closed", TextOf(lab.B["f"]));
+    }
+
+    [RootFact]
     public async Task A_replay_never_overwrites_what_another_node_wrote_later()
     {
         await using var lab = await VolumeLab.StartAsync();
@@ -81,7 +93,7 @@ public sealed class RecoveryTests
     }
 
     [RootFact]
-    public async Task A_node_that_misses_the_grace_period_is_told_of_its_lost_writes_and_locks()
+    public async Task A_node_that_misses_the_grace_period_can_write_nothing_until_it_mounts_again()
     {
         await using var lab = await VolumeLab.StartAsync(nodes: 1);
         using var written = lab.A.Open("written");
@@ -94,11 +106,15 @@ public sealed class RecoveryTests
         await lab.InjectAsync(Fault.PowerCut);
         await Wait.UntilAsync(() => !lab.Server.Status.IsRecovering, "the end of the grace period");
         lab.A.Rejoin();
-        await lab.WaitUntilServingAsync();
+        await lab.WaitForLogAsync("a: The server has ended this node's session. Unsynced writes to 1 file(s)");
 
         Assert.Equal(Errno.InputOutput, ErrorOf(written.Sync));
-        Assert.Equal("", written.Text);
         Assert.Equal(Errno.InputOutput, ErrorOf(() => locked.Write("unprotected")));
+        Assert.Equal(Errno.InputOutput, ErrorOf(() => written.Write("guarded by the lock")));
+        Assert.Equal(Errno.InputOutput, ErrorOf(() => lab.A.Open("new").Dispose()));
+        await lab.A.KillAsync();
+        await lab.A.MountAsync(Wait.Limit, Wait.Limit);
+        Assert.Equal("", TextOf(lab.A["written"]));
         await lab.RunAsync("flock -n a/locked echo again > a/locked");
     }
 

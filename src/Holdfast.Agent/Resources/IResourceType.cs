@@ -94,6 +94,9 @@ public sealed record ResourceContext
     /// <summary>Gets what shows in the resource's status why its start takes long.</summary>
     public Action<string> ReportWaiting { get; init; } = _ => { };
 
+    /// <summary>Gets what records an event about the resource, given its kind and its message.</summary>
+    public Action<string, string> Tell { get; init; } = (_, _) => { };
+
     /// <summary>Gets whether another node has just been seen to take the role offline for this one to take it up.</summary>
     public bool HandedOver { get; init; }
 

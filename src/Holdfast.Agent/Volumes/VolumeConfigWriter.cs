@@ -14,9 +14,17 @@ namespace Holdfast.Agent.Volumes;
 /// Keeps each volume's configuration file current on this node. The servers and mounts follow these files, and so need
 /// no connection to the agent and outlive it.
 /// </summary>
-internal sealed class VolumeConfigWriter(NodeName self, NodeKeys? keys, string runDirectory, ClusterFeed feed)
+internal sealed class VolumeConfigWriter(
+    NodeName self,
+    NodeKeys? keys,
+    string runDirectory,
+    ClusterFeed feed,
+    TimeProvider time
+)
 {
     private readonly Dictionary<RoleName, byte[]> _written = [];
+    private ClusterView? _sampled;
+    private Task _nextSample = Task.CompletedTask;
 
     public static VolumeConfig ConfigOf(ClusterView view, RoleSpec volume, NodeName self, NodeKeys? keys)
     {
@@ -38,11 +46,24 @@ internal sealed class VolumeConfigWriter(NodeName self, NodeKeys? keys, string r
         while (!cancellationToken.IsCancellationRequested)
         {
             var state = feed.Current;
-            if (state?.View.Nodes.GetValueOrDefault(self).Value is { Kind: NodeKind.Member })
-                WriteAll(state.View);
-            await feed.WaitForNewsAsync(state, cancellationToken);
+            var isMember = state?.View.Nodes.GetValueOrDefault(self).Value is { Kind: NodeKind.Member };
+            if (!isMember || !VolumesIn(state!.View).Any())
+            {
+                await feed.WaitForNewsAsync(state, cancellationToken);
+                continue;
+            }
+
+            var interval = VolumeConfig.HeartbeatInterval;
+            if (_nextSample.IsCompleted)
+                (_sampled, _nextSample) = (state.View, Task.Delay(interval, time, cancellationToken));
+            WriteAll(state.View);
+            await feed.WaitForNewsAsync(state, interval, cancellationToken, _nextSample);
         }
     }
+
+    // One that is being deleted still has processes.
+    private static IEnumerable<RoleSpec> VolumesIn(ClusterView view) =>
+        view.Roles.Values.Select(role => role.Value).Where(role => role.Volume is not null);
 
     private static VolumePeer? PeerOf(ClusterView view, Placement placement) =>
         view.Nodes.GetValueOrDefault(placement.Owner!.Value).Value is { Intent: not NodeIntent.Evicted } node
@@ -56,11 +77,16 @@ internal sealed class VolumeConfigWriter(NodeName self, NodeKeys? keys, string r
             )
             : null;
 
+    private long? HeartbeatOf(ClusterView view, RoleName volume) =>
+        view.IsServing(volume) && view.AttachmentOf(volume)?.Owner is { } attached
+            ? _sampled?.Leases.GetValueOrDefault(attached).Revision
+            : null;
+
     private void WriteAll(ClusterView view)
     {
-        foreach (var volume in view.Roles.Values.Select(role => role.Value).Where(role => role.Volume is not null))
+        foreach (var volume in VolumesIn(view))
         {
-            var config = ConfigOf(view, volume, self, keys);
+            var config = ConfigOf(view, volume, self, keys) with { ServerHeartbeat = HeartbeatOf(view, volume.Name) };
             var json = JsonSerializer.SerializeToUtf8Bytes(config, VolumeConfigJson.Default.VolumeConfig);
             if (json.AsSpan().SequenceEqual(_written.GetValueOrDefault(volume.Name)))
                 continue;

@@ -15,7 +15,7 @@ internal sealed class VolumeFeature(NodeContext node, OperationsFeature operatio
     public void AddLoops(NodeLoops loops) =>
         loops.Add(
             "shared volume configuration",
-            new VolumeConfigWriter(node.Name, node.Local.Keys, node.Options.RunDirectory, node.Feed).RunAsync
+            new VolumeConfigWriter(node.Name, node.Local.Keys, node.Options.RunDirectory, node.Feed, node.Time).RunAsync
         );
 
     public void MapEndpoints(NodeRoutes routes)

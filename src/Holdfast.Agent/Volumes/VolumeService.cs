@@ -16,12 +16,12 @@ namespace Holdfast.Agent.Volumes;
 /// <summary>Creates shared volumes and switches their maintenance mode. Any node can do so.</summary>
 internal sealed class VolumeService(ClusterOperations cluster, Declaring declaring, EventJournal journal)
 {
-    /// <exception cref="HoldfastException">Code <c>volume.not-found</c>.</exception>
+    /// <exception cref="HoldfastException">Code <c>shared-volume.not-found</c>.</exception>
     public static RoleSpec Find(ClusterView view, RoleName name) =>
         view.Volumes().FirstOrDefault(volume => volume.Name == name)
         ?? throw new HoldfastException(
             ErrorKind.NotFound,
-            "volume.not-found",
+            "shared-volume.not-found",
             $"There is no shared volume {name}.",
             "See 'holdfast volume list'."
         );

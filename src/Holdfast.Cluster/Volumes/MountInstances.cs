@@ -23,8 +23,13 @@ public static class MountInstances
         {
             Name = volume.Name.On(node.Name),
             PossibleOwners = [node.Name],
-            Restarts = volume.Restarts,
-            Failovers = volume.Failovers,
+
+            // Only the end of a placement frees a failed mount's locks, so it is never restarted in place.
+            Restarts = volume.Restarts with
+            {
+                Count = 0,
+            },
+            Failovers = volume.Failovers with { Count = volume.Failovers.Count + volume.Restarts.Count },
             Quarantine = volume.Quarantine,
             ManualRetry = volume.ManualRetry,
             StartTier = volume.StartTier,

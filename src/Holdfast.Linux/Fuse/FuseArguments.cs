@@ -33,6 +33,9 @@ public readonly record struct FuseWrite(ulong Handle, long Offset, ReadOnlyMemor
 {
     /// <summary>Gets the current flags of the open file, such as <c>O_APPEND</c>. Writeback has none.</summary>
     public int Flags { get; init; }
+
+    /// <summary>Gets the writing process, as a flush names it. Only direct I/O has one.</summary>
+    public ulong LockOwner { get; init; }
 }
 
 /// <summary><c>F_RDLCK</c>, <c>F_WRLCK</c> and <c>F_UNLCK</c>.</summary>

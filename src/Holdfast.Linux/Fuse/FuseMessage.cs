@@ -53,7 +53,11 @@ internal readonly struct FuseMessage(byte[] buffer, int length)
 
     /// <summary>Reads <c>fuse_write_in</c>.</summary>
     public FuseWrite ToWrite() =>
-        new(UInt64(0), Int64(8), From(40)[..Int32(16)], HasFlag(20, 2)) { Flags = HasFlag(20, 0) ? 0 : Int32(32) };
+        new(UInt64(0), Int64(8), From(40)[..Int32(16)], HasFlag(20, 2))
+        {
+            Flags = HasFlag(20, 0) ? 0 : Int32(32),
+            LockOwner = UInt64(24),
+        };
 
     /// <summary>Reads <c>fuse_lk_in</c>.</summary>
     public FuseLock ToLock() =>

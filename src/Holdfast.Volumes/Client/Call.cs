@@ -22,7 +22,7 @@ internal sealed class Call(Request request, Payload payload = default, FuseReque
     public bool WasSent { get; set; }
 
     /// <summary>Gets whether it must reach a server even if its caller does not wait.</summary>
-    public bool IsRelease => Request.Operation is Operation.Close or Operation.Unlock;
+    public bool IsRelease { get; init; } = request.Operation is Operation.Close or Operation.Unlock;
 
     public void Fail(int errno) => TrySetResult(new() { Error = errno });
 }

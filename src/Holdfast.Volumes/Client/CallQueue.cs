@@ -15,7 +15,8 @@ internal sealed class CallQueue(VolumeClientOptions options)
 {
     public const int MaxUnsyncedBytes = 32 << 20;
 
-    private static readonly TimeSpan UnknownCallerPatience = TimeSpan.FromSeconds(10);
+    // It is longer than an automatic failover, which must not interrupt anything.
+    private static readonly TimeSpan UnknownCallerPatience = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
     private readonly SessionState _state = new();
@@ -46,6 +47,9 @@ internal sealed class CallQueue(VolumeClientOptions options)
         }
     }
 
+    /// <summary>Gets whether a server has accepted the session, even if it is still in its grace period.</summary>
+    public bool IsConnected => Volatile.Read(ref _link) is not null;
+
     private bool IsOnline => _offlineSince is null;
 
     private bool IsUnavailable => _isRefused || IsOfflineFor(OwnerTimeout);
@@ -61,7 +65,7 @@ internal sealed class CallQueue(VolumeClientOptions options)
     {
         lock (_lock)
         {
-            if (!call.IsRelease && (IsUnavailable || _state.IsRevoked(call.Request)))
+            if (!call.IsRelease && IsUnavailable)
             {
                 call.Payload.Release();
                 call.Fail(Errno.InputOutput);
@@ -93,7 +97,7 @@ internal sealed class CallQueue(VolumeClientOptions options)
     {
         lock (_lock)
         {
-            (_link, _isRefused) = (link, false);
+            _link = link;
             _state.Unsynced.AdvanceTo(welcome.Checkpoint);
             foreach (var (request, payload) in _state.Reclaims)
                 link.Enqueue(request, payload);
@@ -191,25 +195,20 @@ internal sealed class CallQueue(VolumeClientOptions options)
     }
 
     /// <summary>
-    /// Ends the session while there is no connection. Every call fails, because its outcome is unknown.
+    /// Ends the session while there is no connection. Every call fails from now on: other nodes may hold its locks, and
+    /// a lock can protect any file.
     /// </summary>
-    /// <param name="refuse">Whether later calls fail too, until a server accepts the client.</param>
     /// <returns>The number of files with writes that may be lost.</returns>
-    public int LoseSession(bool refuse)
+    public int LoseSession()
     {
         HashSet<Call> calls;
         int files;
         lock (_lock)
         {
-            (calls, files, _isRefused) = ([.. _sent.Values, .. _waitingForSlot], _state.Unsynced.Files.Count, refuse);
-            foreach (
-                var unlock in calls
-                    .Where(call => call.Request.Operation == Operation.Unlock)
-                    .OrderBy(call => call.Request.Id)
-            )
-                _state.Apply(unlock.Request, unlock.Payload.Borrow(), default);
+            (calls, files, _isRefused) = ([.. _sent.Values, .. _waitingForSlot], _state.Unsynced.Files.Count, true);
+            _offlineSince ??= options.Time.GetTimestamp();
             Withdraw(calls);
-            _state.LoseSession();
+            _state.Unsynced.RemoveAll(long.MaxValue);
         }
 
         foreach (var call in calls)

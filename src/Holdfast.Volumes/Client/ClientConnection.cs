@@ -11,6 +11,7 @@ internal sealed class ClientConnection : IAsyncDisposable
     private static readonly TimeSpan GoodbyeTimeout = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _stopping = new();
+    private readonly TaskCompletionSource<string> _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IVolumeConnector _connector;
     private readonly CallQueue _calls;
     private readonly VolumeClientOptions _options;
@@ -30,6 +31,9 @@ internal sealed class ClientConnection : IAsyncDisposable
 
     /// <summary>Gets why the client is not online, if it is not.</summary>
     public string Reason { get; private set; } = "Connecting to the server.";
+
+    /// <summary>Gets a task that completes with the reason when the session has ended. No other one is started.</summary>
+    public Task<string> SessionLost => _lost.Task;
 
     public void Reconnect() => _ = _attempt.CancelAsync();
 
@@ -53,7 +57,7 @@ internal sealed class ClientConnection : IAsyncDisposable
     {
         await _stopping.CancelAsync();
         await _running;
-        LoseSession(refuse: true, "The volume was unmounted.");
+        LoseSession("The volume was unmounted.");
     }
 
     private Task Delay(TimeSpan time, CancellationToken cancellation) => Task.Delay(time, _options.Time, cancellation);
@@ -63,7 +67,7 @@ internal sealed class ClientConnection : IAsyncDisposable
     private async Task RunAsync()
     {
         var retry = FirstRetry;
-        while (!_stopping.IsCancellationRequested)
+        while (!_stopping.IsCancellationRequested && !SessionLost.IsCompleted)
         {
             Hear();
             var attempt = _attempt = new();
@@ -138,29 +142,28 @@ internal sealed class ClientConnection : IAsyncDisposable
                 Reason = "The server does not list this node's lease.";
                 return false;
             case Admission.NotMember:
-                LoseSession(refuse: true, "This node's lease has ended.");
-                _hello = new(Guid.NewGuid(), 0);
+                LoseSession("This node's lease has ended.");
                 return false;
             case Admission.SessionEnded:
-                LoseSession(refuse: _isLeaving, "The server has ended this node's session.");
-                _hello = _isLeaving ? _hello : new(Guid.NewGuid(), 0);
+                LoseSession("The server has ended this node's session.");
                 return false;
             case Admission.Replaced:
-                LoseSession(refuse: true, "This node has mounted the volume again.");
+                LoseSession("This node has mounted the volume again.");
                 return false;
             default:
                 throw new InvalidDataException("The volume is mounted on as many nodes as it allows.");
         }
     }
 
-    private void LoseSession(bool refuse, string reason)
+    private void LoseSession(string reason)
     {
         var isNews = !_isLeaving && _calls.State != VolumeClientState.Unavailable;
         Reason = reason;
-        if (_calls.LoseSession(refuse) is > 0 and var files)
+        if (_calls.LoseSession() is > 0 and var files)
             _options.Log($"{reason} Unsynced writes to {files} file(s) may be lost.");
         else if (isNews)
             _options.Log($"{reason} Its locks were released.");
+        _lost.TrySetResult(reason);
     }
 
     private async Task WatchAsync()

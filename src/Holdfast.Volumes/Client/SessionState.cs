@@ -8,7 +8,7 @@ internal sealed class SessionState
 {
     private readonly Dictionary<ulong, OpenFile> _open = [];
     private readonly HashSet<FileId> _unreportedLosses = [];
-    private LockTable _locks = new();
+    private readonly LockTable _locks = new();
 
     public ReplayLog Unsynced { get; } = new();
 
@@ -18,9 +18,6 @@ internal sealed class SessionState
                 (new Request(Operation.ReclaimOpen, open.Value.File) { Handle = open.Key }, default(Payload))
             )
             .Concat(_locks.All.Select(held => (new Request(Operation.ReclaimLock, held.File), Payload.Of(held.Lock))));
-
-    /// <summary>Tells whether a request uses a file that was open when a lock on it was lost.</summary>
-    public bool IsRevoked(in Request request) => _open.TryGetValue(request.Handle, out var open) && open.IsRevoked;
 
     public IEnumerable<FileLock> LocksOf(FileId file, FileLock owner) =>
         _locks.On(file).Where(held => held.HasOwnerOf(owner));
@@ -81,20 +78,6 @@ internal sealed class SessionState
             open.HasLostWrites = true;
     }
 
-    /// <summary>Gives up the locks and the unsynced changes. Other nodes may have used the files since.</summary>
-    public void LoseSession()
-    {
-        _unreportedLosses.UnionWith(Unsynced.Files);
-        foreach (var open in _open.Values)
-        {
-            open.HasLostWrites |= Unsynced.Contains(open.File);
-            open.IsRevoked |= _locks.On(open.File).Count > 0;
-        }
-
-        Unsynced.RemoveAll(long.MaxValue);
-        _locks = new();
-    }
-
     private void AddLock(in Request request, FileLock granted)
     {
         _locks.Set(request.File, granted);
@@ -118,7 +101,5 @@ internal sealed class SessionState
         public HashSet<FileLock>? LockOwners { get; set; }
 
         public bool HasLostWrites { get; set; }
-
-        public bool IsRevoked { get; set; }
     }
 }

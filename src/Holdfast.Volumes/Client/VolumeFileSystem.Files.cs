@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Native;
 using Holdfast.Volumes.Protocol;
@@ -10,6 +11,7 @@ internal sealed partial class VolumeFileSystem
     private const int DataSyncFlag = 0x1000; // O_DSYNC
     private const int SyncFlags = 0x101000; // O_SYNC
 
+    private readonly ConcurrentDictionary<ulong, ulong> _lastWriterOfHandle = [];
     private ulong _lastHandle;
 
     public override async ValueTask<FuseOpened> OpenAsync(FuseRequest request, int flags)
@@ -36,6 +38,7 @@ internal sealed partial class VolumeFileSystem
                 ((write.Flags & AppendFlag) != 0 ? RequestOptions.Append : 0)
                 | (write.ClearSetId ? RequestOptions.ClearSetId : 0),
         };
+        _lastWriterOfHandle[write.Handle] = write.LockOwner;
         var reply = await RunAsync(request, change, data);
 
         // For direct I/O, the kernel leaves O_SYNC and O_DSYNC to the file system.
@@ -73,6 +76,11 @@ internal sealed partial class VolumeFileSystem
     public override async ValueTask FlushAsync(FuseRequest request, ulong handle, ulong lockOwner)
     {
         var (file, all) = (_nodes[request.Node], FileLock.WholeFile(lockOwner, isFlock: false));
+
+        // sync(2) does not reach FUSE, so a writer's close is what makes "cp; sync" safe.
+        var hasWritten = _lastWriterOfHandle.TryRemove(KeyValuePair.Create(handle, lockOwner));
+        if (hasWritten && calls.WithState(state => state.Unsynced.Contains(file)))
+            await calls.SubmitAsync(new(new(Operation.Sync, file)) { IsRelease = true });
         if (calls.WithState(state => state.Flush(handle, file, all)))
             await UnlockAsync(file, all);
     }
@@ -80,6 +88,7 @@ internal sealed partial class VolumeFileSystem
     public override ValueTask ReleaseAsync(FuseRequest request, ulong handle)
     {
         var file = _nodes[request.Node];
+        _lastWriterOfHandle.TryRemove(handle, out _);
         foreach (var all in calls.WithState(state => state.Close(handle)))
             _ = UnlockAsync(file, all);
         _ = calls.SubmitAsync(new(Through(handle, request, Operation.Close)));

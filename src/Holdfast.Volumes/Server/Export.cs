@@ -105,8 +105,16 @@ internal sealed class Export : IDisposable
         else if (request.Operation == Operation.Close)
             Close(seat, request);
         else
-            return Queries.Answer(request, payload, out result);
+            return Query(seat, request, payload, out result);
         return default;
+    }
+
+    private Reply Query(Seat seat, in Request request, ReadOnlySpan<byte> payload, out Payload result)
+    {
+        var reply = Queries.Answer(request, payload, out result);
+        if (request.Operation == Operation.Lookup && reply.Error == 0)
+            _orphans.Lookups.Add(reply.File, seat.Number);
+        return reply;
     }
 
     private void Close(Seat seat, in Request request)

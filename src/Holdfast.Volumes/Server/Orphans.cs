@@ -9,10 +9,13 @@ namespace Holdfast.Volumes.Server;
 /// <remarks>Changes are made under <see cref="MetadataChanges"/>' lock.</remarks>
 internal sealed class Orphans
 {
-    // Another node may be between its lookup and its open of a file that a rename replaces, and must not fail.
-    private static readonly TimeSpan ReplacedFileLifetime = TimeSpan.FromSeconds(1);
+    // Lock files are small. The space of a large file must be free when its deletion returns.
+    private const ulong MaxContendedBytes = 64 << 10;
 
-    private readonly ConcurrentDictionary<FileId, long?> _replacedAt = [];
+    // Another node may be between its lookup and its open of a file, and must not fail.
+    private static readonly TimeSpan OpeningTime = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<FileId, long?> _keptSince = [];
     private readonly BackingHandle _directory;
     private readonly OpenFiles _open;
     private readonly TimeProvider _time;
@@ -20,18 +23,21 @@ internal sealed class Orphans
     public Orphans(BackingHandle directory, ExportedTree tree, OpenFiles open, TimeProvider time)
     {
         (_directory, _open, _time) = (directory, open, time);
+        Lookups = new(OpeningTime, time);
         foreach (var path in Directory.EnumerateFiles($"/proc/self/fd/{directory.Number}"))
         {
             var name = Encoding.UTF8.GetBytes($"{Path.GetFileName(path)}\0");
             using var file = directory.Find(name);
             if (file is not null && tree.Identify(file) is var id && NameOf(id).AsSpan().SequenceEqual(name))
-                _replacedAt[id] = null;
+                _keptSince[id] = null;
         }
     }
 
-    public ICollection<FileId> All => _replacedAt.Keys;
+    public RecentLookups Lookups { get; }
 
-    public bool Contains(FileId file) => _replacedAt.ContainsKey(file);
+    public ICollection<FileId> All => _keptSince.Keys;
+
+    public bool Contains(FileId file) => _keptSince.ContainsKey(file);
 
     /// <summary>Returns the attributes of a file, without its hidden link.</summary>
     public FuseAttributes Describe(FileId id, BackingHandle file)
@@ -46,7 +52,8 @@ internal sealed class Orphans
     public bool Keep(FileId id, BackingHandle file, bool isReplaced)
     {
         var isOpen = _open.Contains(id);
-        if (!(isOpen || isReplaced) || Contains(id) || file.Stat() is not { IsRegularFile: true, Links: 1 })
+        var mayBeOpened = isReplaced || (Lookups.IsContended(id) && file.Stat().Size <= MaxContendedBytes);
+        if (!(isOpen || mayBeOpened) || Contains(id) || file.Stat() is not { IsRegularFile: true, Links: 1 })
             return false;
         try
         {
@@ -54,17 +61,17 @@ internal sealed class Orphans
         }
         catch (FuseException) when (!isOpen)
         {
-            return false; // A full disk must not prevent the rename.
+            return false; // A full disk must not prevent the change.
         }
 
-        _replacedAt[id] = isReplaced ? _time.GetTimestamp() : null;
+        _keptSince[id] = mayBeOpened ? _time.GetTimestamp() : null;
         return true;
     }
 
     public bool IsUnused(FileId id) =>
-        _replacedAt.TryGetValue(id, out var replacedAt)
+        _keptSince.TryGetValue(id, out var since)
         && !_open.Contains(id)
-        && (replacedAt is null || _time.GetElapsedTime(replacedAt.Value) >= ReplacedFileLifetime);
+        && (since is null || _time.GetElapsedTime(since.Value) >= OpeningTime);
 
     /// <summary>Removes the link. Disposing the result frees the blocks, which can take long.</summary>
     public BackingHandle? Remove(FileId id)
@@ -74,7 +81,7 @@ internal sealed class Orphans
         {
             if (file is not null)
                 _directory.Remove(NameOf(id));
-            _replacedAt.TryRemove(id, out _);
+            _keptSince.TryRemove(id, out _);
             return file;
         }
         catch

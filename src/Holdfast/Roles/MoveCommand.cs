@@ -32,7 +32,8 @@ internal static class MoveCommand
         var done = await run.Agent.CallAsync(RoleApi.Move.At(name), new MoveRequest(target), cancellationToken);
         RoleSummary? last = null;
         if (wait is { } limit) await RoleWait.UntilAsync(run, [name], done.Message, limit, r => HasMoved(last = r, before, target), before, cancellationToken, r => MigrationFailure(r, present!) ?? Missed(r, before, target));
-        run.Report.Done(last is { Health: not null } ? new Done($"The primary of database {name} is now {last.Owner}. Check its standbys with: holdfast database status {name}") : done);
+        run.Report.Done(last is { Health: not null } ? new Done($"The primary of database {name} is now {last.Owner}. Check its standbys with: holdfast database status {name}")
+            : last is null ? done : new Done($"Role {name} is online on {last.Owner}."));
     }
 
     // The epoch, not the owner, shows that it moved when nobody said where to; a role already there needs no move.

@@ -194,7 +194,7 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsy
 
         Assert.Contains("has no file system", raw, StringComparison.Ordinal);
         Assert.Equal(before, await lab["a"].ShellAsync("sha256sum /tmp/raw"));
-        Assert.Contains("on node c, /srv/used is not empty", used, StringComparison.Ordinal);
+        Assert.Contains("on node c: /srv/used is not empty", used, StringComparison.Ordinal);
         Assert.Equal("old\n", await lab["c"].ShellAsync($"cat {Data}/old"));
         Assert.Equal("700\n", await lab["a"].ShellAsync("stat -c %a /run/holdfast-volumes"));
         Assert.Matches(@"vol +online +/srv/data +a +a, b, c", await Cluster.CommandAsync(lab["b"], "volume", "list"));

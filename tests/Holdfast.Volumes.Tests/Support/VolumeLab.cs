@@ -29,6 +29,8 @@ internal sealed class VolumeLab : IAsyncDisposable
 
     public TimeSpan ReclaimTimeout { get; set; } = TimeSpan.FromHours(1);
 
+    public TimeProvider ServerTime { get; set; } = TimeProvider.System;
+
     public static async Task<VolumeLab> StartAsync(
         int nodes = 2,
         string fileSystem = "ext4",
@@ -84,6 +86,7 @@ internal sealed class VolumeLab : IAsyncDisposable
             new([.. Members], Log.Enqueue)
             {
                 ReclaimTimeout = ReclaimTimeout,
+                Time = ServerTime,
                 CheckpointInterval = Timeout.InfiniteTimeSpan,
                 BeforeRecord = () => Interlocked.Exchange(ref _afterChange, null)?.Invoke(),
             }

@@ -25,6 +25,9 @@ internal sealed record DiskHeader(string? FileSystem, string Uuid, bool HasError
     /// </summary>
     public bool NeedsCheck => HasErrors || IsDirty || IsCheckDue;
 
+    /// <summary>Gets whether it is an ext file system without a journal.</summary>
+    public bool LacksJournal { get; init; }
+
     /// <summary>Reads past the page cache, because another node may have written since this one last looked.</summary>
     /// <exception cref="Win32Exception">It cannot be opened or read.</exception>
     public static unsafe DiskHeader Read(string device)
@@ -75,7 +78,7 @@ internal sealed record DiskHeader(string? FileSystem, string Uuid, bool HasError
             IsDirty: !hasJournal && (state & 0x1) == 0,
             IsCheckDue: mostMounts > 0 && mounts >= mostMounts,
             HasMountProtection: (incompatible & 0x100) != 0,
-            DiskClaim.Read(start[DiskClaim.Offset..]));
+            DiskClaim.Read(start[DiskClaim.Offset..])) { LacksJournal = !hasJournal };
     }
 
     private static string FormatUuid(ReadOnlySpan<byte> uuid) => new Guid(uuid, bigEndian: true).ToString("D");

@@ -90,7 +90,7 @@ internal sealed class DiskResourceType : IResourceType
             problems.Add(new(ResourceProperties.PathOf(role, resource, "fence"), $"is reservation, but {device} does not support persistent reservations on node {context.Node}; check for PTPL_C with 'sg_persist --in --report-capabilities {device}', or choose another fence setting."));
 
         var fileSystem = header.FileSystem ?? await BlockDevices.FileSystemTypeAsync(device, cancellationToken);
-        if (fileSystem is null) return [.. problems, new(path, $"{device} has no file system; check the device name, or create one with 'mkfs.ext4 {device}'.")];
+        if (fileSystem is null) return [.. problems, new(path, $"{device} has no file system; check the device name. If it is a new, empty disk, create one with 'mkfs.ext4 {device}'.")];
         if (resource.Text("filesystem") is { } wanted && wanted != fileSystem)
             problems.Add(new(ResourceProperties.PathOf(role, resource, "filesystem"), $"is {wanted}, but {device} holds {fileSystem}."));
 
@@ -98,12 +98,12 @@ internal sealed class DiskResourceType : IResourceType
         var isOurs = context.HeldHere.Any(held => held.Kind == UnitKind.Mount && held.Role == role.Name.Value);
         var mount = FindMount(device);
         if (mount is not null && !isOurs)
-            problems.Add(new(path, $"{device} is mounted on {mount.Target} of node {context.Node}, not by this role; unmount it there and remove it from /etc/fstab."));
+            problems.Add(new(path, $"{device} is mounted on {mount.Target} of node {context.Node}, not by this role; choose another device if a role or a shared volume uses it, or else unmount it there and remove it from /etc/fstab."));
 
         var uuid = header.Uuid.Length > 0 ? header.Uuid : await BlockDevices.UuidAsync(device, cancellationToken) ?? "";
         var isKnown = context.Present?.Resources.Any(present => present.Type == Name && present.Text("device") == declared) ?? false;
         if (!isKnown && !isOurs && uuid.Length > 0 && await context.Peers.WhoMountsAsync(uuid, cancellationToken) is { } elsewhere)
-            problems.Add(new(path, $"the file system of {declared} is mounted on {elsewhere.Target} of node {elsewhere.Node}; unmount it there first."));
+            problems.Add(new(path, $"the file system of {declared} is mounted on {elsewhere.Target} of node {elsewhere.Node}; choose another device if a role or a shared volume uses it, or else unmount it there first."));
 
         return problems;
     }

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Net.NetworkInformation;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Volumes;
@@ -60,17 +61,18 @@ internal sealed class SharedVolumeType : IResourceType
         List<SpecProblem> problems = [];
 
         // The agent must not open a mounted volume, which waits while no node has it attached.
-        var isMounted = context.Present is { } present && Find(present)?.Path == volume.Path;
-        if (!isMounted && WhyNotMountable(volume.Path) is { } why)
-            problems.Add(new(ResourceProperties.PathOf(role, resource, PathKey), $"on node {context.Node}, {why}."));
+        var present = context.Present is null ? null : Find(context.Present);
+        if (present?.Path != volume.Path && WhyNotMountable(volume.Path) is { } why)
+            problems.Add(new(ResourceProperties.PathOf(role, resource, PathKey), $"{why}."));
+        if (!role.PossibleOwners.IsEmpty && !role.PossibleOwners.Contains(context.Node))
+            return problems;
 
-        if (
-            (role.PossibleOwners.IsEmpty || role.PossibleOwners.Contains(context.Node))
-            && await FileSystemOfAsync(volume.Disk!, cancellationToken) is not (null or "ext4" or "xfs") and var other
-        )
+        if (await WhyUnsuitableAsync(volume.Disk!, cancellationToken) is { } unsuitable)
+            problems.Add(new(ResourceProperties.PathOf(role, volume.Disk!, "device"), unsuitable));
+        if (present?.Port != volume.Port && IsListenedOn(volume.Port))
         {
-            var path = ResourceProperties.PathOf(role, volume.Disk!, "device");
-            problems.Add(new(path, $"holds {other}; a shared volume needs ext4 or XFS."));
+            var path = ResourceProperties.PathOf(role, resource, PortKey);
+            problems.Add(new(path, $"TCP port {volume.Port} is in use; choose another port."));
         }
 
         return problems;
@@ -123,15 +125,24 @@ internal sealed class SharedVolumeType : IResourceType
             ? $"{path} is not empty, and the volume would hide its files; move them or choose another directory"
         : null;
 
-    /// <returns>Null if it is missing or unreadable, which the disk's own check reports.</returns>
-    private static async Task<string?> FileSystemOfAsync(ResourceSpec disk, CancellationToken cancellationToken)
+    private static bool IsListenedOn(int port) =>
+        IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == port);
+
+    /// <returns>Also null if it is missing, unreadable or blank, which the disk's own check reports.</returns>
+    private static async Task<string?> WhyUnsuitableAsync(ResourceSpec disk, CancellationToken cancellationToken)
     {
         try
         {
-            return await BlockDevices.FindAsync(disk.RequiredText("device"), cancellationToken) is { } device
-                ? DiskHeader.Read(device).FileSystem
-                    ?? await BlockDevices.FileSystemTypeAsync(device, cancellationToken)
-                : null;
+            if (await BlockDevices.FindAsync(disk.RequiredText("device"), cancellationToken) is not { } device)
+                return null;
+            var header = DiskHeader.Read(device);
+            return (header.FileSystem ?? await BlockDevices.FileSystemTypeAsync(device, cancellationToken)) switch
+            {
+                "ext4" when header.LacksJournal =>
+                    $"has no journal, which a shared volume needs; add one with 'tune2fs -j {device}'.",
+                null or "ext4" or "xfs" => null,
+                var other => $"holds {other}; a shared volume needs ext4 or XFS.",
+            };
         }
         catch (Win32Exception)
         {

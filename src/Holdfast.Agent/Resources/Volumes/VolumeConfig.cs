@@ -19,6 +19,14 @@ public sealed record VolumeConfig(
 )
 {
     public const int CurrentVersion = 1;
+
+    /// <summary>How often <see cref="ServerHeartbeat"/> changes at most.</summary>
+    public static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(3);
+
+    /// <summary>
+    /// Gets a number that changes while the attached node renews its lease; null unless it reports a working server.
+    /// </summary>
+    public long? ServerHeartbeat { get; init; }
 }
 
 /// <summary>One placement of a volume's server or mount.</summary>

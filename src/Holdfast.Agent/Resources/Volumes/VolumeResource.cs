@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.Recoveries;
 using Holdfast.Leash.Protocol;
@@ -13,6 +14,9 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
     private const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS=1";
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(5);
 
+    // A hung server must be reported before the mounts conclude that they are cut off.
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
+
     // Peers are pinned, and loading the system's certificates would lengthen the pause in a move.
     private static readonly string[] NoPublicAuthorities = ["SSL_CERT_FILE=/nonexistent", "SSL_CERT_DIR=/nonexistent"];
 
@@ -21,7 +25,9 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
     private readonly VolumeFiles _files = new(context.RunDirectory, context.Role.Name.Role.Value);
     private readonly string _logFile = ProgramLog.Of(context.LogDirectory, context.Role.Name, context.Resource.Name);
 
-    public TimeSpan? CheckInterval => _isMount ? TimeSpan.FromSeconds(1) : null;
+    private bool _isHung;
+
+    public TimeSpan? CheckInterval => TimeSpan.FromSeconds(_isMount ? 1 : 2);
 
     public int ProcessId { get; private set; }
 
@@ -36,6 +42,9 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
     {
         _files.CreateDirectory();
         File.Delete(_files.ReadyMarker(Worker));
+        _isHung = false;
+        if (_isMount)
+            ReportHiddenFiles();
         var log = new RecoveryLog(_logFile);
         var request = new StartRequest
         {
@@ -72,13 +81,59 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
         // Even a dead mount stays for its users. Without it they would write to the directory beneath.
         while (context.IsVolumeInUse(context.Role.Name))
             await Task.Delay(Poll * PollsPerExitCheck, context.Time, cancellationToken);
+        var patience = _isHung ? TimeSpan.Zero : context.Resource.StopTimeout;
         await context
-            .Leash.StopAsync(context.Unit, SignalNames.Terminate, context.Resource.StopTimeout, cancellationToken)
+            .Leash.StopAsync(context.Unit, SignalNames.Terminate, patience, cancellationToken)
             .AsEffectOf("stop-failed", $"{context.Unit} could not be stopped");
     }
 
-    public Task<string?> CheckAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(RecoveryMounts.FindMounted([_path]).Count > 0 ? null : $"{_path} is no longer mounted");
+    public async Task<string?> CheckAsync(CancellationToken cancellationToken)
+    {
+        if (_isMount)
+            return IsMounted() ? null : $"{_path} is no longer mounted";
+        _isHung = !await ServerAnswersAsync(cancellationToken);
+        return _isHung ? $"its server did not answer within {Durations.Format(AnswerLimit)}" : null;
+    }
+
+    private bool IsMounted() => RecoveryMounts.FindMounted([_path]).Count > 0;
+
+    // Refusing to mount would turn a stray log file into an outage.
+    private void ReportHiddenFiles()
+    {
+        if (IsMounted() || !Directory.Exists(_path))
+            return;
+        if (Directory.EnumerateFileSystemEntries(_path).FirstOrDefault() is not { } file)
+            return;
+        context.Tell(
+            "volume.files-hidden",
+            $"Shared volume {_files.Volume} hides files on {context.Node} that were written while it was not mounted, "
+                + $"such as {file}. To reach them: unshare -m sh -c 'umount -l \"$0\" && exec sh' {_path}"
+        );
+    }
+
+    /// <summary>A server that runs closes a connection that ends without a hello.</summary>
+    private async Task<bool> ServerAnswersAsync(CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(AnswerLimit, context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(_files.Socket), either.Token);
+            socket.Shutdown(SocketShutdown.Send);
+            await socket.ReceiveAsync(new byte[1], either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return false;
+        }
+        catch (SocketException)
+        {
+            // The leash reports an exit.
+        }
+
+        return true;
+    }
 
     /// <returns>False if the process exited first.</returns>
     private async Task<bool> TryWaitUntilReadyAsync(int processId, RecoveryLog log, CancellationToken cancellationToken)

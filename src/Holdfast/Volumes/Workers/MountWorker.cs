@@ -11,17 +11,25 @@ internal static class MountWorker
     public static async Task RunAsync(VolumeWorker worker, CancellationToken stop)
     {
         var connector = new ServerConnector(worker, await worker.FollowConfigAsync(stop).FirstAsync(stop));
-        await using var client = await VolumeClient.MountAsync(
+        var client = await VolumeClient.MountAsync(
             worker.Directory,
             connector,
             new(worker.Files.Volume, worker.Log) { OwnerTimeout = connector.Config.OwnerTimeout, Time = worker.Time }
         );
+        var isReady = false;
         try
         {
-            await TaskRace.RunAsync([FollowServerAsync, ServeAsync], stop);
+            await TaskRace.RunAsync([FollowServerAsync, ServeAsync, WatchSessionAsync], stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
+        catch
+        {
+            // The leash removes the dead mount after the dependent roles have stopped.
+            await client.AbandonAsync();
+            throw;
+        }
 
+        await using var detaching = client;
         try
         {
             if (client.Status.State == VolumeClientState.Online)
@@ -36,6 +44,7 @@ internal static class MountWorker
         {
             await client.WaitUntilOnlineAsync(cancellationToken);
             worker.MarkReady(VolumeFiles.Mount);
+            isReady = true;
             await client.Ended.WaitAsync(cancellationToken);
             throw new HoldfastException(
                 ErrorKind.Unavailable,
@@ -44,8 +53,12 @@ internal static class MountWorker
             );
         }
 
+        async Task WatchSessionAsync(CancellationToken cancellationToken) =>
+            throw CutOff(await client.SessionLost.WaitAsync(cancellationToken));
+
         async Task FollowServerAsync(CancellationToken cancellationToken)
         {
+            var detector = new CutOffDetector();
             await foreach (var config in worker.FollowConfigAsync(cancellationToken))
             {
                 // A node that has lost power closes no connection.
@@ -53,7 +66,14 @@ internal static class MountWorker
                 (connector.Config, client.OwnerTimeout) = (config, config.OwnerTimeout);
                 if (hasMoved)
                     client.Reconnect();
+                var status = client.Status;
+                var isServed = client.IsConnected && status.State != VolumeClientState.Unavailable;
+                if (isReady && detector.IsCutOff(config, isServed))
+                    throw CutOff(status.Reason);
             }
         }
+
+        HoldfastException CutOff(string? reason) =>
+            new(ErrorKind.Unavailable, "volume.cut-off", $"{worker.Directory} is cut off from its server: {reason}");
     }
 }
