@@ -24,8 +24,7 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
     public async Task InitializeAsync()
     {
         await lab.ReadyAsync();
-        await _volume.CreateAsync(owners: "preferred-owners: [a, c]");
-        await lab["a"].ShellAsync($"cd {Shared}\n{CountingGuest.Script}\ncp disk.img {Disk}; sync {Disk}");
+        await lab["a"].ShellAsync($"cd {Shared}\n{CountingGuest.Script}");
     }
 
     public Task DisposeAsync() => Task.CompletedTask;
@@ -127,8 +126,8 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
     [Trait(Tier.Name, Tier.Long)]
     public async Task A_guest_loses_no_write_when_another_node_loses_power_with_the_attachment()
     {
-        await _volume.MoveAsync("c");
         await StartAsync();
+        await _volume.MoveAsync("c");
         await lab.RenewedAsync(lab["c"]);
 
         await lab["c"].PowerOffAsync();
@@ -143,7 +142,7 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
     [Trait(Tier.Name, Tier.Long)]
     public async Task A_source_that_is_cut_off_but_keeps_its_locks_delays_the_restart_without_failing_it()
     {
-        _isOnVolume = false;
+        _isOnVolume = false; // A node with a volume would stop its guest instead of suspending it.
         await StartAsync(Crawling);
         await BeginMigrationAsync();
 
@@ -179,13 +178,14 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
     public async Task A_VM_that_was_started_from_a_snapshot_becomes_a_role_with_its_changes()
     {
         var a = lab["a"];
+        await _volume.CreateAsync();
         string[] vault = [$"--vault={Shared}/vm-vault", $"--password-file={Shared}/key"];
         await a.ShellAsync(
             $"""
             cd {Shared}; rm -rf vm-vault /srv/vm-state; echo secret >key
             holdfast vault init {string.Join(' ', vault)}
             holdfast backup --image {Shared}/disk.img {string.Join(' ', vault)}
-            rm disk.img {Disk}
+            rm disk.img
             """
         );
         var recovery = a.Start([
@@ -233,6 +233,12 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
 
     private async Task StartAsync(string keys = "migration: live")
     {
+        if (_isOnVolume)
+        {
+            await _volume.CreateAsync(owners: "preferred-owners: [a, c]");
+            await lab["a"].ShellAsync($"cp {Shared}/disk.img {Disk}; sync {Disk}");
+        }
+
         await Cluster.ApplyAsync(lab["a"], Role(keys));
         await RunsOnlyOnAsync(await lab.OnlineAsync("vm", lab["a"]), boots: 1);
     }

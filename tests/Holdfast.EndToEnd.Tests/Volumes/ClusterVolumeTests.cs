@@ -276,6 +276,7 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsy
     }
 
     [ClusterFact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Mounts_reconnect_with_renewed_certificates()
     {
         await _volume.CreateAsync();

@@ -33,7 +33,8 @@ public sealed class VolumeRefereeTests(ThreeNodesWithRefereeDisk lab, ITestOutpu
     private static readonly string[] Referees = ["fio", "stress", "dbench"];
 
     private readonly LabVolume _volume = new(lab);
-    private readonly List<HostProcess> _processes = [];
+    private readonly Dictionary<LabHost, HostProcess[]> _processes = [];
+    private int _starts;
 
     [RefereeFact]
     public async Task Fio_stress_ng_dbench_and_SQLite_on_three_nodes_notice_no_move_and_no_power_cut()
@@ -60,7 +61,7 @@ public sealed class VolumeRefereeTests(ThreeNodesWithRefereeDisk lab, ITestOutpu
         await CommitsAsync(3);
         await File.WriteAllTextAsync(lab.PathOfShared("stop"), "");
         await Waiting.UntilAsync(
-            () => _processes.All(one => one.HasExited),
+            () => _processes.Values.SelectMany(both => both).All(one => one.HasExited),
             3 * ClusterFixture.Limit,
             "the referees end"
         );
@@ -88,9 +89,8 @@ public sealed class VolumeRefereeTests(ThreeNodesWithRefereeDisk lab, ITestOutpu
     private void StartReferees(LabHost host)
     {
         string[] script = ["nice", "-n", "19", "bash", "/opt/services/referee.sh", LabVolume.Path, "/opt/beats"];
-        var first = _processes.Count / 2 % Referees.Length;
-        _processes.Add(host.Start([.. script, .. Referees[first..], .. Referees[..first]]));
-        _processes.Add(host.Start([.. script, "sqlite"]));
+        var first = _starts++ % Referees.Length;
+        _processes[host] = [host.Start([.. script, .. Referees[first..], .. Referees[..first]]), host.Start([.. script, "sqlite"])];
     }
 
     private async Task CutPowerAsync(LabHost host, LabHost survivor)

@@ -46,6 +46,7 @@ public sealed class VolumeSampleTests(ThreeNodesWithDiskAndStandbys lab) : IAsyn
     }
 
     [ShareFact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task The_file_server_its_backup_and_its_mirror_go_on_after_the_loss_of_their_node()
     {
         const string vault = "--vault /opt/beats/files-vault --password-file /opt/beats/key";
