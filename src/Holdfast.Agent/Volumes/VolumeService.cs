@@ -71,7 +71,7 @@ internal sealed class VolumeService(ClusterOperations cluster, Declaring declari
                 select new AffectedRole(
                     dependent.Role.Role.Value,
                     dependent.Owner!.Value.Value,
-                    after.IsFree ? null : after.Owner?.Value
+                    after.IsFree ? null : attached.Value // A guest that cannot migrate yet follows later.
                 ),
             ]
         );

@@ -224,6 +224,18 @@ public sealed class ClusterVolumeTests
     }
 
     [Fact]
+    public void The_preview_names_the_attached_node_for_a_guest_that_is_still_starting()
+    {
+        var vm = Read($"app: {{ shared-volumes: [data], resources: {{ {Guest}, disks: /srv/data/a }} }} }}")[0];
+        var scene = Running.Role("app", _ => vm).Says("app", OnlineState.Starting);
+
+        Assert.Equal(
+            [new AffectedRole("app", "b", "a")],
+            VolumeService.Preview(scene.View, scene.Seen, R("data")).Affected
+        );
+    }
+
+    [Fact]
     public void Each_node_has_its_own_status_of_the_volume_and_only_the_attached_one_backs_it_up()
     {
         var scene = Running.MountIs("data@c", OnlineState.Failed);

@@ -88,7 +88,14 @@ public sealed class VirtualMachineNetworkTests(ThreeNodesWithBridge lab) : IClas
         await AnswersAsync();
         await volume.MoveAsync("a");
         await lab.Cluster.CommandAsync(c, "node", "drain", "a");
-        Assert.NotEqual(a, await lab.OnlineAsync("linux", asked: c));
+        await lab.UntilAsync(
+            async () => await lab.Cluster.OwnerAsync("linux") is { } owner && owner != a,
+            "the guest leaves a"
+        );
+        await lab.UntilAsync(
+            async () => await lab.Cluster.OwnerAsync(LabVolume.Name) is { } owner && owner != a,
+            "the volume leaves a"
+        );
         await AnswersAsync();
 
         Assert.False(client.HasExited);

@@ -62,7 +62,7 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
             "the adopted guest migrates"
         );
         await Cluster.CommandAsync(a, "node", "drain", "c");
-        await RunsOnlyOnAsync(await lab.OnlineAsync("vm", a), boots: 1);
+        await RunsOnlyOnAsync(await lab.OnlineAsync("vm", a, asked: b), boots: 1);
         await _volume.UntilAsync("a=attached b=online c=offline");
         await ToldAsync("role.migrating", "role.migration-failed", "role.migrated");
 
@@ -155,7 +155,8 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
                     .Contains("disks are locked", StringComparison.Ordinal),
             "b waits for the locks"
         );
-        await RunsOnlyOnAsync(await lab.OnlineAsync("vm", lab["b"], asked: lab["c"]), boots: 2);
+        await Cluster.WaitOnlineAsync("vm", lab["b"], lab["c"], 2 * ClusterFixture.Limit); // The suspension takes 45 s.
+        await RunsOnlyOnAsync(lab["b"], boots: 2);
     }
 
     [ClusterFact]

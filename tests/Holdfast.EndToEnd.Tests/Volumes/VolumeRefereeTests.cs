@@ -90,7 +90,11 @@ public sealed class VolumeRefereeTests(ThreeNodesWithRefereeDisk lab, ITestOutpu
     {
         string[] script = ["nice", "-n", "19", "bash", "/opt/services/referee.sh", LabVolume.Path, "/opt/beats"];
         var first = _starts++ % Referees.Length;
-        _processes[host] = [host.Start([.. script, .. Referees[first..], .. Referees[..first]]), host.Start([.. script, "sqlite"])];
+        _processes[host] =
+        [
+            host.Start([.. script, .. Referees[first..], .. Referees[..first]]),
+            host.Start([.. script, "sqlite"]),
+        ];
     }
 
     private async Task CutPowerAsync(LabHost host, LabHost survivor)
