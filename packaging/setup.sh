@@ -29,7 +29,7 @@ declare -A package_of=(
   [qemu-storage-daemon]=qemu-system-common [qemu-img]=qemu-utils [/usr/share/OVMF/OVMF_CODE_4M.fd]=ovmf [/usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so]=qemu-block-extra
   [iscsi-test-cu]=libiscsi-bin [fio]=fio [fusermount3]=fuse3 [sfdisk]=fdisk [mkfs.fat]=dosfstools [mcopy]=mtools [pgbackrest]=pgbackrest
   [setfacl]=acl [setcap]=libcap2-bin [objcopy]=binutils [/usr/lib/grub/i386-pc/boot.img]=grub-pc-bin [busybox]=busybox-static
-  [systemd-nspawn]=systemd-container [stress-ng]=stress-ng [dbench]=dbench [sqlite3]=sqlite3
+  [systemd-nspawn]=systemd-container [stress-ng]=stress-ng [dbench]=dbench [bindfs]=bindfs [sqlite3]=sqlite3
   [ssh]=openssh-client [sshd]=openssh-server [setfattr]=attr [mkfs.exfat]=exfatprogs [mount.exfat-fuse]=exfat-fuse
   [swift-proxy-server]=swift-proxy [swift-account-server]=swift-account [swift-container-server]=swift-container [swift-object-server]=swift-object [memcached]=memcached
 )
