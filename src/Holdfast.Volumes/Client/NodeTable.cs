@@ -1,25 +1,28 @@
-using System.Runtime.InteropServices;
 using Holdfast.Linux.Fuse;
 using Holdfast.Volumes.Protocol;
 
 namespace Holdfast.Volumes.Client;
 
-/// <summary>The files that the kernel knows, at about 50 bytes each. A node ID is an index into one list.</summary>
-internal sealed class NodeTable : IEqualityComparer<int>, IAlternateEqualityComparer<FileId, int>
+/// <summary>The files that the kernel knows, at about 45 bytes each. A node ID is the index of its entry.</summary>
+/// <remarks>It is a chained hash table that grows by pages. A dictionary would briefly need thrice the memory.</remarks>
+internal sealed class NodeTable
 {
-    private readonly Lock _lock = new();
-    private readonly List<(FileId File, ulong Lookups)> _nodes = [default, default]; // No node, and the root.
-    private readonly Stack<int> _free = [];
-    private readonly HashSet<int>.AlternateLookup<FileId> _byFile;
+    private const int PageSize = 4096;
+    private const int None = 0;
+    private const int FirstNode = (int)FuseFileSystem.RootNode + 1;
 
-    public NodeTable() => _byFile = new HashSet<int>(this).GetAlternateLookup<FileId>();
+    private readonly Lock _lock = new();
+    private readonly List<Entry[]> _pages = [new Entry[PageSize]];
+    private int[] _buckets = new int[PageSize];
+    private int _end = FirstNode;
+    private int _free = None;
 
     public FileId this[ulong node]
     {
         get
         {
             lock (_lock)
-                return _nodes[(int)node].File;
+                return At((int)node).File;
         }
     }
 
@@ -28,9 +31,10 @@ internal sealed class NodeTable : IEqualityComparer<int>, IAlternateEqualityComp
     {
         lock (_lock)
         {
-            _byFile.Add(file);
-            _byFile.TryGetValue(file, out var node);
-            CollectionsMarshal.AsSpan(_nodes)[node].Lookups++;
+            var node = LinkTo(file);
+            if (node == None)
+                Insert(node = Allocate(), file);
+            At(node).Lookups++;
             return (ulong)node;
         }
     }
@@ -39,33 +43,58 @@ internal sealed class NodeTable : IEqualityComparer<int>, IAlternateEqualityComp
     {
         lock (_lock)
         {
-            if (
-                node == FuseFileSystem.RootNode
-                || (CollectionsMarshal.AsSpan(_nodes)[(int)node].Lookups -= lookups) > 0
-            )
+            ref var entry = ref At((int)node);
+            if (node == FuseFileSystem.RootNode || (entry.Lookups -= lookups) > 0)
                 return;
-            _byFile.Set.Remove((int)node);
-            _free.Push((int)node);
+            LinkTo(entry.File) = entry.Next;
+            (entry.Next, _free) = (_free, (int)node);
         }
     }
 
-    bool IEqualityComparer<int>.Equals(int x, int y) => x == y;
+    private ref Entry At(int node) => ref _pages[node / PageSize][node % PageSize];
 
-    int IEqualityComparer<int>.GetHashCode(int obj) => (int)_nodes[obj].File.Signature;
-
-    bool IAlternateEqualityComparer<FileId, int>.Equals(FileId alternate, int other) => _nodes[other].File == alternate;
-
-    int IAlternateEqualityComparer<FileId, int>.GetHashCode(FileId alternate) => (int)alternate.Signature;
-
-    int IAlternateEqualityComparer<FileId, int>.Create(FileId alternate)
+    /// <summary>Returns the link that leads to a file's entry, or else the end of its chain.</summary>
+    private ref int LinkTo(FileId file)
     {
-        if (!_free.TryPop(out var node))
+        ref var link = ref _buckets[file.Signature % (ulong)_buckets.Length];
+        while (link != None && At(link).File != file)
+            link = ref At(link).Next;
+        return ref link;
+    }
+
+    private void Insert(int node, FileId file)
+    {
+        (At(node).File, At(node).Next) = (file, None);
+        LinkTo(file) = node;
+    }
+
+    private int Allocate()
+    {
+        if (_free is not None and var reused)
         {
-            node = _nodes.Count;
-            _nodes.Add(default);
+            _free = At(reused).Next;
+            return reused;
         }
 
-        _nodes[node] = (alternate, 0);
-        return node;
+        if (_end % PageSize == 0)
+            _pages.Add(new Entry[PageSize]);
+        if (_end == _buckets.Length)
+        {
+            // No entry is free, so all of them belong in the new chains.
+            _buckets = new int[2 * _end];
+            for (var node = FirstNode; node < _end; node++)
+                Insert(node, At(node).File);
+        }
+
+        return _end++;
+    }
+
+    private struct Entry
+    {
+        public FileId File;
+        public ulong Lookups;
+
+        /// <summary>The next node in its chain, or in the list of free nodes.</summary>
+        public int Next;
     }
 }
