@@ -11,6 +11,9 @@ internal sealed partial class VolumeFileSystem(CallQueue calls) : FuseFileSystem
 {
     private const uint SetIdBits = 0xC00;
 
+    // Programs size their buffers by st_blksize, and every read or write is a round trip.
+    private const uint PreferredTransferBytes = 128 << 10;
+
     private readonly NodeTable _nodes = new();
 
     public override void Forget(ulong node, ulong lookups) => _nodes.Forget(node, lookups);
@@ -64,7 +67,8 @@ internal sealed partial class VolumeFileSystem(CallQueue calls) : FuseFileSystem
     public override async ValueTask<FuseSpace> GetSpaceAsync(FuseRequest request) =>
         Wire.Read<FuseSpace>((await FetchAsync(request, new(Operation.GetSpace))).Span);
 
-    private static FuseStatus StatusOf(in Reply reply) => new(reply.Attributes, TimeSpan.Zero);
+    private static FuseStatus StatusOf(in Reply reply) =>
+        new(reply.Attributes with { BlockSize = PreferredTransferBytes }, TimeSpan.Zero);
 
     private static Payload Pair(byte[] first, byte[] second) => new((byte[])[.. first, 0, .. second]);
 

@@ -1,5 +1,6 @@
 using Holdfast.Linux.Native;
 using Holdfast.Volumes.Protocol;
+using Holdfast.Volumes.Transport;
 
 namespace Holdfast.Volumes.Server;
 
@@ -41,6 +42,8 @@ internal sealed class ServerConnection(
             while (!_isClosed)
             {
                 var (request, length) = await _link.ReceiveAsync();
+                if (SocketPoller.TakeKept() is { } previous)
+                    workers.Post(previous); // This thread has more to receive.
                 request = request with { File = OrRoot(request.File), Other = OrRoot(request.Other) };
                 var payload = Payload.Rent(length);
                 await _link.ReceivePayloadAsync(payload.Memory);
@@ -171,12 +174,14 @@ internal sealed class ServerConnection(
         }
 
         Interlocked.Increment(ref _users);
-        workers.Post(() =>
+        var work = () =>
         {
             Run(request, payload);
             Interlocked.Add(ref _backlogBytes, -size);
             Leave();
-        });
+        };
+        if (!SocketPoller.TryKeep(work))
+            workers.Post(work);
     }
 
     private bool TryAnswerAtOnce(in Request request, Payload payload)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
+using Holdfast.Volumes.Transport;
 
 // A program that one test starts would briefly inherit the descriptors of another, and keep its disk or its locks.
 [assembly: CollectionBehavior(DisableTestParallelization = true)]
@@ -47,8 +48,8 @@ internal static class Program
             var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             try
             {
-                await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellation);
-                return new NetworkStream(socket, ownsSocket: true);
+                await Task.Run(() => socket.Connect(new UnixDomainSocketEndPoint(path)), cancellation);
+                return new SocketStream(socket);
             }
             catch
             {

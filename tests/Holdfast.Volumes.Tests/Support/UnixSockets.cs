@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Holdfast.Volumes.Transport;
 
 namespace Holdfast.Volumes.Tests.Support;
 
@@ -13,7 +14,7 @@ internal static class UnixSockets
         _ = Task.Run(async () =>
         {
             while (true)
-                accept(new NetworkStream(await listener.AcceptAsync(), ownsSocket: true));
+                accept(new SocketStream(await listener.AcceptAsync()));
         });
         return listener;
     }
@@ -25,6 +26,6 @@ internal static class UnixSockets
         listener.Listen();
         var client = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         client.Connect(new UnixDomainSocketEndPoint(path));
-        return (new NetworkStream(client, ownsSocket: true), new NetworkStream(listener.Accept(), ownsSocket: true));
+        return (new SocketStream(client), new SocketStream(listener.Accept()));
     }
 }

@@ -10,7 +10,7 @@ internal static class MountWorker
 {
     public static async Task RunAsync(VolumeWorker worker, CancellationToken stop)
     {
-        var connector = new ServerConnector(worker, await worker.FollowConfigAsync(stop).FirstAsync(stop));
+        var connector = new ServerConnector(worker, await worker.WaitForConfigAsync(_ => true, stop));
         await using var client = await VolumeClient.MountAsync(
             worker.Directory,
             connector,

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Volumes;
+using Holdfast.Volumes.Transport;
 
 namespace Holdfast.Cli.Volumes.Workers;
 
@@ -68,10 +69,16 @@ internal sealed class ServerConnector(VolumeWorker worker, VolumeConfig config) 
             EndPoint endPoint = isLocal
                 ? new UnixDomainSocketEndPoint(worker.Files.Socket)
                 : new DnsEndPoint(server.Address, current.Port);
-            await socket.ConnectAsync(endPoint, cancellationToken);
-            stream = new NetworkStream(socket, ownsSocket: true);
+
+            // SocketStream needs a synchronous connect. Disposing the socket ends it.
+            await Task.Run(() => socket.Connect(endPoint), cancellationToken).WaitAsync(cancellationToken);
+            stream = new SocketStream(socket);
             if (!isLocal)
-                stream = await worker.TlsOf(current).ConnectAsync(stream, server.Fingerprints, cancellationToken);
+            {
+                var tls = worker.TlsOf(current);
+                stream = await tls.ConnectAsync(new BatchingStream(stream), server.Fingerprints, cancellationToken);
+            }
+
             await new VolumeHello(worker.Files.Volume, server.Epoch, current.Node, worker.Epoch).SendAsync(
                 stream,
                 cancellationToken

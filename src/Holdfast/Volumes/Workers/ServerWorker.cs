@@ -4,11 +4,12 @@ using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cli.Workers;
 using Holdfast.Linux.Mounts;
 using Holdfast.Volumes;
+using Holdfast.Volumes.Transport;
 
 namespace Holdfast.Cli.Volumes.Workers;
 
 /// <summary>Serves an attached disk to the mounts that the cluster store lists.</summary>
-internal sealed class ServerWorker(VolumeWorker worker, VolumeServer server, VolumeConfig config)
+internal sealed class ServerWorker(VolumeWorker worker, Task<VolumeServer> started, VolumeConfig config)
 {
     private const int MostHandshakes = 128;
     private static readonly TimeSpan HandshakeLimit = TimeSpan.FromSeconds(5);
@@ -22,26 +23,28 @@ internal sealed class ServerWorker(VolumeWorker worker, VolumeServer server, Vol
             throw Failure($"No disk is mounted on {worker.Directory}.");
 
         // An older configuration may lack a mount, which would then lose its locks.
-        var config = await worker.FollowConfigAsync(stop).FirstAsync(one => one.Server?.Epoch == worker.Epoch, stop);
+        var config = await worker.WaitForConfigAsync(one => one.Server?.Epoch == worker.Epoch, stop);
         using var local = ListenLocally(worker.Files.Socket);
         using var remote = config.CertificateFile is null ? null : Listen(config.Port);
-        await using var server = VolumeServer.Start(
-            worker.Directory,
-            new(MembersOf(config), worker.Log) { Time = worker.Time }
+
+        // I/O is paused, so the handshakes run while the server reads its state.
+        var options = new VolumeServerOptions(MembersOf(config), worker.Log) { Time = worker.Time };
+        var started = Task.Run(() => VolumeServer.Start(worker.Directory, options), CancellationToken.None);
+        var host = new ServerWorker(worker, started, config);
+        var serving = TaskRace.RunAsync(
+            [
+                .. new[] { remote?.Server, local }.OfType<Socket>().Select(host.Accepting),
+                host.FollowMembersAsync,
+                host.WatchDiskAsync,
+            ],
+            stop
         );
-        var host = new ServerWorker(worker, server, config);
+        await using var server = await started;
         worker.MarkReady(VolumeFiles.Server);
         worker.Log($"Serving {worker.Files.Volume} at epoch {worker.Epoch}.");
         try
         {
-            await TaskRace.RunAsync(
-                [
-                    host.FollowMembersAsync,
-                    async over => throw Failure($"The disk failed: {(await server.Failed.WaitAsync(over)).Message}"),
-                    .. new[] { local, remote?.Server }.OfType<Socket>().Select(host.Accepting),
-                ],
-                stop
-            );
+            await serving;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
 
@@ -79,8 +82,15 @@ internal sealed class ServerWorker(VolumeWorker worker, VolumeServer server, Vol
     private static HoldfastException Failure(string message) =>
         new(ErrorKind.Unavailable, "volume.server-failed", message);
 
+    private async Task WatchDiskAsync(CancellationToken cancellationToken)
+    {
+        var error = await (await started).Failed.WaitAsync(cancellationToken);
+        throw Failure($"The disk failed: {error.Message}");
+    }
+
     private async Task FollowMembersAsync(CancellationToken cancellationToken)
     {
+        var server = await started;
         await foreach (var next in worker.FollowConfigAsync(cancellationToken))
         {
             await server.SetMembersAsync(MembersOf(next));
@@ -100,18 +110,19 @@ internal sealed class ServerWorker(VolumeWorker worker, VolumeServer server, Vol
 
     private async Task ServeAsync(Socket socket)
     {
-        Stream stream = new NetworkStream(socket, ownsSocket: true);
+        var stream = Stream.Null;
         VolumeHello hello;
         try
         {
             if (Interlocked.Increment(ref _handshakes) > MostHandshakes)
                 throw new IOException("Too many clients are connecting.");
+            stream = new SocketStream(socket);
             using var limit = new CancellationTokenSource(HandshakeLimit, worker.Time);
             string? fingerprint = null;
             if (socket.AddressFamily != AddressFamily.Unix)
             {
                 socket.NoDelay = true;
-                var tls = await worker.TlsOf(_config).AcceptAsync(stream, limit.Token);
+                var tls = await worker.TlsOf(_config).AcceptAsync(new BatchingStream(stream), limit.Token);
                 (stream, fingerprint) = (tls, PinnedTls.FingerprintOf(tls.RemoteCertificate!));
             }
 
@@ -127,6 +138,7 @@ internal sealed class ServerWorker(VolumeWorker worker, VolumeServer server, Vol
             if (error is not (IOException or SocketException or AuthenticationException or OperationCanceledException))
                 worker.Warn($"A connection failed: {error.Message}");
             await stream.DisposeAsync();
+            socket.Dispose();
             return;
         }
         finally
@@ -134,6 +146,6 @@ internal sealed class ServerWorker(VolumeWorker worker, VolumeServer server, Vol
             Interlocked.Decrement(ref _handshakes);
         }
 
-        await server.ServeAsync(stream, new(hello.Node, hello.MountEpoch));
+        await (await started).ServeAsync(stream, new(hello.Node, hello.MountEpoch));
     }
 }

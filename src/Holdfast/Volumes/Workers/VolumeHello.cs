@@ -57,5 +57,6 @@ internal sealed record VolumeHello(string Volume, string ServerEpoch, string Nod
         byte[] frame = [0, 0, .. Encoding.UTF8.GetBytes(text)];
         BinaryPrimitives.WriteUInt16BigEndian(frame, checked((ushort)(frame.Length - sizeof(ushort))));
         await stream.WriteAsync(frame, cancellationToken);
+        await stream.FlushAsync(cancellationToken);
     }
 }

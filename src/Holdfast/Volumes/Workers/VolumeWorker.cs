@@ -24,6 +24,12 @@ internal sealed class VolumeWorker(VolumeFiles files, string directory, string e
 
     public TimeProvider Time => surroundings.Time;
 
+    /// <summary>Returns the first suitable configuration. If the current one is, no watcher delays the start.</summary>
+    public async Task<VolumeConfig> WaitForConfigAsync(Func<VolumeConfig, bool> isSuitable, CancellationToken stop) =>
+        ReadConfig() is { } json && Parse(json) is var config && isSuitable(config)
+            ? config
+            : await FollowConfigAsync(stop).FirstAsync(isSuitable, stop);
+
     /// <summary>Returns the configuration now and after each change, until cancelled.</summary>
     public async IAsyncEnumerable<VolumeConfig> FollowConfigAsync(
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken
@@ -39,7 +45,7 @@ internal sealed class VolumeWorker(VolumeFiles files, string directory, string e
         using var timer = Time.CreateTimer(_ => changes.Writer.TryWrite(true), null, RereadInterval, RereadInterval);
         for (byte[] last = []; ; await changes.Reader.ReadAsync(cancellationToken))
         {
-            var json = File.Exists(files.Config) ? await File.ReadAllBytesAsync(files.Config, cancellationToken) : last;
+            var json = ReadConfig() ?? last;
             if (!json.AsSpan().SequenceEqual(last))
                 yield return Parse(last = json);
         }
@@ -73,6 +79,8 @@ internal sealed class VolumeWorker(VolumeFiles files, string directory, string e
             is { Version: VolumeConfig.CurrentVersion } config
             ? config
             : throw new IOException("The agent wrote a volume configuration that this version cannot read.");
+
+    private byte[]? ReadConfig() => File.Exists(files.Config) ? File.ReadAllBytes(files.Config) : null;
 
     private void WriteLine(string line)
     {
