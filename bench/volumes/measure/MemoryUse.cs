@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using Holdfast.Lab.Hosts;
 using static Holdfast.Demo.Scenarios.ScenarioSite;
 
@@ -35,22 +36,27 @@ internal static class MemoryUse
         );
         Check(walk.Output.Trim() == $"{Files}", $"the walk did not find {Files} files: {walk.Output}");
         await Console.Error.WriteLineAsync($"The walk took {clock.Elapsed.TotalSeconds:0} s.");
-        var (mount, server) = (Megabytes(host, "mount"), Megabytes(host, "server"));
+        var (mount, server) = (ResidentOf(host, "mount"), ResidentOf(host, "server"));
+        var (total, files) = (mount.Total + server.Total, mount.Files + server.Files);
         Table.PrintRow(
             $"Memory after walking {Files:N0} files",
-            $"{mount + server} MB (mount {mount}, server {server})",
+            $"{total:0} MB (mount {mount.Total:0}, server {server.Total:0}); {files:0} MB of it are shared program files",
             "",
             null,
             $"at most {TargetMegabytes} MB",
-            mount + server <= TargetMegabytes
+            total <= TargetMegabytes
         );
     }
 
-    private static long Megabytes(LabHost host, string worker)
+    private static (double Total, double Files) ResidentOf(LabHost host, string worker)
     {
-        using var process = Process.GetProcessById(
-            VolumeSite.WorkersOn(host).Single(id => host.CommandLine(id)[2] == worker)
-        );
-        return process.WorkingSet64 / 1_000_000;
+        var id = VolumeSite.WorkersOn(host).Single(id => host.CommandLine(id)[2] == worker);
+        var status = File.ReadLines($"/proc/{id}/status").Select(line => line.Split(':')).ToList();
+        return (Megabytes("VmRSS"), Megabytes("RssFile"));
+
+        double Megabytes(string field) =>
+            long.Parse(status.Single(line => line[0] == field)[1][..^"kB".Length], CultureInfo.InvariantCulture)
+            * 1024
+            / 1e6;
     }
 }

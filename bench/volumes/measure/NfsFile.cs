@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Holdfast.Bench.Volumes;
 
-/// <summary>A file on an NFSv4 server, through libnfs 4 or 5. Writes are unstable until the commit.</summary>
+/// <summary>A file on an NFSv3 server, through libnfs 4 or 5. Writes are unstable until the commit.</summary>
 internal sealed unsafe partial class NfsFile : IBenchFile
 {
     private const string Library = "nfs";
@@ -13,15 +13,13 @@ internal sealed unsafe partial class NfsFile : IBenchFile
 
     // libnfs 6 has another order of parameters.
     static NfsFile() =>
-        NativeLibrary.SetDllImportResolver(
-            typeof(NfsFile).Assembly,
-            (_, _, _) => NativeLibrary.TryLoad("libnfs.so.14", out var five) ? five : NativeLibrary.Load("libnfs.so.13")
+        NativeLibrary.SetDllImportResolver(typeof(NfsFile).Assembly, (_, _, _) =>
+            NativeLibrary.TryLoad("libnfs.so.14", out var five) ? five : NativeLibrary.Load("libnfs.so.13")
         );
 
     public NfsFile(Uri url)
     {
         _context = nfs_init_context();
-        Check(nfs_set_version(_context, 4));
         Check(nfs_mount(_context, url.Host, Path.GetDirectoryName(url.AbsolutePath)!));
         Check(nfs_open(_context, $"/{Path.GetFileName(url.AbsolutePath)}", ReadWrite, out _file));
     }
@@ -53,9 +51,6 @@ internal sealed unsafe partial class NfsFile : IBenchFile
 
     [LibraryImport(Library)]
     private static partial nint nfs_get_error(nint context);
-
-    [LibraryImport(Library)]
-    private static partial int nfs_set_version(nint context, int version);
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int nfs_mount(nint context, string server, string export);

@@ -49,7 +49,7 @@ internal sealed class Pauses(VolumeSite site, int runs)
     public async Task PrintAsync(bool move, bool powerOff)
     {
         await site.Lab.AddSharedDiskAsync(VolumeSite.Volume, 128 << 20);
-        await site.CreateClusterAsync("lan");
+        await site.CreateClusterAsync();
         await site.CreateVolumeAsync();
         await File.WriteAllTextAsync(Path.Combine(site.Shared, "writer.pl"), Writer);
         await site.Cluster.ApplyAsync(site.Hosts[0], Roles);
@@ -75,7 +75,14 @@ internal sealed class Pauses(VolumeSite site, int runs)
         }
 
         var samples = Seconds(pauses);
-        Table.PrintRow("I/O pause in a move", samples, "", null, $"at most {MoveTarget} s", samples.Median <= MoveTarget);
+        Table.PrintRow(
+            "I/O pause in a move",
+            samples,
+            "",
+            null,
+            $"at most {MoveTarget} s",
+            samples.Median <= MoveTarget
+        );
     }
 
     private async Task PrintPowerOffsAsync()
@@ -94,7 +101,9 @@ internal sealed class Pauses(VolumeSite site, int runs)
             await WaitWritingAsync([Ordinary, .. Nodes]);
             pauses.Add(LongestGap(begun, Nodes));
             failovers.Add(LongestGap(begun, [Ordinary]));
-            await Console.Error.WriteLineAsync($"Power-off: {pauses[^1]:0.00} s; ordinary role: {failovers[^1]:0.00} s");
+            await Console.Error.WriteLineAsync(
+                $"Power-off: {pauses[^1]:0.00} s; ordinary role: {failovers[^1]:0.00} s"
+            );
             if (run == runs - 1)
                 break;
 
@@ -105,7 +114,7 @@ internal sealed class Pauses(VolumeSite site, int runs)
 
         var (volume, role) = (Seconds(pauses), Seconds(failovers));
         Table.PrintRow(
-            "I/O pause in a power-off, `lan`",
+            "I/O pause in a power-off",
             volume,
             $"ordinary role: {role}",
             volume.Median / role.Median,

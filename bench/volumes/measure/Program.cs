@@ -24,15 +24,15 @@ try
     {
         await using var site = await VolumeSite.CreateAsync(checkout);
         using var disk = await MemoryDisk.CreateAsync();
-        await site.CreateClusterAsync("standard");
+        await site.CreateClusterAsync();
         await disk.ShowAsync(site.Hosts, VolumeSite.Device);
         if (memory)
             await MemoryUse.CreateFilesAsync(site);
         await site.CreateVolumeAsync();
-        if (remote || local)
-            await new Throughput(site, runs).PrintAsync(remote, local);
         if (memory)
             await MemoryUse.PrintAsync(site);
+        if (remote || local)
+            await new Throughput(site, runs).PrintAsync(remote, local);
     }
 
     var (move, powerOff) = (parts.Contains("move"), parts.Contains("power-off"));

@@ -14,11 +14,12 @@ internal sealed class Throughput(VolumeSite site, int runs)
     private const string PeerDisk = "/srv/peer";
     private const string Bound = "/srv/bindfs";
 
+    // libnfs 4 cannot encode a write of more than 4 KiB in NFSv4.
     private const string GaneshaConfiguration = $$"""
-        NFS_CORE_PARAM { Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; Enable_UDP = false; }
-        NFSv4 { Graceless = true; RecoveryRoot = "/tmp/ganesha"; Only_Numeric_Owners = true; }
+        NFS_CORE_PARAM { Protocols = 3; Enable_NLM = false; Enable_RQUOTA = false; Enable_UDP = false; }
+        NFSv4 { Graceless = true; RecoveryRoot = "/tmp/ganesha"; }
         EXPORT {
-            Export_Id = 1; Path = {{PeerDisk}}; Pseudo = /peer; Protocols = 4; Access_Type = RW; SecType = sys;
+            Export_Id = 1; Path = {{PeerDisk}}; Pseudo = /peer; Protocols = 3; Access_Type = RW; SecType = sys;
             Squash = No_Root_Squash; FSAL { Name = VFS; }
         }
         """;
@@ -61,7 +62,14 @@ internal sealed class Throughput(VolumeSite site, int runs)
                 var (ours, theirs) = (rates[(workload, subject)], rates[(workload, peer)]);
                 var ratio = ours.Median / theirs.Median;
                 var goal = target is null ? "none" : $"at least {target}";
-                Table.PrintRow($"{workload.Name}, {title}", ours, $"{peer.Name}: {theirs}", ratio, goal, !(ratio < target));
+                Table.PrintRow(
+                    $"{workload.Name}, {title}",
+                    ours,
+                    $"{peer.Name}: {theirs}",
+                    ratio,
+                    goal,
+                    !(ratio < target)
+                );
             }
         }
     }
@@ -69,12 +77,14 @@ internal sealed class Throughput(VolumeSite site, int runs)
     private async Task<Subject> StartGaneshaAsync()
     {
         await ShellAsync(Attached, $"mkdir /tmp/ganesha; cat >/tmp/ganesha.conf <<'END'\n{GaneshaConfiguration}\nEND");
+        Attached.Start(["rpcbind", "-f"], log: "rpcbind");
+        await VolumeSite.WaitUntilAsync(Attached, "rpcinfo");
         Attached.Start(
             ["ganesha.nfsd", "-F", "-f", "/tmp/ganesha.conf", "-p", "/tmp/ganesha.pid", "-L", "STDERR"],
             log: "ganesha"
         );
-        var export = $"nfs://{Attached.Address}/peer";
-        await VolumeSite.WaitUntilAsync(Other, $"nfs-ls '{export}?version=4' | grep -q file");
+        var export = $"nfs://{Attached.Address}{PeerDisk}";
+        await VolumeSite.WaitUntilAsync(Other, $"nfs-ls {export} | grep -q file");
         return new("NFS-Ganesha", Other, $"{export}/file");
     }
 
@@ -129,15 +139,11 @@ internal sealed class Throughput(VolumeSite site, int runs)
         return rate;
     }
 
-    private static TimeSpan ProcessorTime(int[] processes) =>
-        processes.Aggregate(
-            TimeSpan.Zero,
-            (sum, id) =>
-            {
-                using var process = Process.GetProcessById(id);
-                return sum + process.TotalProcessorTime;
-            }
-        );
+    private static TimeSpan ProcessorTime(int[] processes) => processes.Aggregate(TimeSpan.Zero, (sum, id) =>
+        {
+            using var process = Process.GetProcessById(id);
+            return sum + process.TotalProcessorTime;
+        });
 
     private sealed record Subject(string Name, LabHost Host, string File);
 }

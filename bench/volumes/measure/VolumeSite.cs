@@ -41,10 +41,10 @@ internal sealed class VolumeSite(LabNetwork lab, DirectoryInfo shared) : IAsyncD
     public static IReadOnlyList<int> WorkersOn(LabHost host) =>
         host.Find(arguments => arguments is [_, "volume-worker", ..]);
 
-    public async Task CreateClusterAsync(string profile)
+    public async Task CreateClusterAsync()
     {
         LabHost[] hosts = [await lab.AddHostAsync("a"), await lab.AddHostAsync("b"), await lab.AddHostAsync("c")];
-        Cluster = await LabCluster.CreateAsync(lab, hosts, profile);
+        Cluster = await LabCluster.CreateAsync(lab, hosts, "standard");
     }
 
     public async Task CreateVolumeAsync()
