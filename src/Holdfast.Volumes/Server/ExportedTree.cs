@@ -19,6 +19,10 @@ internal sealed unsafe class ExportedTree
     private const int MaxHandleBytes = 14;
     private const int HandleHeaderBytes = 8;
 
+    // Setting a key up costs more than a signature, and a lookup needs two.
+    [ThreadStatic]
+    private static (byte[] Key, IncrementalHash? Hash) _signer;
+
     private readonly BackingHandle _root;
     private readonly byte[] _key;
 
@@ -77,7 +81,14 @@ internal sealed unsafe class ExportedTree
     private ulong Sign(ReadOnlySpan<byte> handle)
     {
         Span<byte> signature = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        HMACSHA256.HashData(_key, handle, signature);
+        if (_signer.Hash is null || _signer.Key != _key)
+        {
+            _signer.Hash?.Dispose();
+            _signer = (_key, IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, _key));
+        }
+
+        _signer.Hash.AppendData(handle);
+        _signer.Hash.GetHashAndReset(signature);
         return BinaryPrimitives.ReadUInt64LittleEndian(signature);
     }
 }
