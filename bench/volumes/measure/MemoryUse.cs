@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using System.Globalization;
+using System.Runtime.InteropServices;
 using Holdfast.Lab.Hosts;
 using static Holdfast.Demo.Scenarios.ScenarioSite;
 
@@ -36,27 +36,47 @@ internal static class MemoryUse
         );
         Check(walk.Output.Trim() == $"{Files}", $"the walk did not find {Files} files: {walk.Output}");
         await Console.Error.WriteLineAsync($"The walk took {clock.Elapsed.TotalSeconds:0} s.");
-        var (mount, server) = (ResidentOf(host, "mount"), ResidentOf(host, "server"));
-        var (total, files) = (mount.Total + server.Total, mount.Files + server.Files);
-        Table.PrintRow(
-            $"Memory after walking {Files:N0} files",
-            $"{total:0} MB (mount {mount.Total:0}, server {server.Total:0}); {files:0} MB of it are shared program files",
-            "",
-            null,
-            $"at most {TargetMegabytes} MB",
-            total <= TargetMegabytes
+        var (mount, server) = (ResidentPages(host, "mount"), ResidentPages(host, "server"));
+        Print("distinct pages", mount.Union(server).Count(), "");
+        Print(
+            "sum of RSS",
+            mount.Count + server.Count,
+            $" (mount {Megabytes(mount.Count):0}, server {Megabytes(server.Count):0})"
         );
     }
 
-    private static (double Total, double Files) ResidentOf(LabHost host, string worker)
-    {
-        var id = VolumeSite.WorkersOn(host).Single(id => host.CommandLine(id)[2] == worker);
-        var status = File.ReadLines($"/proc/{id}/status").Select(line => line.Split(':')).ToList();
-        return (Megabytes("VmRSS"), Megabytes("RssFile"));
+    private static double Megabytes(int pages) => (double)pages * Environment.SystemPageSize / 1e6;
 
-        double Megabytes(string field) =>
-            long.Parse(status.Single(line => line[0] == field)[1][..^"kB".Length], CultureInfo.InvariantCulture)
-            * 1024
-            / 1e6;
+    private static void Print(string measure, int pages, string detail) =>
+        Table.PrintRow(
+            $"Memory after walking {Files:N0} files, {measure}",
+            $"{Megabytes(pages):0} MB{detail}",
+            "",
+            null,
+            $"at most {TargetMegabytes} MB",
+            Megabytes(pages) <= TargetMegabytes
+        );
+
+    /// <summary>Returns the physical frame of each page that a worker has mapped.</summary>
+    private static List<ulong> ResidentPages(LabHost host, string worker)
+    {
+        const ulong Present = 1ul << 63;
+        const ulong FrameBits = (1ul << 55) - 1;
+        var id = VolumeSite.WorkersOn(host).Single(id => host.CommandLine(id)[2] == worker);
+        using var pageMap = File.OpenHandle($"/proc/{id}/pagemap");
+        List<ulong> frames = [];
+        foreach (var mapping in File.ReadLines($"/proc/{id}/maps").Select(line => line.Split(' ')))
+        {
+            if (!mapping[1].StartsWith('r'))
+                continue;
+            var pages = Array.ConvertAll(mapping[0].Split('-'), address =>
+                Convert.ToUInt64(address, 16) / (ulong)Environment.SystemPageSize
+            );
+            var entries = new ulong[pages[1] - pages[0]];
+            RandomAccess.Read(pageMap, MemoryMarshal.AsBytes(entries.AsSpan()), (long)pages[0] * sizeof(ulong));
+            frames.AddRange(entries.Where(entry => (entry & Present) != 0).Select(entry => entry & FrameBits));
+        }
+
+        return frames;
     }
 }
