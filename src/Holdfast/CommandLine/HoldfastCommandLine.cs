@@ -136,7 +136,9 @@ internal static class HoldfastCommandLine
         ParseResult? parsed = null;
         try
         {
-            parsed = Parse(Build(), arguments);
+            // I/O is paused while a volume's server starts, and the whole tree costs time and memory.
+            var isVolumeWorker = arguments is ["volume-worker", _, _, _, _, var last] && last.StartsWith("--run-dir=", StringComparison.Ordinal);
+            parsed = Parse(isVolumeWorker ? [VolumeWorkerCommand.Create(), GlobalOptions.Json, GlobalOptions.RunDirectory] : Build(), arguments);
             using var run = Invocation.Begin(parsed, surroundings);
             // Help asked for anywhere wins over whatever else is wrong with the line.
             if (parsed.Action is not HelpWithExamples && UsageErrors.Of(parsed) is { } usage) throw usage;

@@ -11,14 +11,18 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
 {
     // I/O is paused while a server starts, so its marker is polled often and the leash only every twentieth time.
     private const int PollsPerExitCheck = 20;
-    private const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS=1";
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(5);
 
     // A hung server must be reported before the mounts conclude that they are cut off.
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
 
-    // Peers are pinned, and loading the system's certificates would lengthen the pause in a move.
-    private static readonly string[] NoPublicAuthorities = ["SSL_CERT_FILE=/nonexistent", "SSL_CERT_DIR=/nonexistent"];
+    // These shorten the pause in a move. Peers are pinned, so the system's certificates need not be loaded.
+    private static readonly string[] QuickStart =
+    [
+        "SSL_CERT_FILE=/nonexistent",
+        "SSL_CERT_DIR=/nonexistent",
+        "DOTNET_EnableWriteXorExecute=0",
+    ];
 
     private readonly bool _isMount = context.Role.Name.Node is not null;
     private readonly string _path = new VolumeSettings(context.Role, context.Resource).Path;
@@ -61,7 +65,7 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
                 context.Warrant.Epoch.ToString(),
                 $"--run-dir={context.RunDirectory}",
             ],
-            Environment = _isMount ? [.. NoPublicAuthorities, InlineCompletions] : NoPublicAuthorities,
+            Environment = QuickStart,
             LogFile = _logFile,
             Tag = tag,
             Revocations = _isMount ? RecoveryMounts.RevocationsFor([_path], MountTable.Read()) : [],
