@@ -14,7 +14,7 @@ public sealed class WaitTests
 
         Assert.Equal(("", 0), (ran.Error, ran.Exit));
         Assert.Contains("role web online on b, epoch 1.4", ran.Out, StringComparison.Ordinal);
-        Assert.Equal("Role web moves.", ran.Lines[^1]);
+        Assert.Equal("Role web is online on b.", ran.Lines[^1]);
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class AvailabilityTests
     }
 
     [RootTheory]
-    [InlineData(0, "another disk")]
+    [InlineData(0, "has ended this node's session")]
     [InlineData(1, "an older state")]
     public async Task A_client_refuses_a_disk_that_is_not_the_one_it_knew(int moves, string reason)
     {

@@ -13,14 +13,17 @@ public sealed class RecoveryTests
         using var file = lab.A.Open("f");
         file.Write("first, and too long");
         Assert.Equal(0, LibC.ftruncate(file.Handle.Number, 5));
-        await lab.RunAsync("printf ' second' >> a/f; printf closed > b/g");
+        using var appender = lab.A.Open("f", LibC.ReadWrite | Append);
+        appender.Write(" second");
+        using var other = lab.B.Open("g");
+        other.Write("other");
 
         await lab.StopServerAsync(Fault.PowerCut);
         Assert.Equal("", TextOf($"{lab.Disk.Path}/g"));
         lab.StartServer();
 
         file.Sync();
-        Assert.Equal(("first second", "closed"), (TextOf(lab.B["f"]), TextOf(lab.A["g"])));
+        Assert.Equal(("first second", "other"), (TextOf(lab.B["f"]), TextOf(lab.A["g"])));
     }
 
     [RootTheory]
@@ -69,7 +72,9 @@ public sealed class RecoveryTests
     public async Task A_replay_does_not_undo_a_modification_time()
     {
         await using var lab = await VolumeLab.StartAsync();
-        await lab.RunAsync("echo data > a/f; touch -d @1000 a/f");
+        using var file = lab.A.Open("f");
+        file.Write("data\n");
+        await lab.RunAsync("touch -d @1000 a/f");
 
         await lab.InjectAsync(Fault.PowerCut);
 

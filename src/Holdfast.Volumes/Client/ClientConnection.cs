@@ -126,16 +126,10 @@ internal sealed class ClientConnection : IAsyncDisposable
     {
         // A server that was replaced knows neither the current sessions nor the current data.
         if (welcome.Epoch < _lastWelcome?.Epoch)
-            throw new InvalidDataException(
-                "The server has an older state of the volume. If the disk was restored, mount it again."
-            );
+            throw new InvalidDataException("The server has an older state of the volume.");
         switch (welcome.Admission)
         {
             case Admission.Accepted or Admission.AcceptedForReplay:
-                if (_lastWelcome is { } last && last.Root != welcome.Root)
-                    throw new InvalidDataException(
-                        "The server exports another disk. If the disk was replaced, mount it again."
-                    );
                 (_lastWelcome, _hello) = (welcome, _hello with { IsResuming = 1 });
                 return true;
             case Admission.NotMember when _hello.IsResuming == 0:

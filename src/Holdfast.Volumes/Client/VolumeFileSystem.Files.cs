@@ -77,8 +77,9 @@ internal sealed partial class VolumeFileSystem
     {
         var (file, all) = (_nodes[request.Node], FileLock.WholeFile(lockOwner, isFlock: false));
 
-        // sync(2) does not reach FUSE, so a writer's close is what makes "cp; sync" safe.
-        var hasWritten = _lastWriterOfHandle.TryRemove(KeyValuePair.Create(handle, lockOwner));
+        // sync(2) does not reach FUSE, so a writer's close is what makes "cp; sync" safe. A mapping has no writer.
+        var hasWritten =
+            _lastWriterOfHandle.TryGetValue(handle, out var writer) && (writer == lockOwner || writer == 0);
         if (hasWritten && calls.WithState(state => state.Unsynced.Contains(file)))
             await calls.SubmitAsync(new(new(Operation.Sync, file)) { IsRelease = true });
         if (calls.WithState(state => state.Flush(handle, file, all)))

@@ -21,7 +21,7 @@ internal readonly record struct Hello(Guid Session, long IsResuming);
 
 /// <param name="Epoch">The number of times that a server was started on this disk.</param>
 [StructLayout(LayoutKind.Sequential)]
-internal readonly record struct Welcome(Admission Admission, int Epoch = 0, long Checkpoint = 0, FileId Root = default);
+internal readonly record struct Welcome(Admission Admission, int Epoch = 0, long Checkpoint = 0);
 
 /// <summary>The first message in each direction. Its first 12 bytes are the same in every protocol version.</summary>
 internal static class Handshake

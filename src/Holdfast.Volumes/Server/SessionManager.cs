@@ -96,8 +96,7 @@ internal sealed class SessionManager
                     session.Connection.Abort();
             }
 
-            var root = session is null ? default : _export.Tree.Root;
-            answer = (new(admission, state.Epoch, state.Checkpoint, root), session?.Connection);
+            answer = (new(admission, state.Epoch, state.Checkpoint), session?.Connection);
         });
         return answer;
     }
