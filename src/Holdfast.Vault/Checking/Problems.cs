@@ -30,7 +30,7 @@ internal static class Problems
     public static VaultProblem PackUnlisted(BlobId pack, bool isMissed) => Hint("check.pack-unlisted", Pack(pack), "it is not in any index",
         isMissed ? "It may contain the missing data: holdfast vault repair index." : "An interrupted backup or prune left it. " + Tidy);
 
-    public static VaultProblem PackTwice(BlobId pack, int files) => Hint("check.pack-twice", Pack(pack), $"{files} index files list it", "No data is lost; 'holdfast vault repair index' removes the duplicates.");
+    public static VaultProblem PackTwice(BlobId pack, int files) => Hint("check.pack-twice", Pack(pack), $"{files} index files list it", "No data is lost; prune removes the duplicates.");
 
     public static VaultProblem PackMixed(BlobId pack) => Hint("check.pack-mixed", Pack(pack), "it mixes data and tree blobs, as old restic versions did", "No data is lost; prune repacks it.");
 

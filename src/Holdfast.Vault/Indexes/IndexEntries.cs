@@ -10,9 +10,15 @@ internal static class IndexEntries
     /// <summary>Every entry once, though a pack may be in several index files.</summary>
     public static IEnumerable<PackedBlob> Once(VaultIndex index)
     {
-        HashSet<BlobId> packs = [];
-        var several = index.Files.SelectMany(file => file.Packs).Where(pack => !packs.Add(pack)).ToHashSet();
+        var several = RepeatedPacks(index);
         return several.Count == 0 ? index.All : Filtered(index.All, several);
+    }
+
+    /// <summary>The packs that are listed more than once.</summary>
+    public static HashSet<BlobId> RepeatedPacks(VaultIndex index)
+    {
+        HashSet<BlobId> packs = [];
+        return [.. index.Files.SelectMany(file => file.Packs).Where(pack => !packs.Add(pack))];
     }
 
     /// <summary>The packs that some index files list, each once, with their blobs.</summary>

@@ -24,7 +24,4 @@ public sealed record PrunePlan
 
     /// <summary>Gets the packs that the new index leaves out.</summary>
     public IEnumerable<BlobId> Obsolete => Remove.Concat(Repack).Concat(Forget);
-
-    /// <summary>Gets whether the index changes.</summary>
-    public bool ChangesIndex => Remove.Count + Repack.Count + Forget.Count > 0;
 }

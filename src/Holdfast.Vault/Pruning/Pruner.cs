@@ -12,7 +12,7 @@ namespace Holdfast.Vault.Pruning;
 /// <summary>Removes what no snapshot needs. Needs an exclusive lock.</summary>
 /// <remarks>
 /// Can stop anywhere: a pack goes only when no index file lists it any more, and an index file only when others list all that is used of it. What a
-/// stopped prune leaves are packs that nobody lists and blobs that are there twice; the next one removes them.
+/// stopped prune leaves are packs that nobody lists or that are listed twice, and blobs that are there twice; the next one removes them.
 /// </remarks>
 public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<PruneProgress>? progress = null)
 {
@@ -47,7 +47,6 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
         await vault.Backend.RemoveLeftoversAsync(time.GetUtcNow(), going);
         await RemovePacksAsync(prune, PruneStage.RemoveUnreferenced, prune.Plan.Unreferenced, held, going);
         await RepackAsync(prune, going);
-        if (!prune.Plan.ChangesIndex) return;
         await ReplaceIndexAsync(prune, held, going);
         await RemovePacksAsync(prune, PruneStage.RemovePacks, [.. prune.Plan.Remove, .. prune.Plan.Repack], held, going);
     }, cancellationToken);
@@ -88,12 +87,13 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
         prune.Glance.AddIndexes(writer.IndexFiles);
     }
 
-    /// <summary>Writes anew what the index files that list a pack to be removed say of the others, then removes those files.</summary>
+    /// <summary>Writes anew what the index files that list an obsolete or repeated pack say of the packs that stay, then removes those files.</summary>
     private async Task ReplaceIndexAsync(PreparedPrune prune, VaultLock held, CancellationToken cancellationToken)
     {
         var obsolete = prune.Plan.Obsolete.ToHashSet();
-        var affected = vault.Index.Files.Where(file => file.Packs.Any(obsolete.Contains)).ToList();
-        var names = affected.Select(file => file.Name).ToList();
+        var repeated = IndexEntries.RepeatedPacks(vault.Index);
+        var names = vault.Index.Files.Where(file => file.Packs.Any(pack => obsolete.Contains(pack) || repeated.Contains(pack))).Select(file => file.Name).ToList();
+        if (names.Count == 0) return;
         var packs = await IndexEntries.PacksOfAsync(vault, names, pack => !obsolete.Contains(pack), cancellationToken);
         prune.Glance.AddIndexes(await vault.SaveIndexAsync(packs, names, cancellationToken));
         await held.EnsureHeldAsync(cancellationToken);

@@ -31,10 +31,13 @@ public class PrunerTests
         Assert.Equal(0, report.UnusedBlobs);
     }
 
-    [Fact]
-    public async Task A_prune_that_dies_anywhere_loses_nothing_and_the_next_one_finishes()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_prune_that_dies_anywhere_loses_nothing_and_the_next_one_finishes(bool sharesIndexFile)
     {
         var original = await HalfForgottenAsync();
+        if (sharesIndexFile) await AddIndexOfUsedAndUnusedPacksAsync(original);
         await using var reader = await TestVault.OpenAsync(original);
         var expected = await TestVault.ReadAllAsync(reader);
         var changes = 0;
@@ -193,6 +196,16 @@ public class PrunerTests
         var stray = TestVault.Piece(50);
         await backend.SaveAsync(new(VaultFileKind.Pack, BlobId.Of(stray).ToString()), stray, default);
         return backend;
+    }
+
+    /// <summary>Adds a forgotten backup whose data pack is still used, so that its index file must be rewritten.</summary>
+    private static async Task AddIndexOfUsedAndUnusedPacksAsync(MemoryBackend backend)
+    {
+        await using var vault = await TestVault.OpenAsync(backend);
+        await vault.LoadIndexAsync(default);
+        var forgotten = await TestVault.BackUpAsync(vault, Some.Noon.AddDays(3), TestVault.Piece(20));
+        await TestVault.BackUpAsync(vault, Some.Noon.AddDays(4), TestVault.Piece(20), TestVault.Piece(21));
+        await SnapshotFiles.RemoveAsync(vault, forgotten, default);
     }
 
     private async Task PruneAsync(VaultRepository vault)

@@ -94,7 +94,7 @@ public class ResticSideBySideTests
         {
             var pruner = new Pruner(restic.Vault, TimeProvider.System);
             var prune = await pruner.PlanAsync(new PruneOptions().WithMaxUnused("0"), [], default);
-            Assert.True(prune.Plan.ChangesIndex);
+            Assert.NotEmpty(prune.Plan.Obsolete);
             await pruner.RunAsync(prune, held, default);
         }
 
