@@ -201,7 +201,17 @@ public sealed class RehearsalTests(ThreeNodesWithDiskAndStandbys lab) : IClassFi
     // Itself: the leash's own processes name it in their arguments too. It starts no others, which for a moment would look like it.
     private static bool IsBeat(string[] arguments) => arguments is ["/usr/bin/perl", "-e", var script] && script.Contains("beats/beat", StringComparison.Ordinal);
 
-    private static bool IsWaiting(int process) => File.Exists($"/proc/{process}/wchan") && File.ReadAllText($"/proc/{process}/wchan").StartsWith("percpu_rwsem", StringComparison.Ordinal);
+    private static bool IsWaiting(int process)
+    {
+        try
+        {
+            return File.ReadAllText($"/proc/{process}/wchan").StartsWith("percpu_rwsem", StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            return false; // The role's probes exit at any time.
+        }
+    }
 
     private async Task RequireWritingAsync(LabHost host)
     {

@@ -227,10 +227,11 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
     }
 
     /// <summary>A receiver of spans, in a folder of its own below that of the beats.</summary>
-    internal LabSpans ReceiveSpans(string folder)
+    internal async Task<LabSpans> ReceiveSpansAsync(string folder)
     {
         var spans = new LabSpans(Path.Combine(BeatFolder, folder));
         spans.Start(Lab.Client, $"/opt/beats/{folder}");
+        await UntilAsync(() => spans.IsListening, "the receiver of spans listens"); // An exporter drops a batch that is refused.
         return spans;
     }
 

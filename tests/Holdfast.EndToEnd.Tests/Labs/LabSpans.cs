@@ -10,6 +10,8 @@ internal sealed class LabSpans(string folder)
 {
     public const int Port = 4318;
 
+    public bool IsListening => File.Exists(Path.Combine(folder, "listening"));
+
     /// <summary>Starts it; it ends with its host.</summary>
     /// <param name="path">The folder as hosts see it.</param>
     public void Start(LabHost on, string path)

@@ -69,7 +69,7 @@ public sealed class ManagementTests(ThreeManagedNodes lab) : IAsyncLifetime
         const string Deed = "agent POST /v1/nodes/{node}/pause";
         var owner = await lab.ServingAsync();
         var (token, other) = (await lab.TokenAsync(owner), Cluster.Hosts.First(host => host != owner));
-        var spans = lab.ReceiveSpans("spans");
+        var spans = await lab.ReceiveSpansAsync("spans");
 
         await lab.Lab.Client.ShellAsync($"curl -skf -m 20 -X POST -H 'traceparent: 00-{Trace}-{Asker}-01' -H 'Authorization: Bearer {token}' https://{other.Address}:7400/api/v1/nodes/c/pause");
 

@@ -10,7 +10,11 @@ socket(my $server, PF_INET, SOCK_STREAM, 0) or die "socket: $!\n";
 setsockopt($server, SOL_SOCKET, SO_REUSEADDR, 1);
 bind($server, sockaddr_in($port, INADDR_ANY)) or die "Cannot listen on port $port: $!\n";
 listen($server, 64) or die "listen: $!\n";
+open(my $ready, '>', "$folder/listening") or die "$folder: $!\n";
+close($ready);
+$SIG{CHLD} = 'IGNORE';
 for (my $number = 1; accept(my $client, $server); $number++) {
+    next if fork // die "fork: $!\n"; # A sender that stalls must not delay the others.
     my ($length, $line) = (0);
     while (defined($line = <$client>) && $line =~ /\S/) { $length = $1 if $line =~ /^content-length:\s*(\d+)/i }
     read($client, my $body, $length);
@@ -21,4 +25,5 @@ for (my $number = 1; accept(my $client, $server); $number++) {
     rename("$folder/$number.part", "$folder/$number.spans");
     print $client "HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
     close($client);
+    exit;
 }

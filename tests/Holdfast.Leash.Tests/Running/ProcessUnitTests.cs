@@ -103,8 +103,9 @@ public sealed class ProcessUnitTests
         await using var leash = await (await RunningLeash.StartAsync()).ArmedAsync();
 
         var online = await Run(leash, "setsid sleep 71999 >/dev/null 2>&1 & echo started; echo bad >&2; exit 3");
+        var daemon = 0;
+        await RunningLeash.EventuallyAsync(() => (daemon = RunningLeash.FindByArgument("71999")) != 0); // The shell does not wait for its exec.
         var check = await Run(leash, "ps -eo args | grep -c '[s]leep 71999'");
-        var daemon = RunningLeash.FindByArgument("71999");
 
         Assert.Equal((3, false, "started\nbad\n"), (online.ExitCode, online.TimedOut, online.Output));
         Assert.Equal("1\n", check.Output);

@@ -55,7 +55,19 @@ public sealed class CommandSenderTests : IDisposable
         Assert.Contains("exited with code 137", failure.Reason, StringComparison.Ordinal);
         var child = (await File.ReadAllTextAsync(file)).Trim();
         // Killed; whether somebody has reaped it is another matter.
-        Assert.True(!File.Exists($"/proc/{child}/stat") || (await File.ReadAllTextAsync($"/proc/{child}/stat")).Contains(") Z ", StringComparison.Ordinal));
+        Assert.True(SpinWait.SpinUntil(() => HasExited(child), TimeSpan.FromSeconds(30)));
+    }
+
+    private static bool HasExited(string process)
+    {
+        try
+        {
+            return File.ReadAllText($"/proc/{process}/stat").Contains(") Z ", StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            return true;
+        }
     }
 
     [Fact]
