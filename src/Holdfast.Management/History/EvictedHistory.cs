@@ -23,6 +23,9 @@ internal sealed record EvictedHistory(
     /// <summary>The document that holds <see cref="WereDown"/>.</summary>
     public const string Document = "history-nodes-down";
 
+    /// <summary>Gets the loss events that the database in use already has.</summary>
+    public IReadOnlyList<EventRow> Recorded { get; init; } = [];
+
     /// <summary>The next value of <see cref="WereDown"/>. An evicted node stays until its loss is recorded.</summary>
     public static string[] UpdateDown(IEnumerable<string> wereDown, IReadOnlyList<NodeStatus> nodes) =>
         [
@@ -36,7 +39,19 @@ internal sealed record EvictedHistory(
 
     /// <summary>Each evicted node that is still on record, with an event if history was lost with it.</summary>
     public IEnumerable<(string Node, EventRow? Loss)> Find(IEnumerable<string> listed, DateTimeOffset now) =>
-        FileUses.Keys.Union(WereDown).Except(listed).Select(node => (node, LossOf(node, now)));
+        FileUses
+            .Keys.Union(WereDown)
+            .Except(listed)
+            .Select(node => (node, IsRecorded(node) ? null : LossOf(node, now)));
+
+    // A node stays on record if the cluster store fails after its event was written. One that has joined again is new.
+    private bool IsRecorded(string node) =>
+        Recorded.Any(loss =>
+            loss.Kind == NodeLost
+            && loss.Node == node
+            && loss.At >= Collected.GetValueOrDefault(node)
+            && loss.At >= (FileUses.GetValueOrDefault(node)?.Since ?? default)
+        );
 
     private EventRow? LossOf(string node, DateTimeOffset now)
     {

@@ -148,7 +148,7 @@ internal sealed partial class HistoryKeeper(
         _imports is { } imports && connection.Location.Former.All(role => role == connection.Database)
             ?
             [
-                .. new EvictedHistory(FileUses, WereDown, imports, _collected).Find(
+                .. new EvictedHistory(FileUses, WereDown, imports, _collected) { Recorded = _losses }.Find(
                     cluster.Nodes.Select(node => node.Name),
                     time.GetUtcNow()
                 ),
@@ -219,7 +219,8 @@ internal sealed partial class HistoryKeeper(
         {
             var message = $"Database role {role} was deleted before its history was copied.";
             var lost = new EventRow(0, time.GetUtcNow(), options.Node, DatabaseLost, role, null, null, message, null);
-            await RecordLossAsync(lost, cancellationToken);
+            if (!_losses.Exists(known => known.Kind == DatabaseLost && known.Role == role))
+                await RecordLossAsync(lost, cancellationToken);
         }
 
         await connection.ChangeAsync(

@@ -120,6 +120,24 @@ public sealed class HistoryReportTests
     }
 
     [Fact]
+    public void An_eviction_is_recorded_once_unless_the_node_has_returned_since()
+    {
+        var collected = new Dictionary<string, DateTimeOffset> { ["a"] = Noon };
+        var history = new EvictedHistory(
+            new Dictionary<string, FileUse>(),
+            ["a"],
+            new Dictionary<string, ImportRow>(),
+            collected
+        );
+
+        var retried = history with { Recorded = [history.Find([], Noon.AddHours(1)).Single().Loss!] };
+
+        Assert.Equal(("a", null), Assert.Single(retried.Find([], Noon.AddHours(2))));
+        collected["a"] = Noon.AddHours(3);
+        Assert.NotNull(Assert.Single(retried.Find([], Noon.AddHours(4))).Loss);
+    }
+
+    [Fact]
     public void A_new_owner_ends_the_use_of_the_previous_file()
     {
         var first = FileUse.Update(ImmutableSortedDictionary<string, FileUse>.Empty, "a", new("1.1", Noon, null), Noon);
