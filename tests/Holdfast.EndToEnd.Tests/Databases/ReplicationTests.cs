@@ -43,6 +43,12 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
         Assert.Equal("failover", (await _database.StatusAsync()).LastPromotion().Text("kind"));
         await _primary.PowerOnAsync();
         await _database.HealthyAsync();
+
+        // The new primary can report the connection before the member reports its directory.
+        await _database.UntilAsync(
+            status => status.Member(_primary).GetProperty("divergedWal").GetArrayLength() > 0,
+            "the diverged WAL is listed"
+        );
         var kept = (await _database.StatusAsync()).Member(_primary).GetProperty("divergedWal")[0].Text("path");
         Assert.NotEmpty(await _primary.ShellAsync($"ls {kept}"));
         Assert.Contains(kept, await _database.EventsAsync(_primary), StringComparison.Ordinal);
