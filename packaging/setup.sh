@@ -44,7 +44,7 @@ s3_needs=(rclone swift-proxy-server swift-account-server swift-container-server 
 # What the tests of databases run beside PostgreSQL: another engine's server and tools.
 database_needs=(restic mariadbd mariadb-install-db mariadb-backup mbstream mariadb mariadb-dump mariadb-check)
 # What instant recovery runs, and the initiators and checkers that its tests use.
-recovery_needs=(qemu-storage-daemon qemu-img qemu-system-x86_64 /usr/share/OVMF/OVMF_CODE_4M.fd /usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so iscsi-test-cu fio fusermount3 sfdisk mkfs.fat mcopy objcopy setfacl setcap)
+recovery_needs=(qemu-storage-daemon qemu-img qemu-system-x86_64 /usr/share/OVMF/OVMF_CODE_4M.fd /usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so iscsi-test-cu iscsid fio fusermount3 sfdisk mkfs.fat mcopy objcopy setfacl setcap /usr/lib/grub/i386-pc/boot.img)
 # What the tests of shell completion and man pages run, and what builds and boots the package's minimal Debian.
 package_needs=(zsh fish mandoc mmdebstrap systemd-nspawn)
 # What the tests of file sync run: ssh, and a file system that ignores case.

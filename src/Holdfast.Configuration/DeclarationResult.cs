@@ -35,7 +35,8 @@ public sealed record DeclarationResult(ImmutableArray<RoleSpec> Roles, Immutable
         var root = $"roles.{declared.Name}";
         return declared with
         {
-            Desired = GivenPaths.Contains($"{root}.desired") ? declared.Desired : present.Desired,
+            Desired = GivenPaths.Contains($"{root}.desired") && present.WriteBack is null ? declared.Desired : present.Desired,
+            WriteBack = present.WriteBack,
             Deleting = present.Deleting,
             Maintenance = present.Maintenance,
             Volume = declared.Volume is { } volume ? volume with { InMaintenance = present.Volume is { InMaintenance: true } } : null,

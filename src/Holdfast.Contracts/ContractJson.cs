@@ -3,6 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Deployment;
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
@@ -29,6 +30,7 @@ public static class ContractJson
             yield return DeploymentJson.Default;
             yield return SyncJson.Default;
             yield return DatabaseJson.Default;
+            yield return DisasterRecoveryJson.Default;
         }
     }
 

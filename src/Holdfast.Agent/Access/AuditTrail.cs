@@ -9,6 +9,7 @@ using Holdfast.Agent.Local;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Contracts;
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
@@ -28,7 +29,7 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
     private const int ForgetEvery = 50;
 
     /// <summary>For when the store has no majority and never will: what cannot be recorded there is on record in this node's journal alone.</summary>
-    private static readonly string Recovery = AgentApi.Recover.Path;
+    private static readonly string[] Recoveries = [AgentApi.Recover.Path, DisasterRecoveryApi.RestoreQuorum.Path];
 
     /// <summary>Records a change, lets it be carried out, and records what came of it.</summary>
     public async Task FollowAsync(HttpContext http, RequestDelegate next, Caller caller, Contract? contract)
@@ -37,7 +38,7 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
         var (key, revision) = (KeyOf(record.At), 0L);
         try
         {
-            if (node() is { } local && contract?.Path != Recovery) revision = await PutAsync(local, key, record, 0, http.RequestAborted);
+            if (node() is { } local && !Recoveries.Contains(contract?.Path)) revision = await PutAsync(local, key, record, 0, http.RequestAborted);
         }
         catch (HoldfastException error)
         {

@@ -51,7 +51,8 @@ public static class ResourceTypes
     {
         foreach (var resource in role.Resources)
         {
-            if (TryFind(resource.Type, out var type)) RecordFormat.RequireKey($"type: {type.Name}", type.SinceFormat, format, $"Role {role.Name}");
+            if (!TryFind(resource.Type, out var type)) continue;
+            foreach (var (key, needed) in type.NewerKeysOf(resource).Prepend(($"type: {type.Name}", type.SinceFormat))) RecordFormat.RequireKey(key, needed, format, $"Role {role.Name}");
         }
     }
 

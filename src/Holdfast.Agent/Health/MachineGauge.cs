@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Holdfast.Agent.Health;
 
 /// <summary>Reads what is left of a machine's disk and memory.</summary>
-internal static class MachineGauge
+public static class MachineGauge
 {
     /// <summary>Returns the bytes free and in all on the file system of a folder; nothing when they cannot be read, since then nobody knows.</summary>
     public static (long Free, long Size) Disk(string folder)

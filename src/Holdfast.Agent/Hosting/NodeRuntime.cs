@@ -2,6 +2,7 @@ using Holdfast.Agent.Access;
 using Holdfast.Agent.Backups;
 using Holdfast.Agent.Databases;
 using Holdfast.Agent.Deployment;
+using Holdfast.Agent.DisasterRecovery;
 using Holdfast.Agent.Doctor;
 using Holdfast.Agent.Doors;
 using Holdfast.Agent.Etcd;
@@ -72,6 +73,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             new DeploymentFeature(node, operations, membership, doctor),
             new RecoveriesFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),
             new DatabaseFeature(node, operations, _roles, status), new VolumeFeature(node, operations, status),
+            new DisasterRecoveryFeature(node, operations, membership, vaults, peers),
         ];
         _routes = new(MapEndpoints);
     }

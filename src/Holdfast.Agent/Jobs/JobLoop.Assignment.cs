@@ -29,9 +29,12 @@ internal sealed partial class JobLoop
         Trace = Traces.Parent,
         BytesPerSecond = NodeSettingsRules.Bandwidth(resource.Text("bandwidth") is { } rate ? JobReading.BytesOf(rate) : null, OfNode.Bandwidth), ReadBytesPerSecond = OfNode.Bandwidth,
         Attached = AttachedHere, Logins = logins,
+        Shared = IsMachineBackup(resource) && _desk.Feed.Current is { } all ? Volumes.SharedVolumes.All(all.View) : [], StateDirectory = IsMachineBackup(resource) ? _desk.Files.StateDirectory : null,
         Disks = _desk.Feed.Current is { } state ? await DisksOfJob.FindAsync(state.View, RoleNow ?? _resource.Role, resource, _resource.Node, _abandoned.Token) : [],
         Properties = _desk.Feed.Current is { } known ? DatabaseJobs.PropertiesOn(known.View, resource, _resource.Node) : resource.Properties,
     };
+
+    private bool IsMachineBackup(ResourceSpec resource) => JobKinds.OptionsOf(Job.Value, resource) is BackupJob { Machine: true };
 
     /// <summary>The vaults on servers that the job's worker opens.</summary>
     private IReadOnlyList<string> ServersOf(ResourceSpec resource) => [.. JobKinds.OptionsOf(Job.Value, resource)?.Servers() ?? []];

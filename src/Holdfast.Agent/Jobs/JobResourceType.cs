@@ -30,6 +30,8 @@ internal sealed class JobResourceType : IResourceType
         JobReading.Read(role.Name, resource, out var complaints);
         foreach (var (property, message) in JobKinds.Validate(resource).Concat(complaints)) yield return new(ResourceProperties.PathOf(role, resource, property), message);
         if (resource.Text("run") == SyncJob.Kind.Name && role.Sync is null) yield return new(ResourceProperties.PathOf(role, resource, "run"), "is sync, which a job cannot set; use a document with kind: Sync.");
+        if (JobKinds.OptionsOf(role.Name.Value, resource) is BackupJob { Machine: true } && role.PossibleOwners is not [_])
+            yield return new(ResourceProperties.PathOf(role, resource, BackupJob.MachineKey), "needs possible-owners with exactly one node: the machine to back up.");
         if (role.Mode == RoleMode.Everywhere) yield return new($"roles.{role.Name}.mode", "is everywhere; a job runs on one node at a time.");
         if (role.Resources.Count(other => other.Type == TypeName) > 1) yield return new(ResourceProperties.PathOf(role, resource, "type"), "is job, but the role already has one; a role can have only one job.");
     }

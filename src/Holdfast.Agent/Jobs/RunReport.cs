@@ -21,7 +21,7 @@ internal static class RunReport
         var options = JobKinds.OptionsOf(job.Name.Value, resource);
         return new RunSubject(
             job.Kind, resource.Text("vault") is { } vault ? VaultPlace.Split(vault).Place : null, options?.SnapshotHost(),
-            options is ImageJob image ? [image.Path] :
+            options is ImageJob image ? [image.Path] : options is BackupJob { Machine: true } ? ["/"] :
             [.. resource.List("paths").Concat(volumes.Where(volume => volume.Value == "in").Select(volume => volume.Key)).Except(volumes.Where(volume => volume.Value == "out").Select(volume => volume.Key))],
             [.. resource.List("tags")]);
     }

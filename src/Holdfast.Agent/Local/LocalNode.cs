@@ -31,7 +31,8 @@ internal sealed class LocalNode : IAsyncDisposable
         {
             Keys = new NodeKeys(TrustFolder(options));
             EtcdOptions = OptionsFor(identity, Keys, identity.Voters);
-            Store = new EtcdClusterStore(EtcdOptions) { LeaderChange = TimingProfile.Find(identity.Profile).LeaderChange };
+            Store = new EtcdClusterStore(EtcdOptions);
+            UseTiming(identity.Profile);
         }
         else if (identity.Store == StoreKind.Postgres)
         {
@@ -89,6 +90,7 @@ internal sealed class LocalNode : IAsyncDisposable
         Endpoints = Endpoints(identity, voters),
         CurrentCertificate = () => keys.CurrentCertificate().TargetCertificate,
         CurrentAuthorities = keys.Authorities,
+        ConnectTimeout = new[] { EtcdOptions.DefaultConnectTimeout, TimingProfile.Find(identity.Profile).CommitTime }.Max(),
     };
 
     /// <summary>Keeps a change of this node's identity, here and in its file.</summary>
@@ -100,7 +102,7 @@ internal sealed class LocalNode : IAsyncDisposable
             var next = change(Identity);
             next.Save(_stateDirectory); // First: what is not in the file is found to differ again.
             Identity = next;
-            if (Store is EtcdClusterStore etcd) etcd.LeaderChange = TimingProfile.Find(next.Profile).LeaderChange;
+            UseTiming(next.Profile);
         }
     }
 
@@ -135,5 +137,12 @@ internal sealed class LocalNode : IAsyncDisposable
     private void Doubt(string reason)
     {
         if (Feed.Current is { } before && before.View.Leases.TryGetValue(Name, out var lease)) Doubted = (lease.Value.Incarnation, reason);
+    }
+
+    private void UseTiming(string profileName)
+    {
+        if (Store is not EtcdClusterStore etcd) return;
+        var profile = TimingProfile.Find(profileName);
+        (etcd.LeaderChange, etcd.CommitTime) = (profile.LeaderChange, profile.CommitTime);
     }
 }

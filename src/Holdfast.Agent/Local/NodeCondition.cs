@@ -42,7 +42,7 @@ internal sealed class NodeCondition(LocalNode local)
                 ErrorKind.Conflict,
                 "node.left-behind",
                 left,
-                "Clear this machine's state directory and join it again: 'holdfast cluster token' on a node of the cluster, then 'holdfast node join' here."
+                "If a recovery has replaced this node, power it off. Otherwise clear this machine's state directory and join it again: 'holdfast cluster token' on a node of the cluster, then 'holdfast node join' here."
             );
         if ((local.Feed.Outgrown ?? (holdsLease ? null : AddressProblem)) is { } problem)
             throw new HoldfastException(problem.Kind, problem.Code, problem.Message, problem.Hint);

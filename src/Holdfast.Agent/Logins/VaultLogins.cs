@@ -33,7 +33,7 @@ internal sealed class VaultLogins(ClusterRegistry registry, Func<CancellationTok
     }
 
     /// <summary>Saves a vault password. A reference never gets another value, because that would destroy a password.</summary>
-    /// <exception cref="HoldfastException">Codes <c>vault-login.invalid</c>, <c>store.conflict</c>.</exception>
+    /// <exception cref="HoldfastException">Codes <c>vault-login.invalid</c>, <c>vault-login.exists</c>, <c>store.conflict</c>.</exception>
     public Task SealPasswordAsync(string reference, string password, CancellationToken cancellationToken) =>
         string.IsNullOrEmpty(password) ? throw Invalid("password: is empty.") : WriteAsync(RequireReference(reference), new VaultLogin("", password), cancellationToken);
 
@@ -49,7 +49,8 @@ internal sealed class VaultLogins(ClusterRegistry registry, Func<CancellationTok
             var (key, revision) = await keyNow(cancellationToken);
             var present = await registry.FindAsync(RegistryKeys.Secrets + name, RegistryJson.Default.SealedSecret, cancellationToken);
             if (present is null && login is null) return;
-            if (present is not null && login is not null && SealedPassword.IsReference(place)) throw Invalid($"reference: {place} is already in use.");
+            if (present is not null && login is not null && SealedPassword.IsReference(place))
+                throw new HoldfastException(ErrorKind.Conflict, "vault-login.exists", $"The reference {place} is already in use.", "Choose another reference.");
             var value = login is null ? default(ReadOnlyMemory<byte>?) : NodeKeys.SealedRecord(key, JsonSerializer.SerializeToUtf8Bytes(login, ApiJson.Default.VaultLogin), name);
             // A key that is rotated at this moment would not open it.
             var outcome = await registry.Store.CommitAsync(new([new(RegistryKeys.Secrets + name, present?.Revision ?? 0), new(RegistryKeys.ClusterKey, revision)], [new(RegistryKeys.Secrets + name, value)]), cancellationToken);

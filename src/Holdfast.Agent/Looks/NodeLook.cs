@@ -27,6 +27,7 @@ internal static class NodeLook
     internal static string[] ArgumentsOf(LookRequest request, string runDirectory)
     {
         if (request.Kind == LookKind.Volumes) return ["volumes", "--json", "--run-dir", runDirectory];
+        if (request.Kind == LookKind.RecoveryScenarios) return ["recover", "scenarios", "--json"];
         if (request.Kind == LookKind.Probe) return ["vault", "probe", "--json", "--give-up-after", "5s", "--vault", Given(request.Vault, "vault")];
         string[] vault = ["--json", "--vault", Given(request.Vault, "vault"), "--password-file", Given(request.PasswordFile, "passwordFile")];
         string[] inside = request.Inside ? ["--inside"] : [];
@@ -38,6 +39,11 @@ internal static class NodeLook
             LookKind.Differences => ["diff", .. vault, "--", Given(request.Other, "other"), Given(request.Snapshot, "snapshot")],
             LookKind.Keys => ["vault", "key", "list", .. vault],
             LookKind.WorkPreview when request.Work is { } work => [.. work.Command(vault, rehearse: true)],
+            LookKind.RecoveryPlan when request.Recovery is { } recovery =>
+            [
+                "recover", "plan", .. vault, "--run-dir", runDirectory, .. recovery.Cluster is { } cluster ? (string[])[$"--cluster={cluster}"] : [],
+                .. recovery.Options?.Select(option => $"--set={option.Key}={option.Value}") ?? [], "--", Given(recovery.Scenario, "scenario"),
+            ],
             LookKind.Statistics => ["stats", .. vault],
             LookKind.Files => ["ls", .. vault, .. inside, "--", Given(request.Snapshot, "snapshot"), request.Path ?? "/"],
             LookKind.RestorePreview when request.Database is { } database => [.. database.Command(Given(request.Target, "target")), .. vault, "--dry-run", .. database.Names()],

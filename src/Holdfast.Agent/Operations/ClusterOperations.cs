@@ -82,12 +82,18 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     {
         if (ClusterStop.Covers(Situation().View, role))
             throw new HoldfastException(ErrorKind.Conflict, "cluster.stopped", $"Role {role} cannot start while the cluster is stopped.", "Run 'holdfast cluster start' first.");
-        await UpdateRoleAsync(role, spec => spec with { Desired = DesiredState.Online }, cancellationToken, byHand: true);
+        await UpdateRoleAsync(role, spec => spec.WriteBack is null ? spec with { Desired = DesiredState.Online } : throw WriteBackRules.Held(spec), cancellationToken, byHand: true);
+        await RetryFailedAsync(role, cancellationToken);
+        journal.Add("role.start-asked", $"Role {role} is set to online.", role.Value);
+        return $"Role {role} is set to online.";
+    }
+
+    /// <summary>Gives a role that failed too often, and its instances, a new chance.</summary>
+    public async Task RetryFailedAsync(RoleName role, CancellationToken cancellationToken)
+    {
         static IEnumerable<RoleName> Failed(ClusterView view, RoleName role) => view.Placements.Values.Where(placement => placement.Value.Role.Role == role && placement.Value.Phase == PlacementPhase.Failed).Select(placement => placement.Value.Role);
         if (Failed(Situation().View, role).Any())
             await CommitAsync((view, seen) => [.. Failed(view, role).Select(failed => Planner.PlanRestartAfterFailure(view, failed, seen.Wall))], cancellationToken);
-        journal.Add("role.start-asked", $"Role {role} is set to online.", role.Value);
-        return $"Role {role} is set to online.";
     }
 
     /// <summary>Wants a role offline.</summary>

@@ -47,6 +47,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
                 throw new HoldfastException(ErrorKind.Conflict, "role.being-deleted", $"Role {role.Name} is being deleted.", "Wait until it is gone ('holdfast role list'), then apply again.");
             if (present is { } other && other.Value.Mode != role.Mode && view.Placements.Values.Any(placement => placement.Value.Role.Role == role.Name && !placement.Value.IsFree))
                 throw new HoldfastException(ErrorKind.Conflict, "role.mode-change", $"Role {role.Name} cannot change from mode {PolicyText.Format(other.Value.Mode)} to {PolicyText.Format(role.Mode)} while it is running.", $"Stop it first: holdfast role stop {role.Name} --wait");
+            if (present?.Value is { WriteBack.Order.Disk: var disk } held && DeviceOf(held, disk) != DeviceOf(role, disk)) throw WriteBackRules.Held(held);
             roles.Add((present?.Value, declared.Over(present?.Value, role), present?.Revision ?? 0));
         }
 
@@ -63,6 +64,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         if (ClientOwners.Validate(changed.Select(role => role.After), view).ToList() is { Count: > 0 } misplaced) throw DeclarationErrors.Of(misplaced);
         if (changed.SelectMany(role => DatabaseChanges.Validate(role.Before, role.After, view)).ToList() is { Count: > 0 } refused) throw DeclarationErrors.Of(refused);
         if (changed.SelectMany(role => VolumeRelations.ValidateChange(role.Before, role.After, view, after.Values)).ToList() is { Count: > 0 } inUse) throw DeclarationErrors.Of(inUse);
+        if (changed.SelectMany(role => Resources.Disks.IscsiDisk.ValidateChange(role.Before, role.After)).ToList() is { Count: > 0 } stale) throw DeclarationErrors.Of(stale);
         if (judge is not null && changed.SelectMany(role => JobChecks.Problems(role.After, judge)).ToList() is { Count: > 0 } unfit) throw DeclarationErrors.Of(unfit);
         foreach (var role in changed) RecordFormat.Require(role.After, operations.Format, $"{(role.After.Sync is null ? "Role" : "Sync")} {role.After.Name}"); // Also when it is only asked what would change; and before nodes of an older build are asked, to whom it would be a mistake.
         foreach (var role in changed) ResourceTypes.RequireFormat(role.After, operations.Format);
@@ -84,6 +86,9 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
             calendars.Count == 0 ? null : [.. calendars.Select(calendar => new CalendarChange(calendar.After.Name, calendar.Known is null ? "create" : calendar.Known.Value.Value == calendar.After ? "unchanged" : "update"))],
             Warnings: warnings.Count == 0 ? null : warnings);
     }
+
+    private static string? DeviceOf(RoleSpec role, string disk) =>
+        role.Resources.FirstOrDefault(resource => resource.Name.Value == disk && resource.Type == Resources.Disks.DiskResourceType.TypeName && role.Mode == RoleMode.Single)?.Text("device");
 
     private static void RequireCalendars(IEnumerable<RoleSpec> roles, IReadOnlySet<string> calendars)
     {

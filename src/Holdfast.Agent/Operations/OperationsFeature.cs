@@ -16,6 +16,8 @@ internal sealed class OperationsFeature(NodeContext node, PlanningFeature planni
     public ClusterOperations Cluster { get; } =
         new(node.Name, node.Local.RetryingRegistry, node.Feed, planning.Planner, node.Journal, node.Time);
 
+    public WriteBackOperations WriteBacks => field ??= new(Cluster, node.Time);
+
     public Declaring Declaring =>
         field ??= new(
             node.Name,

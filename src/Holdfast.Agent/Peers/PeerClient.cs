@@ -14,6 +14,7 @@ using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Configuration;
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Tracing;
@@ -201,6 +202,11 @@ internal sealed class PeerClient : IPeers, IDisposable
     /// <exception cref="HoldfastException">Code <c>node.unreachable</c>, or the problem that it answered with.</exception>
     public Task<PeerThawAnswer> ThawAsync(NodeRecord owner, RoleName role, CancellationToken cancellationToken) =>
         SendAsync(_http, Address(owner, $"v1/peer/thaw/{role}"), new PeerPromoteRequest(owner.Name.Value), PeerJson.Default.PeerPromoteRequest, PeerJson.Default.PeerThawAnswer, cancellationToken);
+
+    /// <summary>Has a node inspect one of its disks.</summary>
+    /// <exception cref="HoldfastException">Code <c>node.unreachable</c>, or the problem that it answered with.</exception>
+    public Task<DiskFacts> InspectDiskAsync(NodeRecord node, InspectDiskRequest request, CancellationToken cancellationToken) =>
+        SendAsync(_http, Address(node, "v1/peer/inspect-disk"), request, DisasterRecoveryJson.Default.InspectDiskRequest, DisasterRecoveryJson.Default.DiskFacts, cancellationToken);
 
     /// <summary>Has a node look at something on it.</summary>
     /// <exception cref="HoldfastException">Code <c>node.unreachable</c>, or the problem that it answered with.</exception>

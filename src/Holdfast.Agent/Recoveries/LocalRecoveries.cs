@@ -56,7 +56,7 @@ internal sealed class LocalRecoveries(string runDirectory, VaultLogins logins, E
     /// <summary>Starts a backup that outlives the request.</summary>
     public async Task<RecoveryBackup> StartBackupAsync(NodeBackup request)
     {
-        var (id, disk) = request;
+        var (id, disk, continueChain) = request;
         var started = new RecoveryBackup(
             disk,
             time.GetUtcNow(),
@@ -78,7 +78,7 @@ internal sealed class LocalRecoveries(string runDirectory, VaultLogins logins, E
             _backups[id] = started;
         }
 
-        var running = BackUpAsync(id, started);
+        var running = BackUpAsync(id, new(disk, continueChain), started);
         await Task.WhenAny(running, Task.Delay(BackupStartLimit, time));
         return running.IsCompleted ? await running : started;
     }
@@ -114,11 +114,11 @@ internal sealed class LocalRecoveries(string runDirectory, VaultLogins logins, E
         static string[] Option(string name, string? value) => value is null ? [] : [name, value];
     }
 
-    private async Task<RecoveryBackup> BackUpAsync(string id, RecoveryBackup backup)
+    private async Task<RecoveryBackup> BackUpAsync(string id, RecoveryCommand.Backup command, RecoveryBackup backup)
     {
         try
         {
-            var reply = await _control.SendAsync(id, new RecoveryCommand.Backup(backup.Disk), CancellationToken.None);
+            var reply = await _control.SendAsync(id, command, CancellationToken.None);
             var message = reply.Message ?? $"Saved snapshot {reply.Snapshot}.";
             backup = backup with
             {

@@ -48,7 +48,7 @@ internal sealed class RecoveriesFeature(
         routes.MapRaw(RecoveryApi.Screen, WriteScreenAsync);
         routes.Map(RecoveryApi.SendKeys, (http, request) => SendKeysAsync(http, request));
         routes.Map(RecoveryApi.Backup, async (http, request) =>
-            await _nodes.StartBackupAsync(await FindAsync(http), request.Disk, http.RequestAborted)
+            await _nodes.StartBackupAsync(await FindAsync(http), request, http.RequestAborted)
         );
         routes.Map(RecoveryApi.Mirror, (http, request) => StartMirrorAsync(http, request, lifecycle));
         routes.Map(RecoveryApi.FinishMirror, (http, request) =>

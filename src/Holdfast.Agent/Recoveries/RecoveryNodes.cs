@@ -57,9 +57,13 @@ internal sealed class RecoveryNodes(
         return CallAsync(recovery.Node!, "command", body, Json.NodeCommand, () => local.SendAsync(body, token), token);
     }
 
-    public Task<RecoveryBackup> StartBackupAsync(RecoveryInfo recovery, int disk, CancellationToken token)
+    public Task<RecoveryBackup> StartBackupAsync(
+        RecoveryInfo recovery,
+        BackupDiskRequest request,
+        CancellationToken token
+    )
     {
-        var body = new NodeBackup(recovery.RequireRunning().Id, disk);
+        var body = new NodeBackup(recovery.RequireRunning().Id, request.Disk, request.ContinueChain);
         return CallAsync(recovery.Node!, "backup", body, Json.NodeBackup, () => local.StartBackupAsync(body), token);
     }
 

@@ -10,7 +10,7 @@ internal sealed record NodeRecoveries(RecoverySurvey Survey, IReadOnlyDictionary
 /// <summary>A command for the control socket of the recovery <paramref name="Id"/>.</summary>
 internal sealed record NodeCommand(string Id, RecoveryCommand Command);
 
-internal sealed record NodeBackup(string Id, int Disk);
+internal sealed record NodeBackup(string Id, int Disk, bool ContinueChain = false);
 
 /// <summary>Asks which processes outside <paramref name="ExemptUnits"/> use the mounts of a recovery.</summary>
 internal sealed record NodeUsage(IReadOnlyList<string> Directories, IReadOnlyList<string> ExemptUnits);

@@ -30,13 +30,14 @@ internal sealed class ClusterRecovery(LocalNode local, LocalMember etcdMember, L
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Recovers; <paramref name="tell"/> is given each step that was done.</summary>
+    /// <param name="backup">What the new store is filled from instead of this voter's copy.</param>
     /// <exception cref="HoldfastException">Codes <c>recover.*</c>: why it must not be done, or not here.</exception>
-    public async Task<string> RecoverAsync(Func<string, Task> tell, CancellationToken cancellationToken)
+    public async Task<string> RecoverAsync(Func<string, Task> tell, CancellationToken cancellationToken, BackupSource? backup = null)
     {
         if (local is { Identity.Store: StoreKind.Postgres, Keys: { } trusted }) return await RecoverDatabaseAsync(new PostgresOptions { Address = PostgresAddress.Parse(trusted.LoadStoreAddress()) }, tell, cancellationToken);
         if (etcdMember.Supervisor is not { } etcd || local.Keys is not { } keys)
             throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {local.Name} has no copy of the store.", $"Run this on a voter: {string.Join(", ", local.Identity.Voters)}.");
-        await RequireLostAsync(cancellationToken);
+        await RequireLostAsync(cancellationToken, emptyIsLost: backup is not null);
         await tell($"the store did not respond for {SilentFor.TotalSeconds:0} s");
         await EndIncarnationAsync(cancellationToken);
         await tell("confirmed that no resources are running on this node");
@@ -48,18 +49,22 @@ internal sealed class ClusterRecovery(LocalNode local, LocalMember etcdMember, L
         var copy = Path.Combine(options.StateDirectory, "recovery");
         try
         {
-            var old = await ReadCopyAsync(etcd, copy, cancellationToken);
+            var old = backup?.Records ?? await ReadCopyAsync(etcd, copy, cancellationToken);
+            var origin = backup is null ? "this node's copy of the store" : "a configuration backup";
             var view = ViewBuilder.From(old);
             var settings = view.Settings ?? throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", "This node's copy of the store contains no cluster.", "Recover on another voter, or create a new cluster and restore a backup into it.");
-            await tell($"read this node's copy of the store, {old.Records.Count} records as of revision {old.Revision}");
+            await tell($"read {origin}, {old.Records.Count} records as of revision {old.Revision}");
 
-            var lost = view.Nodes.Values.Select(node => node.Value).Where(node => node is { Voter: true, Intent: not NodeIntent.Evicted } && node.Name != local.Name).ToList();
+            var lost = view.Nodes.Values.Select(node => node.Value)
+                .Where(node => node.Voter || backup?.Replacements.ContainsKey(node.Name.Value) == true)
+                .Where(node => node.Intent != NodeIntent.Evicted && node.Name != local.Name).ToList();
             var generation = Generations.Fresh(Math.Max(settings.Generation, local.Identity.Generation), time.GetUtcNow());
-            var revoked = Revoke(old, keys, lost);
+            var renewal = backup?.Renew(time.GetUtcNow());
+            var revoked = Revoke(old, keys, backup?.ClusterKey ?? keys.LoadClusterKey(), [.. lost.SelectMany(node => node.Serials()), .. renewal?.FormerSerials ?? []]);
             var rebirth = new StoreRebirth(local.Name, generation)
             {
                 Lost = [.. lost.Select(node => node.Name)],
-                Replaced = ImmutableDictionary<string, ReadOnlyMemory<byte>>.Empty.Add(RegistryKeys.Revoked, RegistryJson.Encode(revoked, RegistryJson.Default.RevocationRecord)),
+                Replaced = ImmutableDictionary<string, ReadOnlyMemory<byte>>.Empty.Add(RegistryKeys.Revoked, RegistryJson.Encode(revoked, RegistryJson.Default.RevocationRecord)).AddRange(renewal?.Records ?? []),
             };
             var shutFor = StoreRebirth.ShutFor(old, keeper.Profile);
             while (clock.Now.ObservedSince(shutSince) < shutFor) await Task.Delay(Poll, time, cancellationToken);
@@ -67,10 +72,12 @@ internal sealed class ClusterRecovery(LocalNode local, LocalMember etcdMember, L
 
             var identity = FreshEtcd.IdentityOf(local.Identity, generation);
             await new FreshEtcd(options, leash, journal, time).FillAsync(identity, keys, keeper.Profile, rebirth, old, cancellationToken);
+            renewal?.Install(keys);
             keys.InstallRevocations(revoked.List);
             identity.Save(options.StateDirectory); // From here on this is the store.
-            journal.Add("cluster.recovered", $"The cluster was recovered from this node's copy of the store, in generation {generation}, without {Names(lost)}.");
-            return $"The cluster was recovered with {local.Name} as its only voter, in generation {generation}. {Names(lost)} {(lost.Count == 1 ? "is" : "are")} evicted: clear their state directories and join them again. Roles that need manual fencing confirmation wait for 'holdfast node confirm-down'.";
+            journal.Add("cluster.recovered", $"The cluster was recovered from {origin}, in generation {generation}, without {Names(lost)}.");
+            var evicted = lost.Count == 0 ? "" : $"{Names(lost)} {(lost.Count == 1 ? "is" : "are")} evicted: clear their state directories and join them again. ";
+            return $"The cluster was recovered with {local.Name} as its only voter, in generation {generation}. {evicted}Roles that need manual fencing confirmation wait for 'holdfast node confirm-down'.";
         }
         catch
         {
@@ -109,14 +116,16 @@ internal sealed class ClusterRecovery(LocalNode local, LocalMember etcdMember, L
         return $"The cluster was recovered from the current database contents, in generation {generation}. Roles that need manual fencing confirmation wait for 'holdfast node confirm-down'.";
     }
 
-    private async Task RequireLostAsync(CancellationToken cancellationToken)
+    /// <param name="emptyIsLost">A sole voter that has lost its copy starts an empty store, which responds.</param>
+    private async Task RequireLostAsync(CancellationToken cancellationToken, bool emptyIsLost = false)
     {
         var since = time.GetTimestamp();
         do
         {
             try
             {
-                await local.Registry.Store.ReadAsync(RegistryKeys.Settings, cancellationToken);
+                var settings = await local.Registry.Store.ReadAsync(RegistryKeys.Settings, cancellationToken);
+                if (emptyIsLost && settings.Records.IsEmpty) break;
                 throw new HoldfastException(ErrorKind.Conflict, "recover.not-needed", "The cluster store is available, so no recovery is needed.", "To remove a failed node, use 'holdfast node evict'.");
             }
             catch (StoreUnavailableException)
@@ -163,11 +172,11 @@ internal sealed class ClusterRecovery(LocalNode local, LocalMember etcdMember, L
         return old;
     }
 
-    private RevocationRecord Revoke(StoreView old, NodeKeys keys, IReadOnlyCollection<NodeRecord> lost)
+    private RevocationRecord Revoke(StoreView old, NodeKeys keys, byte[] clusterKey, IReadOnlyList<string> serials)
     {
         var before = old.Records.TryGetValue(RegistryKeys.Revoked, out var record) ? RegistryJson.Decode(record.Value, RegistryJson.Default.RevocationRecord) : null;
-        var authority = keys.OpenAuthority(keys.LoadClusterKey(), RegistryJson.Decode(old.Records[RegistryKeys.AuthorityKey].Value, RegistryJson.Default.SealedSecret));
-        return authority.Revoke(before, lost.SelectMany(node => node.Serials()), time.GetUtcNow());
+        var authority = keys.OpenAuthority(clusterKey, RegistryJson.Decode(old.Records[RegistryKeys.AuthorityKey].Value, RegistryJson.Default.SealedSecret));
+        return authority.Revoke(before, serials, time.GetUtcNow());
     }
 
     private static void Copy(string from, string to)

@@ -1,5 +1,7 @@
 using System.Net.Http.Json;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using Holdfast.Agent.Access;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Local;
@@ -24,14 +26,16 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
     /// <summary>What this node says of itself, and of the node that asks.</summary>
-    public PeerStanding StandingOf(string asking)
+    public PeerStanding StandingOf(string asking, X509Certificate2? certificate)
     {
         var state = local.Feed.Current;
         var (generation, store) = Known();
         var member = EntityName.IsValid(asking) && state is not null && state.View.Nodes.TryGetValue(new NodeName(asking), out var node) && node.Value.Intent != NodeIntent.Evicted;
         // What the store says of its mark, if it could be asked since this agent began; else what was noted beside this node's own copy.
         var mark = state is null ? etcdMember.Mark?.SeenOf(asking) : member && state.View.Leases.TryGetValue(new NodeName(asking), out var lease) ? lease.Value.CopyMark : null;
-        return new(local.Identity.ClusterId, generation, store, state is not null && local.Feed.Trouble is null, member, mark ?? 0);
+        // A replacement may have joined under the name of the machine that asks.
+        var isSameMachine = Gate.NodeOf(state?.View, certificate)?.Value == asking;
+        return new(local.Identity.ClusterId, generation, store, state is not null && local.Feed.Trouble is null, member && isSameMachine, mark ?? 0);
     }
 
     /// <summary>Whether an answer shows that the cluster began anew without this node. The same store in a later generation does not: this node reads it too, only later.</summary>

@@ -63,7 +63,8 @@ internal sealed class MemberStart(LocalNode local, NodeCondition condition, Loca
                 }
 
                 List<MarkSighting> sightings = [.. answers.Select(answer => new MarkSighting(answer.Standing.CopyMark, answer.Standing.Quorate))];
-                switch (CopyFreshness.Judge(mark.Own, local.Identity.Voters.Length, sightings, mark.OfThisBoot))
+                var isEmpty = !Directory.Exists(Path.Combine(etcd.DataDirectory, "member"));
+                switch (CopyFreshness.Judge(mark.Own, local.Identity.Voters.Length, sightings, mark.OfThisBoot, isEmpty))
                 {
                     case CopyVerdict.Unproven:
                         condition.CopyProblem = $"Node {local.Name} does not vote yet: no reachable node can confirm that its copy of the cluster store is current. Bring another voter back online. If they are permanently lost: holdfast cluster recover";

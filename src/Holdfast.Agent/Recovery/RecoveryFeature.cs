@@ -3,6 +3,7 @@ using Holdfast.Agent.Features;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Membership;
 using Holdfast.Agent.Peers;
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store.Postgres;
@@ -97,21 +98,31 @@ internal sealed class RecoveryFeature : IAgentFeature, IDisposable
         routes.MapProgress(AgentApi.Recover, async (http, report) =>
             await ExclusiveAsync(() => RecoverAsync(http, report), http.RequestAborted)
         );
+        routes.Map(DisasterRecoveryApi.RestoreQuorum, (http, request) =>
+            ExclusiveAsync(() => RecoverAsync(http, _ => Task.CompletedTask, request), http.RequestAborted)
+        );
         routes.MapProgress(AgentApi.MoveStore, (http, request, report) =>
             ExclusiveAsync(() => MoveAsync(http, request, report), http.RequestAborted)
         );
         routes.MapPeer(
             "GET /v1/peer/standing",
             () => PeerJson.Default.PeerStanding,
-            http => Task.FromResult(_leftBehind.StandingOf(http.Query("node") ?? ""))
+            http => Task.FromResult(_leftBehind.StandingOf(http.Query("node") ?? "", http.Connection.ClientCertificate))
         );
     }
 
     public void Dispose() => _exclusive.Dispose();
 
-    private async Task<string> RecoverAsync(HttpContext http, Func<string, Task> report)
+    private async Task<string> RecoverAsync(
+        HttpContext http,
+        Func<string, Task> report,
+        RestoreQuorumRequest? request = null
+    )
     {
-        var result = await _recovery.RecoverAsync(report, http.RequestAborted);
+        var source = request?.Backup is { } backup
+            ? BackupSource.Open(backup, request.ClusterKey, request.Replacements, _node.Local)
+            : null;
+        var result = await _recovery.RecoverAsync(report, http.RequestAborted, source);
         EndAfterResponse(http);
         return result;
     }

@@ -18,6 +18,9 @@ public interface IResourceType
     /// <summary>Gets the first record format in which every node knows the type.</summary>
     int SinceFormat => Cluster.Upgrades.RecordFormat.First;
 
+    /// <summary>The keys or values of a resource that came after its type, each with the first record format that has it.</summary>
+    IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) => [];
+
     /// <summary>Gets whether a running resource carries out a requested restart itself, so that the role runner leaves it online.</summary>
     bool RestartsItself => false;
 
@@ -84,6 +87,9 @@ public sealed record ResourceContext
 
     /// <summary>Gets whether something on this node must stop before a shared volume's mount or server does.</summary>
     public Func<RoleName, bool> IsVolumeInUse { get; init; } = _ => false;
+
+    /// <summary>Gets where write-backs are recorded; null where there are none, as in a simulation.</summary>
+    internal Disks.IWriteBackRecords? WriteBacks { get; init; }
 
     /// <summary>Gets this node's live migrations; null where there are none, as in a simulation.</summary>
     internal VirtualMachines.LiveMigrations? Migrations { get; init; }

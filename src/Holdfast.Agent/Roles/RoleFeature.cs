@@ -91,6 +91,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
             Databases = _databases,
             IsVolumeInUse = volume => _runner!.IsVolumeInUse(volume),
             Migrations = _migrations,
+            WriteBacks = operations.WriteBacks,
         };
         _runner = new RoleRunner(
             node.Registry,

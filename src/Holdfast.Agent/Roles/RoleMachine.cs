@@ -363,7 +363,12 @@ internal sealed record RoleMachine
 
     /// <summary>Whether a resource is wanted online, with everything it stands on, down to the last.</summary>
     private bool IsWanted(ResourceName name) =>
-        Spec.Resources.FirstOrDefault(r => r.Name == name) is { Desired: DesiredState.Online } declared && declared.DependsOn.All(IsWanted);
+        Spec.Resources.FirstOrDefault(r => r.Name == name) is { Desired: DesiredState.Online } declared && declared.DependsOn.All(IsWanted) && !WaitsForWriteBack(name);
+
+    /// <summary>During a write-back, only its disk and what that depends on may run.</summary>
+    private bool WaitsForWriteBack(ResourceName name) =>
+        Spec.WriteBack is { State: not WriteBackState.Reserved } held && name.Value != held.Order.Disk
+        && !Spec.Resources.Where(r => r.Name.Value == held.Order.Disk).SelectMany(disk => Dependencies.Of(Spec, disk)).Any(r => r.Name == name);
 
     /// <summary>What depends on a resource that must go offline once must do so too.</summary>
     private RoleMachine SpreadCycles()

@@ -309,7 +309,10 @@ internal sealed class StatusReport(
             Migration: placement.Migration is { } migration
                 ? new(migration.Id, migration.Target.Value, migration.Stage, migration.Error)
                 : null
-        );
+        )
+        {
+            WriteBack = spec.WriteBack,
+        };
     }
 
     private (string State, string Reason) State(RoleSpec spec, Placement placement, RoleStatus? status)
@@ -326,7 +329,9 @@ internal sealed class StatusReport(
         if (placement.IsFree)
             return (
                 "offline",
-                spec.Desired == DesiredState.Offline ? "its desired state is offline" : "waiting for placement"
+                spec.Desired == DesiredState.Online ? "waiting for placement"
+                : spec.WriteBack is null ? "its desired state is offline"
+                : "it is held by a volume recovery"
             );
         return status is null
             ? ("starting", "its owner has not reported yet")
@@ -371,6 +376,8 @@ internal sealed class StatusReport(
             yield return $"{missing.Message} {missing.Hint}";
         if (condition.MemberWaits is { } waits)
             yield return waits;
+        foreach (var role in view.Roles.Values.Select(role => role.Value).Where(role => role.WriteBack is not null))
+            yield return $"{WriteBackRules.Held(role).Message} {WriteBackRules.Held(role).Hint}";
         foreach (var path in failsafePaths?.Warnings ?? [])
             yield return path;
         if (leaseMode.Warning is { } leaseWarning)

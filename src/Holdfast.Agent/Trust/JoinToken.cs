@@ -23,7 +23,11 @@ internal sealed record JoinToken(string Id, byte[] Secret, string AuthorityFinge
 
     /// <summary>Makes a token that is taken to a node's API.</summary>
     public static JoinToken Create(string authorityFingerprint, string address, int port) =>
-        new(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(IdBytes)), RandomNumberGenerator.GetBytes(SecretBytes), authorityFingerprint, DoorAddress.At(address, port));
+        From(RandomNumberGenerator.GetBytes(IdBytes + SecretBytes), authorityFingerprint, address, port);
+
+    /// <summary>Makes a token from at least 30 unpredictable bytes.</summary>
+    public static JoinToken From(byte[] entropy, string authorityFingerprint, string address, int port) =>
+        new(Convert.ToHexStringLower(entropy, 0, IdBytes), entropy[IdBytes..(IdBytes + SecretBytes)], authorityFingerprint, DoorAddress.At(address, port));
 
     /// <summary>The record that the store keeps of it.</summary>
     public TokenRecord ToRecord(DateTimeOffset expires) => new(SHA256.HashData(Secret), expires);

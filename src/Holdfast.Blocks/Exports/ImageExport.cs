@@ -1,4 +1,6 @@
 using System.Globalization;
+using Holdfast.Blocks.Devices;
+using Holdfast.Blocks.Machines;
 using Holdfast.Blocks.Nbd;
 using Holdfast.Blocks.Overlays;
 using Holdfast.Blocks.Qemu;
@@ -35,18 +37,52 @@ public static class ImageExport
     )
     {
         var image = await ImageDevice.FindImageAsync(source, snapshot, cancellationToken);
-        var length = image.Info.Length;
+        var padding = ImageDevice.PaddedLength(image) - image.Info.Length;
+        return await WriteAsync(request, image.Info.Length, padding, path =>
+            ConvertAsync(source, image, request, path, cancellationToken)
+        );
+    }
+
+    /// <summary>Builds the machine's disk beside the target, and converts that.</summary>
+    /// <exception cref="HoldfastException"><c>export.*</c>, or an error of <see cref="MachineDisk"/>.</exception>
+    public static async Task<ExportResult> RunAsync(
+        MachineDisk disk,
+        ExportRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        await disk.ValidateAsync(cancellationToken);
+        return await WriteAsync(request, disk.Length, padding: 0, async path =>
+        {
+            using var scratch = ScratchDirectory.CreateUnique(
+                Path.GetDirectoryName(request.Target)!,
+                ".holdfast-machine-disk-"
+            );
+            var raw = Path.Join(scratch.Path, "disk.raw");
+            await disk.WriteAsync(raw, cancellationToken);
+            if (await ConvertAsync(raw, disk.Length, request, path, cancellationToken) is { } error)
+                throw Failed(request, error);
+        });
+    }
+
+    private static async Task<ExportResult> WriteAsync(
+        ExportRequest request,
+        long length,
+        long padding,
+        Func<string, Task> convert
+    )
+    {
         CheckLimits(request, length);
         try
         {
             using var file = ExportFile.Create(request.Target, request.Overwrite);
             file.Prepare();
-            await ConvertAsync(source, image, request, file.PartialPath, cancellationToken);
+            await convert(file.PartialPath);
             var isRaw = request.Format == "raw";
             var allocated = file.Complete(isRaw ? length : null);
             await (request.BeforePublish?.Invoke() ?? Task.CompletedTask);
             file.Publish();
-            return new(length, isRaw ? 0 : ImageDevice.PaddedLength(image) - length, allocated);
+            return new(length, isRaw ? 0 : padding, allocated);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -85,22 +121,29 @@ public static class ImageExport
     )
     {
         HoldfastException? vaultError = null;
-        string? lastError = null;
         using var sockets = SocketDirectory.Create();
         await using var server = new NbdServer(
             sockets.PathOf("image"),
             new ImageDevice(image, source, error => vaultError ??= error)
         );
-        using var convert = QemuProgram.Image.Start([
-            "convert",
-            "-p",
-            "-f",
-            "raw",
-            "-O",
-            request.Format,
-            $"nbd:unix:{server.Path}",
-            path,
-        ]);
+        if (
+            await ConvertAsync($"nbd:unix:{server.Path}", image.Info.Length, request, path, cancellationToken) is
+            { } failure
+        )
+            throw vaultError ?? Failed(request, failure);
+    }
+
+    /// <summary>Returns qemu-img's error, or null.</summary>
+    private static async Task<string?> ConvertAsync(
+        string input,
+        long length,
+        ExportRequest request,
+        string path,
+        CancellationToken cancellationToken
+    )
+    {
+        string? lastError = null;
+        using var convert = QemuProgram.Image.Start(["convert", "-p", "-f", "raw", "-O", request.Format, input, path]);
         var reading = convert.ReadLinesAsync(OnLine);
         try
         {
@@ -112,8 +155,7 @@ public static class ImageExport
             await reading;
         }
 
-        if (convert.ExitCode != 0)
-            throw vaultError ?? Failed(request, lastError ?? $"qemu-img exited with code {convert.ExitCode}");
+        return convert.ExitCode == 0 ? null : lastError ?? $"qemu-img exited with code {convert.ExitCode}";
 
         // Progress looks like "(12.34/100%)".
         void OnLine(string line)
@@ -123,7 +165,7 @@ public static class ImageExport
                 line.EndsWith(ProgressSuffix, StringComparison.Ordinal)
                 && double.TryParse(line[1..^ProgressSuffix.Length], CultureInfo.InvariantCulture, out var percent)
             )
-                request.Progress?.Report(new((long)(percent / 100 * image.Info.Length), image.Info.Length));
+                request.Progress?.Report(new((long)(percent / 100 * length), length));
             else if (line.Length > 0)
                 lastError = line;
         }

@@ -78,6 +78,7 @@ internal sealed class MirrorTarget : IDisposable
                         $"{path} holds data.",
                         "To destroy it, add --overwrite (overwrite in the request)."
                     );
+                target.ForgetWriteErrors();
                 if (!target.IsDevice)
                     DurableFolder.Sync(System.IO.Path.GetDirectoryName(path)!, ifSupported: true);
             }
@@ -90,6 +91,7 @@ internal sealed class MirrorTarget : IDisposable
             target.RequireSame(record);
             target.RequireUnused();
             target.RequireLength(length);
+            target.ForgetWriteErrors();
         });
 
     /// <summary>Opens a moved disk's target. Any other device or file must not be served as the disk.</summary>
@@ -136,6 +138,9 @@ internal sealed class MirrorTarget : IDisposable
             throw;
         }
     }
+
+    // Linux reports a lost write to whoever flushes next, even long after an outage. The mirror rewrites every block.
+    private void ForgetWriteErrors() => _ = LibC.fdatasync(_handle);
 
     private void RequireSame(DiskRecord record)
     {

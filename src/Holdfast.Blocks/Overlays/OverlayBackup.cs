@@ -10,7 +10,8 @@ namespace Holdfast.Blocks.Overlays;
 /// Names the backup chain of one disk of a recovery. It shares no host, path, volume or tag with the original, whose
 /// backups, retention and RPO must not count what a recovery wrote.
 /// </summary>
-public sealed record OverlayChain(string RecoveryId, string RecoveryName, int Disk)
+/// <param name="ContinuesOriginal">Uses the original's chain instead, because the disk has replaced that volume.</param>
+public sealed record OverlayChain(string RecoveryId, string RecoveryName, int Disk, bool ContinuesOriginal = false)
 {
     public string Host => $"recovery-{RecoveryName}";
 
@@ -43,11 +44,12 @@ public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
                 );
                 var started = time.GetLocalNow();
                 var result = await disk.BackUpAsync(new(vault, vault, new()), isOriginalKept, token);
-                var root = await ImagePlace.SaveAsync(vault, chain.Path, result.Tree, token);
+                var path = chain.ContinuesOriginal ? original.Paths[0] : chain.Path;
+                var root = await ImagePlace.SaveAsync(vault, path, result.Tree, token);
                 var snapshot = NewSnapshot.Of(started, root, parent: null) with
                 {
                     Hostname = chain.Host,
-                    Paths = [chain.Path],
+                    Paths = [path],
                     Tags = original.HasTag(ReservedTags.Repaired) ? [ReservedTags.Repaired] : [],
                     Summary = new()
                     {
@@ -68,9 +70,23 @@ public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
                         Volumes = [chain.Volume],
                     },
                 };
+                if (chain.ContinuesOriginal)
+                    snapshot = InChainOf(original, snapshot);
                 return (await new SnapshotRecorder().WriteAsync(vault, held, snapshot, token), result);
             },
             linked.Token
         );
     }
+
+    // A hold, the trash and the name of a job's run belong to the one snapshot that has them.
+    private static Snapshot InChainOf(Snapshot original, Snapshot snapshot) =>
+        snapshot with
+        {
+            Hostname = original.Hostname,
+            Tags = [.. snapshot.Tags, .. original.Tags.Where(NamesChain)],
+            Facts = snapshot.Facts with { Volumes = original.Facts.Volumes, Rest = original.Facts.Rest },
+        };
+
+    private static bool NamesChain(string tag) =>
+        !ReservedTags.IsReserved(tag) || tag.StartsWith("hf:thing=", StringComparison.Ordinal);
 }

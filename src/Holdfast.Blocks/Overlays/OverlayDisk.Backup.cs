@@ -74,7 +74,7 @@ public sealed partial class OverlayDisk
                 {
                     Source = source,
                     Parent = mayKeep ? Image : null,
-                    Layout = Image.Layout,
+                    Layout = Image?.Layout,
                     Changed = changed,
                 },
                 token

@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Holdfast.Blocks.Devices;
+using Holdfast.Blocks.Machines;
 using Holdfast.Blocks.Nbd;
 using Holdfast.Blocks.State;
+using Holdfast.Protection.Machines;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -12,7 +14,7 @@ public sealed partial class OverlayDisk
 {
     private const string TemporaryPrefix = "holdfast-overlay-";
 
-    private DiskRecord NewRecord => new(DiskRecord.NewestVersion, Image.Tree.ToString());
+    private DiskRecord NewRecord => new(DiskRecord.NewestVersion, _tree.ToString());
 
     /// <summary>Creates or reopens a disk in a directory that the caller has locked.</summary>
     /// <exception cref="HoldfastException"><c>image.not-one</c>, <c>overlay.*</c> or <c>qemu.*</c>.</exception>
@@ -25,8 +27,13 @@ public sealed partial class OverlayDisk
         CancellationToken cancellationToken
     )
     {
-        var image = await ImageDevice.FindImageAsync(source, snapshot, cancellationToken);
-        if (image.Info.Length > ChangeBitmap.MaxLength)
+        var image = snapshot.Facts.IsMachine
+            ? null
+            : await ImageDevice.FindImageAsync(source, snapshot, cancellationToken);
+        var length = image is null
+            ? await BuildBaseAsync(source, snapshot, files, time, cancellationToken)
+            : ImageDevice.PaddedLength(image);
+        if (length > ChangeBitmap.MaxLength)
         {
             throw new HoldfastException(
                 ErrorKind.Invalid,
@@ -36,7 +43,7 @@ public sealed partial class OverlayDisk
             );
         }
 
-        var disk = new OverlayDisk(image, files, problems, time);
+        var disk = new OverlayDisk(image, image?.Tree ?? snapshot.Tree, length, files, problems, time);
         try
         {
             await disk.StartAsync(source, cancellationToken);
@@ -73,6 +80,28 @@ public sealed partial class OverlayDisk
             directory.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Returns the base's length. No two builds are equal, so one that has an overlay is never built again.</summary>
+    private static async Task<long> BuildBaseAsync(
+        IBlobSource source,
+        Snapshot snapshot,
+        OverlayFiles files,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        var isAdopted = File.Exists(files.Base) && !File.Exists(MachineDiskRecord.PathOf(files.Base));
+        if (isAdopted || File.Exists(files.Created) || File.Exists(files.Overlay))
+        {
+            return File.Exists(files.Base)
+                ? new FileInfo(files.Base).Length
+                : throw OverlayFiles.Damaged(files.Base, "it is missing");
+        }
+
+        var vault = source is PinnedBlobSource pinned ? pinned.Vault : (VaultRepository)source;
+        var machine = await MachineSnapshot.OpenAsync(vault, snapshot, cancellationToken);
+        return (await new MachineDisk(machine, time).WriteAsync(files.Base, cancellationToken)).Length;
     }
 
     private static ScratchDirectory CreateTemporaryDirectory(string parent)
@@ -122,16 +151,7 @@ public sealed partial class OverlayDisk
             throw OverlayFiles.Damaged(_files.Overlay, "it is missing");
         }
 
-        _baseServer = new(_sockets.PathOf("base"), new ImageDevice(Image, source, ReportImageError));
-        var server = new JsonObject { ["type"] = "unix", ["path"] = _baseServer.Path };
-        var baseNode = await _daemon.AddNodeAsync(
-            new()
-            {
-                ["driver"] = "nbd",
-                ["server"] = server,
-                ["read-only"] = true,
-            }
-        );
+        var baseNode = await _daemon.AddNodeAsync(DescribeBase(source));
         try
         {
             // Only once QEMU has the file's lock is it certain that a killed predecessor has stopped writing.
@@ -144,6 +164,25 @@ public sealed partial class OverlayDisk
         {
             throw OverlayFiles.Damaged(_files.Overlay, error.Message.TrimEnd('.'));
         }
+    }
+
+    private JsonObject DescribeBase(IBlobSource source)
+    {
+        if (Image is null)
+            return new()
+            {
+                ["driver"] = "file",
+                ["filename"] = _files.Base,
+                ["read-only"] = true,
+            };
+        _baseServer = new(_sockets.PathOf("base"), new ImageDevice(Image, source, ReportImageError));
+        var server = new JsonObject { ["type"] = "unix", ["path"] = _baseServer.Path };
+        return new()
+        {
+            ["driver"] = "nbd",
+            ["server"] = server,
+            ["read-only"] = true,
+        };
     }
 
     private async Task<string> OpenMovedAsync(DiskRecord record)

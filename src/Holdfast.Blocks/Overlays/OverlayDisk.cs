@@ -3,6 +3,7 @@ using Holdfast.Blocks.Nbd;
 using Holdfast.Blocks.State;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Images;
+using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Blocks.Overlays;
 
@@ -16,6 +17,7 @@ public sealed partial class OverlayDisk : IBlockDevice
     private const long FreeBytesToRecover = 4 << 20;
     private static readonly TimeSpan MonitorInterval = TimeSpan.FromMilliseconds(250);
 
+    private readonly BlobId _tree;
     private readonly OverlayFiles _files;
     private readonly ProblemLog _problems;
     private readonly TimeProvider _time;
@@ -41,10 +43,17 @@ public sealed partial class OverlayDisk : IBlockDevice
     private volatile bool _isFull;
     private int _isDisposed;
 
-    private OverlayDisk(StoredImage image, OverlayFiles files, ProblemLog problems, TimeProvider time) =>
-        (Image, _files, _problems, _time, Length) = (image, files, problems, time, ImageDevice.PaddedLength(image));
+    private OverlayDisk(
+        StoredImage? image,
+        BlobId tree,
+        long length,
+        OverlayFiles files,
+        ProblemLog problems,
+        TimeProvider time
+    ) => (Image, _tree, Length, _files, _problems, _time) = (image, tree, length, files, problems, time);
 
-    public StoredImage Image { get; }
+    /// <summary>Gets the image under the overlay; null if that is a disk built from a machine backup.</summary>
+    public StoredImage? Image { get; }
 
     /// <summary>Gets the image's length, rounded up to a multiple of 512.</summary>
     public long Length { get; }

@@ -24,12 +24,55 @@ public sealed record OverlayFiles(string Directory, int Disk)
     /// <summary>Gets the record that the overlay was created, so that a missing one is not replaced.</summary>
     internal string Created => Named("json");
 
+    /// <summary>Gets the disk built from a machine backup, which takes the place of an image in the vault.</summary>
+    internal string Base => Named("base.raw");
+
     internal string Mirroring => Named("mirror.json");
 
     /// <summary>Gets the name to which <see cref="Mirroring"/> is renamed when the disk moves to the target.</summary>
     internal string Moved => Named("moved.json");
 
     internal string BackupScratch => Named("backup.qcow2");
+
+    /// <summary>Whether a disk of the recovery in a state directory has finished a mirror, running or not.</summary>
+    public static bool HasMoved(string stateDirectory, int disk) =>
+        File.Exists(new OverlayFiles(Path.Join(stateDirectory, State.StateDirectory.DataName), disk).Moved);
+
+    /// <summary>The size of a disk that was built from a machine backup; 0 if there is none.</summary>
+    public static long BaseLength(string stateDirectory, int disk) =>
+        new FileInfo(new OverlayFiles(Path.Join(stateDirectory, State.StateDirectory.DataName), disk).Base)
+            is { Exists: true } file
+            ? file.Length
+            : 0;
+
+    /// <summary>Moves a disk that was built elsewhere into the place of the base, unless there is one.</summary>
+    /// <exception cref="HoldfastException"><c>overlay.base-unusable</c>.</exception>
+    public void AdoptBase(string prepared)
+    {
+        // An overlay belongs to the base that it was created on.
+        if (File.Exists(Base) || File.Exists(Created) || File.Exists(Overlay))
+            return;
+        try
+        {
+            // Across file systems a move is a copy, which must not be used until it is complete.
+            if (File.Exists(prepared) || !File.Exists(Base + ".new"))
+                File.Move(prepared, Base + ".new", overwrite: true);
+            using (var moved = File.OpenHandle(Base + ".new", FileMode.Open, FileAccess.Write))
+                RandomAccess.FlushToDisk(moved);
+            File.Move(Base + ".new", Base);
+            DurableFolder.Sync(Directory);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "overlay.base-unusable",
+                $"The disk {prepared} cannot be moved to {Directory}: {error.Message}",
+                "Correct the path, or omit it to build the disk from the backup.",
+                error
+            );
+        }
+    }
 
     /// <summary>Returns the bytes that deleting a stopped recovery's overlays would lose; null if unknown.</summary>
     public static long? ChangedBytesIn(string directory)

@@ -43,5 +43,9 @@ internal sealed class ScsiCommand(string usage, CommandAccess access, CommandHan
     /// <summary>
     /// Checks the flags whose meaning must not be ignored: those of byte 1, such as protection information, and NACA.
     /// </summary>
-    public bool SupportsFlagsOf(byte[] cdb) => (cdb[1] & ~Usage[1]) == 0 && (cdb[Usage.Length - 1] & 0x04) == 0;
+    public bool SupportsFlagsOf(byte[] cdb) =>
+        (cdb[1] & ~(Usage[1] | IgnoredFlags)) == 0 && (cdb[Usage.Length - 1] & 0x04) == 0;
+
+    // Until an INQUIRY has shown the target's version, Linux puts the LUN in these bits, as SCSI-2 requires.
+    private int IgnoredFlags => OperationCode == 0x12 ? 0xE0 : 0;
 }

@@ -13,7 +13,7 @@ namespace Holdfast.Blocks.State;
 public sealed class StateDirectory : IDisposable
 {
     private const string RecordName = "recovery.json";
-    private const string DataName = "recovery-data";
+    internal const string DataName = "recovery-data";
     private const UnixFileMode OwnerFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode OwnerDirectory = OwnerFile | UnixFileMode.UserExecute;
 

@@ -63,6 +63,8 @@ public sealed class VirtualMachine : IAsyncDisposable
                 );
             if (hardware.Network?.Bridge is { } bridge)
                 await HostBridge.AttachAsync(definition.TapDevice, bridge, cancellationToken);
+            foreach (var (index, card) in hardware.Cards.Index().Where(entry => entry.Item.Bridge is not null))
+                await HostBridge.AttachAsync(definition.TapDeviceOf(index), card.Bridge!, cancellationToken);
             await vm._qemu.ExecuteAsync("cont", null, cancellationToken);
             return vm;
         }

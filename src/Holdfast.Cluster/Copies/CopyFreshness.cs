@@ -17,11 +17,13 @@ public static class CopyFreshness
     /// <param name="voters">How many vote, this one among them.</param>
     /// <param name="others">What the other voters that answer have seen of it.</param>
     /// <param name="ofThisBoot">What its machine has noted of it since it booted, where no image reaches; null when nothing.</param>
-    public static CopyVerdict Judge(long own, int voters, IReadOnlyCollection<MarkSighting> others, long? ofThisBoot = null)
+    /// <param name="isEmpty">Whether etcd has no data here, as on a node that was recovered from a backup.</param>
+    public static CopyVerdict Judge(long own, int voters, IReadOnlyCollection<MarkSighting> others, long? ofThisBoot = null, bool isEmpty = false)
     {
         if (voters <= 1) return CopyVerdict.Current; // Nobody else has ever relied on what it acknowledged.
         if (ofThisBoot > own || others.Any(seen => seen.Mark > own)) return CopyVerdict.Old;
         if (ofThisBoot == own || others.Any(seen => seen.Quorate)) return CopyVerdict.Current;
+        if (isEmpty) return CopyVerdict.Unproven; // Two empty voters would vouch for each other, and the founder would create a new store.
 
         // Whoever followed it to its end was there when anything later could have been acknowledged by it. And of so many others at least one
         // was in every majority that it was ever part of.

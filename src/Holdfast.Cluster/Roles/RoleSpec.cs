@@ -131,6 +131,10 @@ public sealed record RoleSpec
     [Upgrades.SinceFormat(2)]
     public ImmutableArray<RoleName> SharedVolumes { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Gets the volume recovery that holds it; null when there is none. No part of its declaration.</summary>
+    [Upgrades.SinceFormat(2)]
+    public WriteBack? WriteBack { get; init; }
+
 #if HOLDFAST_NEXT_FORMAT // A key that only the next build of the tests has.
     /// <summary>Gets what it is for, in the words of who declared it; null when they said nothing.</summary>
     [Upgrades.SinceFormat(3)]
@@ -150,7 +154,7 @@ public sealed record RoleSpec
         && Purpose == other.Purpose
 #endif
         && NeedsConfirmedEnd == other.NeedsConfirmedEnd && FencedByPower == other.FencedByPower && Sync == other.Sync
-        && Volume == other.Volume && SharedVolumes.SequenceEqual(other.SharedVolumes)
+        && WriteBack == other.WriteBack && Volume == other.Volume && SharedVolumes.SequenceEqual(other.SharedVolumes)
         && Replication == other.Replication && StandbyOf == other.StandbyOf && Resources.SequenceEqual(other.Resources);
 
     /// <inheritdoc/>

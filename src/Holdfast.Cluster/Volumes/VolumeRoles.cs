@@ -84,6 +84,7 @@ public static class VolumeRoles
         view.Roles.GetValueOrDefault(volume).Value switch
         {
             null or { Volume: null } or { Deleting: true } => "does not exist",
+            { WriteBack: not null } => "is being recovered",
             { Desired: DesiredState.Offline } => "is set to offline",
             _ => null,
         };

@@ -140,4 +140,8 @@ public enum AlertTrigger
     /// <summary>A member cannot mount a cluster shared volume.</summary>
     [JsonStringEnumMemberName("volume-degraded")]
     VolumeDegraded,
+
+    /// <summary>A volume recovery holds a role, and is not writing.</summary>
+    [JsonStringEnumMemberName("recovery-unfinished")]
+    RecoveryUnfinished,
 }

@@ -13,6 +13,9 @@ public abstract class JobKind(string name, IReadOnlyList<PropertyRule> propertie
     /// <summary>Gets the record format that a cluster needs before it stores a job of this kind.</summary>
     public int SinceFormat { get; init; } = Cluster.Upgrades.RecordFormat.First;
 
+    /// <summary>Gets whether its worker calls the node API, with the access of the job's user.</summary>
+    public bool CallsAgent { get; init; }
+
     /// <summary>Reads and validates the options. The reader collects the problems.</summary>
     public abstract JobOptions Read(JobOptionsReader reader);
 }

@@ -23,6 +23,8 @@ public static class JobKinds
         RepairJob.Kind,
         ExportJob.Kind,
         SyncJob.Kind,
+        ManifestJob.Kind,
+        RecoverJob.Kind,
     ];
 
     public static JobKind? Find(string? name) => All.FirstOrDefault(kind => kind.Name == name);
@@ -64,6 +66,8 @@ public static class JobKinds
                 RecordFormat.RequireKey("allow-empty", 2, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(DatabaseJob.RoleKey))
                 RecordFormat.RequireKey(DatabaseJob.RoleKey, 2, format, $"Job {role.Name}");
+            if (job.Properties.ContainsKey(BackupJob.MachineKey))
+                RecordFormat.RequireKey(BackupJob.MachineKey, 2, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey("boot"))
                 RecordFormat.RequireKey("boot", 2, format, $"Job {role.Name}");
         }

@@ -106,7 +106,12 @@ public sealed record NodeStatus(string Name, NodeKind Kind, bool Voter, bool Sto
 /// <param name="Maintenance">The maintenance that it is in, its own or the cluster's; null when in none.</param>
 /// <param name="Health">Of a replicated database: healthy, degraded, blocked, unavailable, stopped or unknown; null for other roles.</param>
 /// <param name="Members">Of a replicated database: its members, with states such as primary and standby; null for other roles.</param>
-public sealed record RoleSummary(string Name, string? Owner, string Epoch, PlacementPhase Phase, string State, string Reason, DesiredState Desired, string Because, IReadOnlyList<ResourceSummary> Resources, bool Blocked = false, Maintenance? Maintenance = null, IReadOnlyList<InstanceSummary>? Instances = null, string? Health = null, IReadOnlyList<InstanceSummary>? Members = null, MigrationSummary? Migration = null);
+public sealed record RoleSummary(string Name, string? Owner, string Epoch, PlacementPhase Phase, string State, string Reason, DesiredState Desired, string Because, IReadOnlyList<ResourceSummary> Resources, bool Blocked = false, Maintenance? Maintenance = null, IReadOnlyList<InstanceSummary>? Instances = null, string? Health = null, IReadOnlyList<InstanceSummary>? Members = null, MigrationSummary? Migration = null)
+{
+    /// <summary>Gets the volume recovery that holds it; null when there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public WriteBack? WriteBack { get; init; }
+}
 
 /// <summary>The live migration of a virtual machine that is under way, or that ended last.</summary>
 /// <param name="Id">Grows with each attempt.</param>

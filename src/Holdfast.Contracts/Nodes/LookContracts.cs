@@ -43,6 +43,12 @@ public enum LookKind
 
     /// <summary>Whether a vault is there. It needs no password.</summary>
     Probe,
+
+    /// <summary>The scenarios of <c>holdfast recover</c>.</summary>
+    RecoveryScenarios,
+
+    /// <summary>The plan of a disaster recovery.</summary>
+    RecoveryPlan,
 }
 
 /// <summary>
@@ -69,6 +75,10 @@ public sealed record LookRequest(
     /// <summary>Gets the account that lists directories; null for the agent's.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? User { get; init; }
+
+    /// <summary>Gets the disaster recovery to plan.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DisasterRecovery.DisasterRecoveryRequest? Recovery { get; init; }
 
     /// <summary>What commands say on standard error between the name of something that they cannot read and why: then their list is not the whole.</summary>
     public const string LeftOut = " is left out: ";

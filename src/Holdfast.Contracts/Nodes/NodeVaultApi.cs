@@ -11,7 +11,10 @@ public static class NodeVaultApi
         new(Group, "PUT /vault-logins", Admin, [], "Saves or removes the credentials of a vault server.");
 
     public static Contract<SealPasswordRequest, Done> SealPassword =>
-        new(Group, "POST /vault-passwords/seal", Admin, [], "Encrypts and saves a vault password.");
+        new(Group, "POST /vault-passwords/seal", Admin, [], "Encrypts and saves a vault password.")
+        {
+            Servers = ApiServers.Node, // An appliance saves the CHAP secrets of its disks.
+        };
 
     public static Contract<SealedPasswordRequest, SealedPasswordUsers> ListPasswordUsers =>
         new(Group, "POST /vault-passwords/users", Admin, [], "Lists the roles and jobs that use a sealed password.")
@@ -20,7 +23,10 @@ public static class NodeVaultApi
         };
 
     public static Contract<SealedPasswordRequest, Done> DeletePassword =>
-        new(Group, "POST /vault-passwords/delete", Admin, [], "Deletes a sealed password that no role or job uses.");
+        new(Group, "POST /vault-passwords/delete", Admin, [], "Deletes a sealed password that no role or job uses.")
+        {
+            Servers = ApiServers.Node,
+        };
 
     public static Contract<VaultAccessRequest, VaultAccessInfo> Reveal =>
         new(Group, "POST /vault-passwords/reveal", Admin, [], "Returns the password and credentials of a vault.");

@@ -22,4 +22,10 @@ public enum ThingKind
 
     /// <summary>A machine: every local volume of it.</summary>
     [JsonStringEnumMemberName("node")] Node,
+
+    /// <summary>The cluster's manifest: its configuration, keys, nodes and volume map. Needs record format 2.</summary>
+    [JsonStringEnumMemberName("cluster")] Cluster,
+
+    /// <summary>A machine with its disk layout, so that it can be recovered to bare metal or started as a VM.</summary>
+    [JsonStringEnumMemberName("machine")] Machine,
 }

@@ -33,7 +33,7 @@ public abstract record RecoveryCommand
     public sealed record SendKeys(string? Text, IReadOnlyList<string>? Keys) : RecoveryCommand;
 
     /// <summary>Saves the current content of a disk as a new snapshot in the recovery's vault.</summary>
-    public sealed record Backup(int Disk) : RecoveryCommand;
+    public sealed record Backup(int Disk, bool ContinueChain = false) : RecoveryCommand;
 
     /// <summary>Copies a disk to a device or file while it is in use, and keeps the copy up to date.</summary>
     public sealed record Mirror(int Disk, string Target, bool Overwrite) : RecoveryCommand;

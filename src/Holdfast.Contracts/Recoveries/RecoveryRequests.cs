@@ -62,7 +62,8 @@ public sealed record DiscardRecoveryRequest(bool DiscardChanges = false, bool Ke
 public sealed record SendKeysRequest(string? Text = null, IReadOnlyList<string>? Keys = null);
 
 /// <param name="Disk">The LUN, or the disk of a virtual machine, from 0.</param>
-public sealed record BackupDiskRequest(int Disk = 0);
+/// <param name="ContinueChain">Whether the snapshot counts as the original volume's next backup.</param>
+public sealed record BackupDiskRequest(int Disk = 0, bool ContinueChain = false);
 
 /// <param name="Target">The absolute path of a device or file on the recovery's node.</param>
 public sealed record MirrorDiskRequest(string Target, int Disk = 0, bool Overwrite = false);

@@ -11,4 +11,8 @@ public enum SnapshotKind
     Database,
 }
 
-public sealed record SnapshotKindInfo(SnapshotKind Kind);
+public sealed record SnapshotKindInfo(SnapshotKind Kind)
+{
+    /// <summary>Gets whether the files are a machine backup, which can also be started as a VM and exported.</summary>
+    public bool? Machine { get; init; }
+}

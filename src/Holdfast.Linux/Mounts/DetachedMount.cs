@@ -4,11 +4,13 @@ using Holdfast.Linux.Native;
 namespace Holdfast.Linux.Mounts;
 
 /// <summary>
-/// A mount that is in no directory. It ends with its last user, even if that is killed. It is <c>nosuid</c>,
-/// <c>nodev</c>, <c>noexec</c> and <c>nosymfollow</c>.
+/// A mount that is in no directory. It ends with its last user, even if that is killed. Unless it is a clone, it is
+/// <c>nosuid</c>, <c>nodev</c>, <c>noexec</c> and <c>nosymfollow</c>.
 /// </summary>
 public sealed class DetachedMount : IDisposable
 {
+    private const int OpenTreeCall = 428;
+    private const int CloneTree = 1;
     private const int MoveMountCall = 429;
     private const int OpenCall = 430;
     private const int ConfigureCall = 431;
@@ -56,6 +58,15 @@ public sealed class DetachedMount : IDisposable
 
         int Check(nint result) => result >= 0 ? (int)result : throw Errno.Failure($"Mounting {type} failed");
     }
+
+    /// <summary>Clones the mount on a directory, without the mounts below it: their mount points show instead.</summary>
+    /// <exception cref="Win32Exception">The kernel refused.</exception>
+    public static DetachedMount Clone(string directory) =>
+        LibC.open_tree(OpenTreeCall, LibC.AtCurrentDirectory, directory, CloneTree | LibC.CloseOnExec)
+            is >= 0
+                and var tree
+            ? new((int)tree)
+            : throw Errno.Failure($"Cloning the mount on {directory} failed");
 
     /// <summary>Puts it on a directory, where it stays until it is unmounted.</summary>
     /// <exception cref="Win32Exception">The kernel refused.</exception>

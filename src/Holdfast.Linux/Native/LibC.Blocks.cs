@@ -11,6 +11,8 @@ public static unsafe partial class LibC
     public const int LockSharedWithoutWaiting = 1 | 4; // LOCK_SH | LOCK_NB
     public const int LockExclusiveWithoutWaiting = 2 | 4; // LOCK_EX | LOCK_NB
 
+    public const int DropCachedPages = 4; // POSIX_FADV_DONTNEED
+
     /// <summary>RWF_NOWAIT: a read returns only what is in the page cache.</summary>
     public const int ReadWithoutWaiting = 8;
 
@@ -19,6 +21,10 @@ public static unsafe partial class LibC
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int fdatasync(SafeFileHandle file);
+
+    /// <summary>Returns an errno, or 0.</summary>
+    [LibraryImport("libc")]
+    public static partial int posix_fadvise(SafeFileHandle file, long offset, long length, int advice);
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int eventfd(uint initial, int flags);

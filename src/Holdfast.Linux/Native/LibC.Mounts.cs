@@ -26,6 +26,9 @@ public static unsafe partial class LibC
     internal static partial nint fsopen(nint number, string type, nint flags);
 
     [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true, StringMarshalling = Utf8)]
+    internal static partial nint open_tree(nint number, nint directory, string path, nint flags);
+
+    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true, StringMarshalling = Utf8)]
     internal static partial nint fsconfig(
         nint number,
         nint context,

@@ -20,6 +20,7 @@ public static unsafe partial class LibC
     public const int PunchHole = 2;
     public const int KeepSize = 1;
     public const int NonBlocking = 0x800;
+    public const int DataSync = 0x1000;
     public const int Directory = 0x10000;
     public const int NoFollow = 0x20000;
     public const int NoAccessTime = 0x40000;

@@ -14,6 +14,10 @@ public static class DebianPackages
         {
             "btrfs" => "btrfs-progs",
             "lvs" or "lvcreate" or "lvremove" => "lvm2",
+            "rear" => "rear",
+            "sfdisk" => "fdisk",
+            "mke2fs" => "e2fsprogs",
+            "grub-mkimage" => "grub-pc-bin",
             "blkid" or "findmnt" or "lsblk" => "util-linux",
             "mariadb" or "mariadb-check" or "mariadb-dump" => "mariadb-client",
             "mariadb-backup" or "mbstream" => "mariadb-backup",

@@ -25,6 +25,7 @@ public static class QemuCommandLine
                 .Concat(Consoles(vm))
                 .Concat(Disks(vm))
                 .Concat(Network(vm))
+                .Concat(Cards(vm))
                 .SelectMany(option => (string[])[option.Name, option.Value]),
         ];
 
@@ -125,6 +126,19 @@ public static class QemuCommandLine
         var model = network.Nic == NicModel.Virtio ? "virtio-net-pci" : "e1000e";
         yield return ("-netdev", $"{backend},id=net");
         yield return ("-device", $"{model},netdev=net,mac={vm.MacAddress},romfile=");
+    }
+
+    private static IEnumerable<(string Name, string Value)> Cards(VmDefinition vm)
+    {
+        foreach (var (index, card) in vm.Hardware.Cards.Index())
+        {
+            // A hub without other ports drops all frames.
+            var backend = card.Bridge is null
+                ? $"hubport,hubid={index}"
+                : $"tap,ifname={vm.TapDeviceOf(index)},script=no,downscript=no";
+            yield return ("-netdev", $"{backend},id=card{index}");
+            yield return ("-device", $"virtio-net-pci,netdev=card{index},mac={card.Mac},romfile=");
+        }
     }
 
     // Paths are passed in JSON, where a comma has no meaning.

@@ -39,4 +39,7 @@ public sealed record VmDefinition(
     }
 
     public string TapDevice => $"hfvm{Id[..8]}";
+
+    /// <summary>The tap device of one of the <see cref="VmHardware.Cards"/>.</summary>
+    public string TapDeviceOf(int card) => $"{TapDevice}{card:x}";
 }

@@ -55,6 +55,9 @@ public sealed record VmHardware
     /// <summary>Gets the network; null for an isolated machine, which has no network card.</summary>
     public VmNetwork? Network { get; init; }
 
+    /// <summary>Gets further network cards, which have given MAC addresses.</summary>
+    public IReadOnlyList<VmCard> Cards { get; init; } = [];
+
     public IPEndPoint? Vnc { get; init; }
 }
 

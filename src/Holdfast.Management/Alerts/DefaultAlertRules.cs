@@ -49,6 +49,7 @@ public static class DefaultAlertRules
         Rule("database-diverged-wal", AlertTrigger.DatabaseDivergedWal, AlertSeverity.Warning),
         Rule("volume-unavailable", AlertTrigger.VolumeUnavailable, AlertSeverity.Critical) with { For = TimeSpan.FromSeconds(30) },
         Rule("volume-degraded", AlertTrigger.VolumeDegraded, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(1) },
+        Rule("recovery-unfinished", AlertTrigger.RecoveryUnfinished, AlertSeverity.Critical) with { For = TimeSpan.FromMinutes(2) },
         Rule("recovery-sheet-unsaved", AlertTrigger.RecoverySheetUnsaved, AlertSeverity.Warning),
         Rule("history-incomplete", AlertTrigger.HistoryIncomplete, AlertSeverity.Warning) with { For = TimeSpan.FromHours(1) },
     ];

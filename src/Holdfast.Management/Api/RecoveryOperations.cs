@@ -19,9 +19,7 @@ internal sealed class RecoveryOperations(RecoveryService recoveries, VaultDesk v
                 async (http, _) =>
                 {
                     var vault = vaults.Require(ListQueries.Text(http, "vault") ?? "");
-                    return new SnapshotKindInfo(
-                        await vaults.KindOfAsync(vault, NodeApi.Part(http, "id"), http.RequestAborted)
-                    );
+                    return await vaults.KindOfAsync(vault, NodeApi.Part(http, "id"), http.RequestAborted);
                 }
             ),
         ];

@@ -3,6 +3,7 @@ using System.Text;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Databases;
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
@@ -35,6 +36,8 @@ internal sealed class ActJudge(PolicyDesk policies, PeopleDesk people, SettingsD
             return ($"Restore {(restore.Database is { } database ? $"database {database.Name}" : restore.Snapshot)} from {restore.Vault} to {restore.Target} on {restore.Node}{(restore.Overwrite == true ? ", overwriting existing files" : "")}", restore.DryRun ? [] : acts);
         if (request.BodyFor(RecoveryApi.Start) is { } start)
             return ($"Instantly restore {start.Database?.Name ?? start.Snapshot} from {start.Vault} to {start.Target} on {start.Node}", start.Kind == RecoveryKind.InstantRestore ? acts : []);
+        if (request.BodyFor(DisasterRecoveryApi.Start) is { } disaster)
+            return ($"Run 'recover {disaster.Scenario}' from {disaster.Vault} with plan {disaster.Fingerprint}{string.Concat(disaster.Options?.Select(option => $", {option.Key} {option.Value}") ?? [])}", acts);
         if (request.BodyFor(RecoveryApi.Export) is { } export)
             return ($"Export {export.Snapshot} from {export.Vault} to {export.Target} on {export.Node}", acts);
         if (request.BodyFor(RecoveryApi.Mirror) is { } mirror)

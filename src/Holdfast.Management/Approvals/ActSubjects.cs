@@ -4,6 +4,7 @@ using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
@@ -43,7 +44,7 @@ internal sealed class ActSubjects(AgentLink agent, PolicyDesk policies, VaultDes
             return Of(Vault(request.Name("name")));
         if (request.BodyFor(SnapshotApi.Restore) is { } restore)
             return Of(Vault(restore.Vault));
-        if ((request.BodyFor(RecoveryApi.Start)?.Vault ?? request.BodyFor(RecoveryApi.Export)?.Vault) is { } source)
+        if ((request.BodyFor(RecoveryApi.Start)?.Vault ?? request.BodyFor(RecoveryApi.Export)?.Vault ?? request.BodyFor(DisasterRecoveryApi.Start)?.Vault) is { } source)
             return Of(Vault(source));
         if (request.Is(RecoveryApi.Discard, RecoveryApi.Mirror))
         {

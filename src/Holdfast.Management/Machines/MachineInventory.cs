@@ -15,7 +15,7 @@ internal static class MachineInventory
         return new PolicyInventory(
             [.. (cluster?.Nodes ?? []).Select(node => new InventoryNode(node.Name, node.Kind != NodeKind.Witness, sights.GetValueOrDefault(node.Name) is { Seen: not null, IsRecalled: false }))],
             [.. (cluster?.Roles ?? []).Select(role => role.Name)],
-            [.. told.SelectMany(sight => sight.Things), .. (cluster?.SharedVolumes ?? []).Select(shared => Describe(shared, told)), .. DatabasesOf(cluster)])
+            [.. told.SelectMany(sight => sight.Things), .. (cluster?.SharedVolumes ?? []).Select(shared => Describe(shared, told)), .. DatabasesOf(cluster), .. cluster is null ? [] : new[] { new InventoryThing(ThingKind.Cluster, cluster.Name, null, null, []) }])
         {
             KnowsShared = cluster?.SharedVolumes is not null,
         };

@@ -19,10 +19,10 @@ internal sealed class JobText(string name, string run)
     public JobText Add(string key, PropertyValue? value) => Done(_fields.Add(key, value));
 
     /// <summary>When and how it works, as its policy says.</summary>
-    public JobText Add(PolicySchedule schedule)
+    public JobText Add(PolicySchedule schedule, IEnumerable<string>? except = null)
     {
         Add("schedule", schedule.When);
-        foreach (var (key, value) in schedule.Rules) Add(key, value);
+        foreach (var (key, value) in schedule.Rules.ExceptBy(except ?? [], rule => rule.Key)) Add(key, value);
         return this;
     }
 

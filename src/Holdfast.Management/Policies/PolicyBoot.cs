@@ -39,7 +39,7 @@ internal static class PolicyBoot
             return;
         if (policy.Verification.ProofWhen is null)
             report("verification.proofWhen", "is required when boot verification is on.");
-        if (!policy.Things.Any(item => item is { Kind: ThingKind.Image }))
-            report("verification.boot", "applies only to images, and the policy has none.");
+        if (!policy.Things.Any(item => item is { Kind: ThingKind.Image or ThingKind.Machine }))
+            report("verification.boot", "applies only to images and machines, and the policy has none.");
     }
 }

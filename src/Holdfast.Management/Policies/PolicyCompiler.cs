@@ -27,6 +27,8 @@ public static class PolicyCompiler
 
         var (things, untold) = ThingResolver.Resolve(policy, inventory, problems, warnings);
         CheckKeepOfDatabases(policy, things, problems);
+        if (things.Any(thing => thing.Kind == ThingKind.Cluster) && Environment.IsPrivilegedProcess && policy.User != "root")
+            problems.Add(new("user", "must be root to protect the cluster, because its manifest contains the cluster's keys."));
         if (policy.Vaults.Distinct().Count() > 1 && things.Any(thing => thing.Server?.Spool is not null))
             warnings.Add(new("vaults", $"has several entries, but WAL is stored only in the first, {policy.Vaults[0]}. The others get base backups."));
         // The cluster creates a vault as the agent's account, which alone can then write to it.
@@ -60,7 +62,7 @@ public static class PolicyCompiler
         return new(policy.Name, [.. problems.Distinct()], [.. warnings.Distinct()], things, [.. jobs.Values]);
 
         static ProtectedThing StandIn(PolicyThing thing) => new(
-            thing.Kind, thing.Name, thing.Node is not null || thing.Kind is ThingKind.Volume or ThingKind.Node ? "node" : null,
+            thing.Kind, thing.Name, thing.Node is not null || thing.Kind is ThingKind.Volume or ThingKind.Node or ThingKind.Machine ? "node" : null,
             thing.With ?? (thing.Kind is ThingKind.SharedVolume or ThingKind.Database ? "role" : null), ["/"], thing.Exclude, thing.Server);
     }
 
@@ -69,7 +71,7 @@ public static class PolicyCompiler
         foreach (var thing in things)
         {
             var backup = PolicyNames.Of(policy.Name, thing.Key, vault.Name, thing.Name, null);
-            yield return ("backup", thing, thing.Kind == ThingKind.Image ? Image(policy, thing, vault, backup) : thing.Kind == ThingKind.Database ? Database(policy, thing, thing.Server, vault, backup) : Files(policy, thing, vault, backup));
+            yield return ("backup", thing, thing.Kind == ThingKind.Cluster ? Manifest(policy, thing, vault, backup) : thing.Kind == ThingKind.Image ? Image(policy, thing, vault, backup) : thing.Kind == ThingKind.Database ? Database(policy, thing, thing.Server, vault, backup) : Files(policy, thing, vault, backup));
             // A log job empties the spool: with one per vault, every vault would get WAL with gaps. The members of a replicated role wait for all jobs.
             if (thing.IsReplicated || (thing.HasWal && vault.Name == policy.Vaults[0])) yield return ("log", thing, Log(policy, thing, thing.Server, vault, $"{backup}-log"));
 
@@ -85,7 +87,11 @@ public static class PolicyCompiler
     private static JobText Files(Policy policy, ProtectedThing thing, PolicyVault vault, string name) =>
         Begin(policy, thing, vault, name, "backup").AddPlace(thing, policy.Schedule).Add(policy.Schedule)
             .Add("allow-empty", thing.AllowEmpty ? "on" : null)
-            .Add("paths", thing.Paths).Add("one-file-system", thing.Kind == ThingKind.Tree ? null : "on").Add("exclude", thing.Exclude).Add("tags", [$"hf:thing={thing.Key.Replace(',', '_')}"]); // A comma separates tags.
+            .Add("machine", thing.Kind == ThingKind.Machine ? "on" : null)
+            .Add("paths", thing.Kind == ThingKind.Machine ? [] : thing.Paths).Add("one-file-system", thing.Kind is ThingKind.Tree or ThingKind.Machine ? null : "on").Add("exclude", thing.Exclude).Add("tags", [$"hf:thing={thing.Key.Replace(',', '_')}"]); // A comma separates tags.
+
+    private static JobText Manifest(Policy policy, ProtectedThing thing, PolicyVault vault, string name) =>
+        Begin(policy, thing, vault, name, "manifest").AddPlace(thing, policy.Schedule).Add(policy.Schedule, except: Configuration.Jobs.JobProperties.OfBackups.Select(rule => rule.Name).Append("type")).Add("tags", [$"hf:thing={thing.Key}"]);
 
     private static JobText Image(Policy policy, ProtectedThing thing, PolicyVault vault, string name) =>
         Begin(policy, thing, vault, name, "image").AddPlace(thing, policy.Schedule).Add(policy.Schedule).Add("path", thing.Name).Add("tags", [$"hf:thing={thing.Key.Replace(',', '_')}"]);
@@ -108,7 +114,7 @@ public static class PolicyCompiler
     private static JobText Proof(Policy policy, ProtectedThing thing, PolicyVault vault, string name, string host) =>
         Begin(policy, thing, vault, name, "proof").AddPlace(null, policy.Schedule)
             .Add("schedule", policy.Verification.ProofWhen).Add("zone", policy.Schedule.Zone).Add("host", host).Add("scratch", policy.Verification.Scratch).Add("sample", policy.Verification.Sample)
-            .Add(PolicyBoot.Keys(thing.Kind == ThingKind.Image ? policy.Verification : new()));
+            .Add(PolicyBoot.Keys(thing.Kind is ThingKind.Image or ThingKind.Machine ? policy.Verification : new()));
 
     private static JobText Check(Policy policy, PolicyVault vault)
     {

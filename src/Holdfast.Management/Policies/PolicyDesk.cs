@@ -182,6 +182,10 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     {
         if (batch.Policies.FirstOrDefault(policy => policy.Verification.Boot == true) is { } booting)
             Cluster.Upgrades.RecordFormat.RequireKey("verification.boot", 2, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {booting.Name}");
+        if (batch.Policies.FirstOrDefault(policy => policy.Things.Any(item => item.Kind == ThingKind.Cluster)) is { } protecting)
+            Cluster.Upgrades.RecordFormat.RequireKey("cluster", 2, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {protecting.Name}");
+        if (batch.Policies.FirstOrDefault(policy => policy.Things.Any(item => item.Kind == ThingKind.Machine)) is { } whole)
+            Cluster.Upgrades.RecordFormat.RequireKey("machine", 2, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {whole.Name}");
         var items = batch.Policies.SelectMany(policy => policy.Things);
         if (items.FirstOrDefault(item => item is { AllowEmpty: true } or { Kind: ThingKind.Tree, Name: [_, .., '/'] }) is not { } newer) return;
         if ((await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format >= 2) return;

@@ -188,7 +188,7 @@ public static class PolicyText
         ThingKind? kind = null;
         string? name = null;
         string? kindKey = null;
-        foreach (var candidate in new[] { ThingKind.Tree, ThingKind.Volume, ThingKind.SharedVolume, ThingKind.Image, ThingKind.Database })
+        foreach (var candidate in new[] { ThingKind.Tree, ThingKind.Volume, ThingKind.SharedVolume, ThingKind.Image, ThingKind.Database, ThingKind.Cluster, ThingKind.Machine })
         {
             var key = candidate == ThingKind.Tree ? fields.KeyOrAlias("tree", "directory") : ProtectedThing.KindWord(candidate);
             if (fields.TakeText(key) is not { } text) continue;
@@ -205,7 +205,7 @@ public static class PolicyText
             Server = Within(fields, "server", reading) is { } server ? ReadServer(server) : null,
         };
         fields.RefuseRest("protected item");
-        if (kind is null && !reading.IsReported(fields.Path)) reading.Report(fields.Path, "needs one of these keys: directory, volume, shared-volume, image, database or node.", item);
+        if (kind is null && !reading.IsReported(fields.Path)) reading.Report(fields.Path, "needs one of these keys: directory, volume, shared-volume, image, database, cluster, machine or node.", item);
         return kind is null ? null : thing;
     }
 

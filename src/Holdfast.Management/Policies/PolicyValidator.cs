@@ -26,6 +26,7 @@ public static partial class PolicyValidator
         if (policy.Things.Length > MostThings) Wrong("things", $"has {policy.Things.Length} items; the limit is {MostThings}. Use patterns or several policies.");
         for (var i = 0; i < Math.Min(policy.Things.Length, MostThings); i++) Check(policy.Things[i], $"things[{i}]", Wrong);
 
+        if (policy.User != "root" && policy.Things.Any(thing => thing is { Kind: ThingKind.Machine })) Wrong("user", "must be root to back up a machine.");
         if (policy.Vaults.IsEmpty) Wrong("vaults", "is empty; list at least one vault.");
         CheckTexts(policy.Vaults, "vaults", Wrong);
         CheckTexts(policy.AlertChannels, "alertChannels", Wrong);
@@ -59,6 +60,12 @@ public static partial class PolicyValidator
         }
 
         if (thing.Name.Any(char.IsControl)) wrong($"{field}.name", "contains a control character.");
+        if (thing.Kind == ThingKind.Cluster)
+        {
+            if (thing is not { Node: null, With: null, Server: null, AllowEmpty: null, Exclude.IsEmpty: true, FileSystems.IsEmpty: true }) wrong(field, "is a cluster item, which has only the cluster's name.");
+            return;
+        }
+
         var isPath = thing.Kind is ThingKind.Tree or ThingKind.Volume or ThingKind.Image;
         if (thing.Kind == ThingKind.Tree && Pattern.IsPattern(thing.Name)) wrong($"{field}.name", "cannot be a pattern. Specify the parent directory and use exclude.");
         else if (thing.Kind == ThingKind.Image && Pattern.IsPattern(thing.Name)) wrong($"{field}.name", "cannot be a pattern. Specify one device or image file.");
@@ -66,7 +73,7 @@ public static partial class PolicyValidator
         if (thing.With is not null && thing.Kind is not (ThingKind.Tree or ThingKind.Image or ThingKind.Database)) wrong($"{field}.with", $"applies only to directories, images and databases; a {ProtectedThing.KindWord(thing.Kind)} is located automatically.");
         if (thing is { With: not null, Node: not null }) wrong($"{field}.with", "cannot be combined with 'node'.");
         if (thing.Kind == ThingKind.SharedVolume && thing.Node is not null) wrong($"{field}.node", "does not apply to a shared volume, which is backed up on its current owner.");
-        if (thing.Kind == ThingKind.Node && thing.Node is not null) wrong($"{field}.node", "does not apply here; the item's name is the node.");
+        if (thing.Kind is ThingKind.Node or ThingKind.Machine && thing.Node is not null) wrong($"{field}.node", "does not apply here; the item's name is the node.");
         if (!thing.FileSystems.IsEmpty && thing.Kind is not (ThingKind.Volume or ThingKind.SharedVolume or ThingKind.Node)) wrong($"{field}.fileSystems", "applies only to volumes.");
         if (thing.Kind == ThingKind.Database && !thing.Exclude.IsEmpty) wrong($"{field}.exclude", "does not apply to databases.");
         if (thing is { Kind: ThingKind.Image or ThingKind.Database, AllowEmpty: true }) wrong($"{field}.allowEmpty", "applies only to file backups.");

@@ -48,12 +48,13 @@ internal static class ThingResolver
     }
 
     private static PolicyThing WithNormalizedNode(PolicyThing thing) =>
-        thing with { Node = NodeName.Normalize(thing.Node), Name = thing.Kind == ThingKind.Node ? NodeName.Normalize(thing.Name) : thing.Name };
+        thing with { Node = NodeName.Normalize(thing.Node), Name = thing.Kind is ThingKind.Node or ThingKind.Machine ? NodeName.Normalize(thing.Name) : thing.Name };
 
     private static IEnumerable<UntoldThing> UntoldOf(PolicyThing thing, PolicyInventory inventory) => thing.Kind switch
     {
         ThingKind.Volume => inventory.Nodes.Where(node => node is { RunsJobs: true, Told: false } && (thing.Node is null || Pattern.Matches(thing.Node, node.Name))).Select(node => new UntoldThing(thing.Kind, thing.Name, node.Name)),
         ThingKind.Node => inventory.Nodes.Where(node => node is { RunsJobs: true, Told: false } && Pattern.Matches(thing.Name, node.Name)).Select(node => new UntoldThing(thing.Kind, node.Name, node.Name)),
+        ThingKind.Cluster when inventory.Things.All(known => known.Kind != ThingKind.Cluster) => [new UntoldThing(thing.Kind, thing.Name, null)],
         ThingKind.SharedVolume when !inventory.KnowsShared => [new UntoldThing(thing.Kind, thing.Name, null)],
         // Whether it has the file system that is meant is told by whoever it was attached to.
         ThingKind.SharedVolume when !thing.FileSystems.IsEmpty =>
@@ -65,6 +66,10 @@ internal static class ThingResolver
     {
         ThingKind.Tree => Places(thing, inventory).Select(place => new ProtectedThing(ThingKind.Tree, Path.TrimEndingDirectorySeparator(thing.Name), place.Node, place.Role, [thing.Name], Excludes(thing, [thing.Name]))),
         ThingKind.Node => inventory.Nodes.Where(node => Pattern.Matches(thing.Name, node.Name)).SelectMany(node => WholeNode(thing, node.Name, inventory)),
+        ThingKind.Cluster => inventory.Things.Where(known => known.Kind == ThingKind.Cluster && Pattern.Matches(thing.Name, known.Name)).Select(known => new ProtectedThing(ThingKind.Cluster, known.Name, null, null, [], [])),
+        // A pattern passes over witnesses, which run no jobs.
+        ThingKind.Machine => inventory.Nodes.Where(node => Pattern.Matches(thing.Name, node.Name) && (node.RunsJobs || !Pattern.IsPattern(thing.Name)))
+            .Select(node => new ProtectedThing(ThingKind.Machine, node.Name, node.Name, null, ["/"], thing.Exclude)),
         ThingKind.Image => Places(thing, inventory).Select(place => new ProtectedThing(ThingKind.Image, thing.Name, place.Node, place.Role, [thing.Name], [])),
         ThingKind.Database when thing.Server is { } server => Places(thing, inventory).Select(place => new ProtectedThing(ThingKind.Database, thing.Name, place.Node, place.Role, [], [], server)),
         // A replicated role under another name in the vault.
@@ -107,7 +112,7 @@ internal static class ThingResolver
             return;
         }
 
-        var known = thing.Kind == ThingKind.Node ? inventory.Nodes.Select(other => other.Name) : inventory.Things.Where(other => other.Kind == thing.Kind && (thing.Node is null || other.Node == thing.Node)).Select(other => other.Name);
+        var known = thing.Kind is ThingKind.Node or ThingKind.Machine ? inventory.Nodes.Select(other => other.Name) : inventory.Things.Where(other => other.Kind == thing.Kind && (thing.Node is null || other.Node == thing.Node)).Select(other => other.Name);
         problems.Add(new($"{field}.name", known.Contains(thing.Name) ? $"no matching {(thing.Kind == ThingKind.Database ? "server" : "mounted volume")} was found for {thing.Name}." : NearestName.Sentence(kind, thing.Name, known.Distinct())));
     }
 }

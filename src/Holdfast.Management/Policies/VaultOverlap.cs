@@ -15,7 +15,9 @@ internal static class VaultOverlap
         where vault.Location.StartsWith('/')
         let directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(vault.Location))
         from thing in things
-        where thing.Kind is not (ThingKind.Image or ThingKind.Database) && Reads(thing, directory, inventory)
+        where
+            thing.Kind is not (ThingKind.Image or ThingKind.Database or ThingKind.Cluster or ThingKind.Machine)
+            && Reads(thing, directory, inventory)
         select new PolicyProblem(
             "things",
             $"include vault {vault.Name}, so every backup of {thing.Name} also stores the vault's own files, and the vault keeps growing. "

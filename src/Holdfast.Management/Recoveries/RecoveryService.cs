@@ -76,7 +76,7 @@ internal sealed class RecoveryService(
         RecoveryDeclaration.RequirePath("target", request.Target);
         await format.RequireAsync("An export job", cancellationToken);
         var (vault, node) = (vaults.Require(request.Vault), RequireNode(request.Node).Name);
-        await RequireImageAsync(vault, node, request.Snapshot, cancellationToken);
+        await RequireBootableAsync(vault, node, request.Snapshot, cancellationToken);
         var options = new ExportJob(vault.ToJobVault(), request.Snapshot, request.Format, request.Target, false);
         var (operation, job) = await jobs.BeginAsync("export", node, options, by, cancellationToken);
         return new(operation, job, $"Export job {job} started on {node}.");
@@ -100,7 +100,13 @@ internal sealed class RecoveryService(
 
     private async Task CheckSourceAsync(VaultRecord vault, StartRecoveryRequest request, CancellationToken token)
     {
-        if (request.Kind is RecoveryKind.Iscsi or RecoveryKind.Vm || request.Inside)
+        if (request.Kind is RecoveryKind.Vm)
+        {
+            await RequireBootableAsync(vault, request.Node, request.Snapshot!, token);
+            return;
+        }
+
+        if (request.Kind is RecoveryKind.Iscsi || request.Inside)
         {
             await RequireImageAsync(vault, request.Node, request.Snapshot!, token);
             return;
@@ -111,6 +117,14 @@ internal sealed class RecoveryService(
             ? new(LookKind.RestorePreview, Target: request.Target, Database: request.Database)
             : new(LookKind.Files, Snapshot: source[0], Path: source is [_, var directory] ? directory : "/");
         await vaults.LookAsync(vault, request.Node, look, token);
+    }
+
+    private async Task RequireBootableAsync(VaultRecord vault, string node, string id, CancellationToken token)
+    {
+        if (!await vaults.IsBootableAsync(vault, node, id, token))
+            throw RecoveryDeclaration.Invalid(
+                $"snapshot: {id} holds files, but this needs the image of a volume or a machine backup."
+            );
     }
 
     private async Task RequireImageAsync(VaultRecord vault, string node, string id, CancellationToken token)

@@ -10,6 +10,7 @@ namespace Holdfast.Management.Recoveries;
 internal static class SnapshotKinds
 {
     private const string ImageMarker = "image.json";
+    private const string MachineMarker = "/.holdfast-machine";
 
     /// <param name="node">The node to ask; null for the vault's own.</param>
     /// <exception cref="HoldfastException">The snapshot or the vault cannot be read there.</exception>
@@ -21,22 +22,58 @@ internal static class SnapshotKinds
         CancellationToken cancellationToken
     )
     {
+        var snapshot = await FindAsync(vaults, vault, node, id, cancellationToken);
+        return await IsImageAsync(vaults, vault, node, snapshot, cancellationToken);
+    }
+
+    /// <summary>Whether the snapshot is an image or a machine backup.</summary>
+    public static async Task<bool> IsBootableAsync(
+        this VaultDesk vaults,
+        VaultRecord vault,
+        string node,
+        string id,
+        CancellationToken cancellationToken
+    )
+    {
+        var snapshot = await FindAsync(vaults, vault, node, id, cancellationToken);
+        return IsMachine(snapshot) || await IsImageAsync(vaults, vault, node, snapshot, cancellationToken);
+    }
+
+    private static bool IsMachine(ListedSnapshot snapshot) => snapshot.Paths.Contains(MachineMarker);
+
+    private static async Task<ListedSnapshot> FindAsync(
+        VaultDesk vaults,
+        VaultRecord vault,
+        string? node,
+        string id,
+        CancellationToken cancellationToken
+    )
+    {
         var json = await vaults.LookAsync(vault, node, new(LookKind.Snapshots, Snapshot: id), cancellationToken);
-        var snapshot = JsonSerializer
+        return JsonSerializer
             .Deserialize(json, MachineJson.Default.ListedSnapshotArray)!
-            .FirstOrDefault(one => one.Id.StartsWith(id, StringComparison.Ordinal) && one.DeleteAfter is null);
-        if (snapshot is null)
-            throw new HoldfastException(
+            .FirstOrDefault(one => one.Id.StartsWith(id, StringComparison.Ordinal) && one.DeleteAfter is null)
+            ?? throw new HoldfastException(
                 ErrorKind.NotFound,
                 "snapshot.not-found",
                 $"{vault.Name} has no snapshot {id}."
             );
+    }
+
+    private static async Task<bool> IsImageAsync(
+        VaultDesk vaults,
+        VaultRecord vault,
+        string? node,
+        ListedSnapshot snapshot,
+        CancellationToken cancellationToken
+    )
+    {
         if (snapshot.Paths is not [var path])
             return false;
 
         try
         {
-            var marker = new LookRequest(LookKind.Files, Snapshot: id, Path: Path.Join(path, ImageMarker));
+            var marker = new LookRequest(LookKind.Files, Snapshot: snapshot.Id, Path: Path.Join(path, ImageMarker));
             await vaults.LookAsync(vault, node, marker, cancellationToken);
             return true;
         }
@@ -46,7 +83,7 @@ internal static class SnapshotKinds
         }
     }
 
-    public static async Task<SnapshotKind> KindOfAsync(
+    public static async Task<SnapshotKindInfo> KindOfAsync(
         this VaultDesk vaults,
         VaultRecord vault,
         string id,
@@ -54,12 +91,14 @@ internal static class SnapshotKinds
     )
     {
         RecoveryDeclaration.RequireId(id);
-        if (await vaults.IsImageAsync(vault, node: null, id, cancellationToken))
-            return SnapshotKind.Image;
+        var snapshot = await FindAsync(vaults, vault, node: null, id, cancellationToken);
+        if (IsMachine(snapshot))
+            return new(SnapshotKind.Files) { Machine = true };
+        if (await IsImageAsync(vaults, vault, node: null, snapshot, cancellationToken))
+            return new(SnapshotKind.Image);
         var json = await vaults.LookAsync(vault, node: null, new(LookKind.Databases), cancellationToken);
         var backups = JsonSerializer.Deserialize(json, MachineJson.Default.ListedDatabaseArray)!;
-        return backups.Any(backup => backup.Snapshot.StartsWith(id, StringComparison.Ordinal))
-            ? SnapshotKind.Database
-            : SnapshotKind.Files;
+        var isDatabase = backups.Any(backup => backup.Snapshot.StartsWith(id, StringComparison.Ordinal));
+        return new(isDatabase ? SnapshotKind.Database : SnapshotKind.Files);
     }
 }

@@ -1,4 +1,5 @@
 using Holdfast.Protection.Coverage;
+using Holdfast.Protection.Machines;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
@@ -19,6 +20,9 @@ public sealed class SnapshotBackup(VaultRepository vault, TimeProvider time)
     /// <summary>Gets how far it is.</summary>
     public BackupProgress Progress => _backup?.Meter.Read() ?? new();
 
+    /// <summary>Gets what a machine backup found.</summary>
+    public MachineDescription? Machine { get; private set; }
+
     /// <summary>Backs up, and returns the snapshot (not saved with a dry run; the parent if it was skipped) with what was counted.</summary>
     /// <exception cref="HoldfastException"><c>backup.*</c>, <c>lock.*</c>, <c>snapshot.*</c>, <c>hook.failed</c>, or what the vault says.</exception>
     public Task<(Snapshot Snapshot, BackupResult Result)> RunAsync(SnapshotRequest request, CancellationToken cancellationToken) =>
@@ -27,9 +31,18 @@ public sealed class SnapshotBackup(VaultRepository vault, TimeProvider time)
     private async Task<(Snapshot Snapshot, BackupResult Result)> RunLockedAsync(SnapshotRequest request, VaultLock held, CancellationToken cancellationToken)
     {
         var begun = time.GetLocalNow();
+        await using var machine = request.Machine is { } options ? await HeldMachine.TakeAsync(options, request.Trees.Filter, time, cancellationToken) : null;
+        if (machine is not null)
+        {
+            Machine = machine.Description;
+            var filter = request.Trees.Filter with { Excludes = new([.. machine.Excludes, .. request.Trees.Filter.Excludes.Texts]) };
+            request = request with { Trees = request.Trees with { Sources = machine.Sources, Filter = filter, OnIssue = machine.WithOwnPaths(request.Trees.OnIssue) }, Facts = machine.Label(request.Facts) };
+        }
+
         var paths = request.Stream is null
             ? request.Trees.Sources.Select(source => BytePaths.Absolute(source.Path)).ToList()
             : ["/" + request.StreamName.TrimStart('/')];
+        if (machine is not null) paths.Sort(StringComparer.Ordinal);
         var snapshots = request.Stream is null ? await SnapshotFiles.ListAsync(vault, (_, _) => { }, cancellationToken) : [];
         var earlier = snapshots.Where(other => other.Time <= (request.Time ?? begun) && other.Hostname == request.Host).ToList();
         var parent = request.Force || request.Stream is not null ? null

@@ -1,5 +1,6 @@
 using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Hooks;
+using Holdfast.Protection.Machines;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Protection.Backups;
@@ -48,6 +49,9 @@ public sealed record SnapshotRequest
     /// <summary>Gets that file's name.</summary>
     /// <value>The default is <c>stdin</c>.</value>
     public string StreamName { get; init; } = "stdin";
+
+    /// <summary>Gets how to back up this whole machine, instead of the sources of <see cref="Trees"/>.</summary>
+    public MachineOptions? Machine { get; init; }
 
     /// <summary>Gets the commands before and after.</summary>
     public HookCommands Hooks { get; init; } = new();

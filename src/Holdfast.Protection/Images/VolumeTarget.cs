@@ -23,13 +23,14 @@ public sealed class VolumeTarget : IImageTarget
 
     /// <summary>Opens a device, or a file, which is made when it is missing and given the length of the image.</summary>
     /// <exception cref="HoldfastException"><c>volume.too-small</c>, <c>volume.in-use</c>, <c>volume.unwritable</c>.</exception>
-    public static VolumeTarget Open(string path, long length)
+    /// <param name="writeThrough">Whether each write returns only when it is on the disk.</param>
+    public static VolumeTarget Open(string path, long length, bool writeThrough = false)
     {
-        if (File.Exists(path) && VolumeCalls.Stat(path).IsBlockDevice) return OpenDevice(path, length);
+        if (File.Exists(path) && VolumeCalls.Stat(path).IsBlockDevice) return OpenDevice(path, length, writeThrough);
         try
         {
             var existed = File.Exists(path) && new FileInfo(path).Length > 0;
-            var file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            var file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, writeThrough ? FileOptions.WriteThrough : FileOptions.None);
             RandomAccess.SetLength(file, length);
             return new(file, path, !existed);
         }
@@ -98,12 +99,15 @@ public sealed class VolumeTarget : IImageTarget
         }
     }
 
+    /// <summary>Makes the next reads come from the disk. Call it after <see cref="Flush"/>.</summary>
+    public void DropCache() => _ = LibC.posix_fadvise(_file, 0, 0, LibC.DropCachedPages);
+
     /// <inheritdoc/>
     public void Dispose() => _file.Dispose();
 
-    private static VolumeTarget OpenDevice(string path, long length)
+    private static VolumeTarget OpenDevice(string path, long length, bool writeThrough)
     {
-        var descriptor = LibC.open(path, LibC.ReadWrite | LibC.Exclusive | LibC.CloseOnExec, 0);
+        var descriptor = LibC.open(path, LibC.ReadWrite | LibC.Exclusive | LibC.CloseOnExec | (writeThrough ? LibC.DataSync : 0), 0);
         if (descriptor < 0)
         {
             throw System.Runtime.InteropServices.Marshal.GetLastPInvokeError() == Errno.Busy

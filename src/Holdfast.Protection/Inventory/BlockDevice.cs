@@ -36,6 +36,9 @@ internal sealed record BlockDevice
 
     public string? Wwn { get; init; }
 
+    /// <summary>Gets how a disk is attached: sata, nvme, iscsi, usb …</summary>
+    public string? Transport { get; init; }
+
     /// <summary>Gets the devices it lies on, by their kernel names: one for a partition, several for LVM, RAID and multipath.</summary>
     public IReadOnlyList<string> Parents { get; init; } = [];
 }

@@ -67,6 +67,7 @@ internal static class BlockDevices
         TableId = node.Text("ptuuid"),
         Serial = node.Text("serial"),
         Wwn = node.Text("wwn"),
+        Transport = node.Text("tran"),
         Parents = parent is null ? [] : [parent],
     };
 

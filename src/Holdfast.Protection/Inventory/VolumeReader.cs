@@ -17,6 +17,12 @@ public static class VolumeReader
     /// <exception cref="HoldfastException"><c>tool.missing</c>, <c>tool.failed</c>, <c>inventory.unreadable</c>, <c>inventory.timeout</c>.</exception>
     public static async Task<MachineVolumes> ReadAsync(IReadOnlyList<SharedVolumeFacts> shared, TimeProvider time, CancellationToken cancellationToken)
     {
+        var (devices, mounts) = await ProbeAsync(time, cancellationToken);
+        return VolumeInventory.Build(devices, mounts, SharedVolumePlaces.Find(shared, devices, mounts, RealPath));
+    }
+
+    internal static async Task<(IReadOnlyList<BlockDevice> Devices, IReadOnlyList<MountedFileSystem> Mounts)> ProbeAsync(TimeProvider time, CancellationToken cancellationToken)
+    {
         using var patience = new CancellationTokenSource(Patience, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         try
@@ -26,8 +32,7 @@ public static class VolumeReader
             var blkid = Tool.TryAsync("blkid", ["-o", "export"], linked.Token);
             var findmnt = Tool.TryAsync("findmnt", ["--json", "--bytes", "--list", "--real", "--types", $"no{ClusterVolumeType}", "--output", "TARGET,SOURCE,FSTYPE,OPTIONS,FSROOT,SIZE,USED,AVAIL,UUID,LABEL"], linked.Token);
             var devices = BlockDevices.WithSignatures(BlockDevices.Parse(await lsblk), (await blkid).Output);
-            var mounts = MountedFileSystem.Parse((await findmnt).Output);
-            return VolumeInventory.Build(devices, mounts, SharedVolumePlaces.Find(shared, devices, mounts, RealPath));
+            return (devices, MountedFileSystem.Parse((await findmnt).Output));
         }
         catch (OperationCanceledException) when (patience.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
@@ -35,7 +40,7 @@ public static class VolumeReader
         }
     }
 
-    private static string RealPath(string path)
+    internal static string RealPath(string path)
     {
         try
         {

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text;
 using Holdfast.Linux.Native;
 using Holdfast.Linux.Processes;
 
@@ -9,15 +10,15 @@ internal static class Tool
 {
     /// <summary>What it printed.</summary>
     /// <exception cref="HoldfastException"><c>tool.missing</c>, <c>tool.failed</c> with its last words.</exception>
-    public static async Task<string> RunAsync(string program, IEnumerable<string> arguments, CancellationToken cancellationToken)
+    public static async Task<string> RunAsync(string program, IEnumerable<string> arguments, CancellationToken cancellationToken, string input = "")
     {
-        var (code, output, error) = await TryAsync(program, arguments, cancellationToken);
+        var (code, output, error) = await TryAsync(program, arguments, cancellationToken, input);
         return code == 0 ? output : throw new HoldfastException(ErrorKind.Unavailable, "tool.failed", $"'{program} {string.Join(' ', arguments)}' failed with {code}: {LastLine(error, output)}");
     }
 
     /// <summary>Its exit code and what it printed.</summary>
     /// <exception cref="HoldfastException"><c>tool.missing</c>.</exception>
-    public static async Task<ProcessResult> TryAsync(string program, IEnumerable<string> arguments, CancellationToken cancellationToken)
+    public static async Task<ProcessResult> TryAsync(string program, IEnumerable<string> arguments, CancellationToken cancellationToken, string input = "")
     {
         // Administration tools are not in every user's PATH.
         Dictionary<string, string?> environment = new() { ["LC_ALL"] = "C", ["PATH"] = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin" };
@@ -26,7 +27,7 @@ internal static class Tool
         {
             try
             {
-                return await ProcessRunner.RunAsync(new(folder + name, arguments) { Environment = environment }, cancellationToken);
+                return await ProcessRunner.RunAsync(new(folder + name, arguments) { Environment = environment }, new() { Input = Encoding.UTF8.GetBytes(input) }, cancellationToken);
             }
             catch (Win32Exception missing) when (missing.NativeErrorCode == Errno.NoSuchFile)
             {

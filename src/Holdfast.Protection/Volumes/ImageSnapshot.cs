@@ -11,7 +11,7 @@ public static class ImageSnapshot
     /// <exception cref="HoldfastException"><c>image.damaged</c>, <c>image.too-new</c>, or what the vault says.</exception>
     public static async Task<StoredImage?> FindAsync(IBlobSource source, Snapshot snapshot, CancellationToken cancellationToken)
     {
-        if (snapshot.Facts.Volumes.Count != 1 || snapshot.Paths is not [var path]) return null;
+        if (snapshot.Facts.Volumes.Count == 0 || snapshot.Paths is not [var path]) return null;
         try
         {
             return await ImagePlace.FindAsync(source, snapshot.Tree, path, cancellationToken);

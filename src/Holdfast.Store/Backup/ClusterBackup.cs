@@ -33,7 +33,15 @@ public sealed record ClusterBackup(
         return new(
             RegistryJson.Decode(settings.Value, RegistryJson.Default.ClusterSettings), now, takenBy, read.StoreId, read.Revision,
             read.Records.Where(record => !OfTheMoment.Any(prefix => record.Key.StartsWith(prefix, StringComparison.Ordinal)))
-                .ToImmutableSortedDictionary(record => record.Key, record => WithoutQuotedSecrets(record.Key, record.Value.Value), StringComparer.Ordinal));
+                .ToImmutableSortedDictionary(record => record.Key, record => WithoutWriteBack(record.Key, WithoutQuotedSecrets(record.Key, record.Value.Value)), StringComparer.Ordinal));
+    }
+
+    /// <summary>A restored write-back would overwrite the volume again. Its role is saved as stopped instead.</summary>
+    private static ReadOnlyMemory<byte> WithoutWriteBack(string key, ReadOnlyMemory<byte> value)
+    {
+        if (!key.StartsWith(RegistryKeys.Roles, StringComparison.Ordinal) || value.Span.IndexOf("\"writeBack\":"u8) < 0) return value;
+        var role = RegistryJson.Decode(value, RegistryJson.Default.RoleSpec);
+        return role.WriteBack is null ? value : RegistryJson.Encode(role with { WriteBack = null, Desired = Holdfast.Cluster.Roles.DesiredState.Offline }, RegistryJson.Default.RoleSpec);
     }
 
     /// <summary>Older builds quoted the secret options of fence agents in audit records.</summary>

@@ -104,6 +104,7 @@ public static class RestorePlan
     {
         if (!now.Key.StartsWith(RegistryKeys.Roles, StringComparison.Ordinal)) return value;
         if (Read(now) is not { } present) return value; // To be put back is what it needs.
+        if (present.WriteBack is not null) return now.Value; // Its disk may be half-written.
         var spec = RegistryJson.Decode(value, RegistryJson.Default.RoleSpec);
         var kept = spec with { Resources = [.. spec.Resources.Select(resource => resource with { RestartRequests = present.Resources.FirstOrDefault(other => other.Name == resource.Name)?.RestartRequests ?? resource.RestartRequests })] };
         return kept == spec ? value : RegistryJson.Encode(kept, RegistryJson.Default.RoleSpec);

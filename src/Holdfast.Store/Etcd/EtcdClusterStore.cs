@@ -36,6 +36,9 @@ public sealed class EtcdClusterStore : IClusterStore
     /// <summary>Gets or sets how long the members may be without a leader although a majority is there; a read waits at least so long. Zero by default.</summary>
     public TimeSpan LeaderChange { get; set; }
 
+    /// <summary>Gets or sets how long a healthy member may take for a commit. It does not count as unresponsive sooner.</summary>
+    public TimeSpan CommitTime { get; set; }
+
     /// <summary>Uses these endpoints from now on, the preferred one first: the members changed.</summary>
     public void UseEndpoints(ImmutableArray<Uri> endpoints) => _endpoints.Use(endpoints);
 
@@ -102,7 +105,7 @@ public sealed class EtcdClusterStore : IClusterStore
                 // Not "hasleader": during an election the member keeps the proposal, and it succeeds late rather than fails.
                 var term = endpoint.Term;
                 var call = endpoint.Channel.CallAsync(EtcdMethods.Txn, request, requireLeader: false, deadline.Token);
-                if (await PendingCommit.HopelessAsync(call, endpoint, term, _options.HeartbeatTimeout, deadline.Token) is { } why)
+                if (await PendingCommit.HopelessAsync(call, endpoint, term, CommitTime > _options.HeartbeatTimeout ? CommitTime : _options.HeartbeatTimeout, deadline.Token) is { } why)
                 {
                     call.Forget();
                     return new CommitOutcome.Unknown($"{endpoint.Channel.Address.Authority} did not respond: {why}.");

@@ -35,7 +35,10 @@ public sealed record EtcdOptions
     public TimeSpan CommitTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Gets how long a connection may take to be made, TLS included. The default is 300 ms.</summary>
-    public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromMilliseconds(300);
+    public TimeSpan ConnectTimeout { get; init; } = DefaultConnectTimeout;
+
+    /// <summary>Gets the default of <see cref="ConnectTimeout"/>, which suits a local network.</summary>
+    public static TimeSpan DefaultConnectTimeout { get; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>Gets how long one endpoint is waited for before a read is sent to the next one as well. The default is 100 ms.</summary>
     public TimeSpan HedgeDelay { get; init; } = TimeSpan.FromMilliseconds(100);

@@ -32,6 +32,7 @@ internal static class PendingCommit
             try
             {
                 var status = await asking;
+                if (sentInTerm == 0) sentInTerm = status.RaftTerm; // A new connection has seen no term to compare with.
                 if (status.Leader != 0 && status.RaftTerm > sentInTerm)
                 {
                     endpoint.Saw(status.RaftTerm);

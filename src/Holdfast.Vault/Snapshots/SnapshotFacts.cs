@@ -73,6 +73,12 @@ public sealed record SnapshotFacts
     /// <summary>Gets the ids of the shared volumes that were present on the node then.</summary>
     public IReadOnlyList<string> SharedVolumes { get; init; } = [];
 
+    /// <summary>Gets whether it is a machine backup: all local volumes, and a description of the machine.</summary>
+    public bool IsMachine { get; init; }
+
+    /// <summary>Gets the mount points that a machine backup read live, without a volume snapshot.</summary>
+    public IReadOnlyList<string> LiveVolumes { get; init; } = [];
+
     /// <summary>Gets facts of a later version, kept when the snapshot is written again.</summary>
     public IReadOnlyList<string> Unknown { get; init; } = [];
 
@@ -86,9 +92,9 @@ public sealed record SnapshotFacts
         long? delta = null;
         long? used = null;
         string? node = null;
-        var incomplete = false;
+        var (incomplete, machine) = (false, false);
         var rest = SnapshotRest.Unknown;
-        List<string> volumes = [], shared = [], missed = [], unknown = [];
+        List<string> volumes = [], shared = [], missed = [], live = [], unknown = [];
         Dictionary<string, List<string>> coverage = [];
         foreach (var entry in excludes.Where(IsFact))
         {
@@ -106,6 +112,8 @@ public sealed record SnapshotFacts
                 case "volume" when value.Length > 0: volumes.Add(value); break;
                 case "shared-volume" when value.Length > 0: shared.Add(value); break;
                 case "missed" when value.Length > 0: missed.Add(value); break;
+                case "machine" when value == "yes": machine = true; break;
+                case "live" when value.Length > 0: live.Add(value); break;
                 case var key when SnapshotCoverage.HasKey(key):
                     coverage.TryAdd(key, []);
                     coverage[key].Add(value);
@@ -117,7 +125,7 @@ public sealed record SnapshotFacts
         return new()
         {
             Type = type, IsIncomplete = incomplete, DeltaBytes = delta, UsedBytes = used, Node = node, Volumes = volumes, Rest = rest, SharedVolumes = shared, Unknown = unknown,
-            MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
+            IsMachine = machine, LiveVolumes = live, MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
         };
     }
 
@@ -133,6 +141,8 @@ public sealed record SnapshotFacts
         if (Rest != SnapshotRest.Unknown) yield return Fact("rest", Rest switch { SnapshotRest.None => "none", SnapshotRest.Shared => "shared", _ => "node" });
         foreach (var volume in SharedVolumes) yield return Fact("shared-volume", volume);
         foreach (var source in MissedSources) yield return Fact("missed", source);
+        if (IsMachine) yield return Fact("machine", "yes");
+        foreach (var volume in LiveVolumes) yield return Fact("live", volume);
         foreach (var entry in Coverage?.Format(Fact) ?? []) yield return entry;
         foreach (var entry in Unknown) yield return entry;
     }

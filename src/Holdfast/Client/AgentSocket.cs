@@ -22,7 +22,7 @@ internal sealed record AgentSocket(string RunDirectory)
     /// </summary>
     public static AgentSocket Find(string? option, Func<string, string?> environment)
     {
-        var chosen = option ?? environment("HOLDFAST_RUN");
+        var chosen = option ?? FromEnvironment(environment);
         if (!string.IsNullOrEmpty(chosen)) return Checked(new AgentSocket(System.IO.Path.GetFullPath(chosen)));
 
         var system = new AgentSocket(DefaultRunDirectory);
@@ -62,6 +62,14 @@ internal sealed record AgentSocket(string RunDirectory)
             socket.Dispose();
             throw;
         }
+    }
+
+    // In a command job, the variable is the ID of the run, unless the job's script has set it.
+    private static string? FromEnvironment(Func<string, string?> environment)
+    {
+        var value = environment("HOLDFAST_RUN");
+        var isInJob = environment(Workers.CommandWorker.AttemptVariable) is not null;
+        return isInJob && !System.IO.Path.IsPathRooted(value) && !Directory.Exists(value) ? null : value;
     }
 
     private HoldfastException NotRunning(Exception inner) => new(ErrorKind.Unavailable, "agent.not-running", $"No Holdfast agent is listening on {Path}.",

@@ -12,16 +12,22 @@ using Holdfast.Contracts.Tracing;
 
 namespace Holdfast.Cli.Client;
 
-/// <summary>Speaks the node API over the agent's Unix socket. Every error it throws is an answer: a <see cref="HoldfastException"/> with a code and a hint.</summary>
-internal sealed class NodeApiClient : IDisposable
+/// <summary>Speaks the node API over the agent's Unix socket, or over another connection to an agent. Every error it throws is an answer: a <see cref="HoldfastException"/> with a code and a hint.</summary>
+internal sealed class NodeApiClient : IClusterClient, IDisposable
 {
-    private readonly AgentSocket _socket;
+    private readonly string _address;
     private readonly TimeProvider _time;
     private readonly HttpMessageInvoker _http;
 
     public NodeApiClient(AgentSocket socket, TimeProvider time)
+        : this(socket.Path, socket.ConnectAsync, time)
     {
-        _socket = socket;
+    }
+
+    /// <param name="address">Names the agent in errors.</param>
+    public NodeApiClient(string address, Func<CancellationToken, ValueTask<Stream>> connect, TimeProvider time)
+    {
+        _address = address;
         _time = time;
         // Each of these that is left on costs milliseconds of start-up and means nothing on a local socket.
         _http = new HttpMessageInvoker(new TracedHandler(new SocketsHttpHandler
@@ -30,9 +36,12 @@ internal sealed class NodeApiClient : IDisposable
             UseCookies = false,
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
-            ConnectCallback = (_, cancellationToken) => socket.ConnectAsync(cancellationToken),
+            ConnectCallback = (_, cancellationToken) => connect(cancellationToken),
         }, "ask agent"));
     }
+
+    /// <summary>Gets the socket's path, or the name of a remote agent.</summary>
+    public string Address => _address;
 
     // Longer than any store commit with its retries; an agent that says nothing for so long is stuck.
     public TimeSpan AnswerLimit { get; set; } = TimeSpan.FromSeconds(30);
@@ -107,7 +116,7 @@ internal sealed class NodeApiClient : IDisposable
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "agent.timeout", $"The agent on {_socket.Path} did not respond within {AnswerLimit.TotalSeconds:0} seconds.",
+            throw new HoldfastException(ErrorKind.Unavailable, "agent.timeout", $"The agent on {_address} did not respond within {AnswerLimit.TotalSeconds:0} seconds.",
                 "Check its log: journalctl -u holdfast.");
         }
         catch (JsonException wrong)
@@ -174,7 +183,7 @@ internal sealed class NodeApiClient : IDisposable
     }
 
     private HoldfastException Refusal(HttpStatusCode status, string body) =>
-        ReadProblem(body) is { } problem ? Problems.ToException(problem with { Status = (int)status }) : Problems.OfStatus(status, _socket.Path);
+        ReadProblem(body) is { } problem ? Problems.ToException(problem with { Status = (int)status }) : Problems.OfStatus(status, _address);
 
     private static ApiProblem? ReadProblem(string body)
     {
@@ -201,9 +210,9 @@ internal sealed class NodeApiClient : IDisposable
         }
     }
 
-    private AgentFaultException NotUnderstood(string why) => new("agent.bad-answer", $"Invalid response from the agent on {_socket.Path}: {why.TrimEnd('.')}.",
+    private AgentFaultException NotUnderstood(string why) => new("agent.bad-answer", $"Invalid response from the agent on {_address}: {why.TrimEnd('.')}.",
         "The agent and this command may be of different versions; restart the agent.");
 
-    private HoldfastException Lost(Exception inner) => new(ErrorKind.Unavailable, "agent.connection-lost", $"The agent on {_socket.Path} closed the connection before responding.",
+    private HoldfastException Lost(Exception inner) => new(ErrorKind.Unavailable, "agent.connection-lost", $"The agent on {_address} closed the connection before responding.",
         "The request may have taken effect. Check 'holdfast cluster status' before you retry.", inner);
 }

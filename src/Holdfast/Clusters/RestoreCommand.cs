@@ -47,7 +47,7 @@ internal static class RestoreCommand
 
     private static string Count(int records) => records == 1 ? "1 record" : $"{records} records";
 
-    private static byte[]? KeyOf(string? path)
+    internal static byte[]? KeyOf(string? path)
     {
         if (path is null) return null;
         try
@@ -60,7 +60,7 @@ internal static class RestoreCommand
         }
     }
 
-    private static byte[] Read(string path)
+    internal static byte[] Read(string path)
     {
         try
         {

@@ -4,12 +4,14 @@ using System.Runtime.InteropServices;
 using Holdfast.Cli.Access;
 using Holdfast.Cli.Alerts;
 using Holdfast.Cli.Answers;
+using Holdfast.Cli.Appliances;
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.Completion;
 using Holdfast.Cli.Consoles;
 using Holdfast.Cli.Daemons;
 using Holdfast.Cli.Databases;
 using Holdfast.Cli.Declarations;
+using Holdfast.Cli.DisasterRecovery;
 using Holdfast.Cli.Disks;
 using Holdfast.Cli.Events;
 using Holdfast.Cli.History;
@@ -53,6 +55,7 @@ internal static class HoldfastCommandLine
             RehearsalCommand.Create(),
             ClusterCommands.Create(),
             NodeCommands.Create(),
+            ApplianceCommands.Create(),
             RoleCommands.Create(),
             ResourceCommands.Create(),
             JobCommands.Create(),
@@ -91,6 +94,8 @@ internal static class HoldfastCommandLine
             IscsiCommands.Create(),
             VmCommands.Create(),
             RecoveryCommands.Create(),
+            RecoverCommands.Create(),
+            DisasterRecovery.Volumes.WriteBackCommand.Create(),
             ClusterSyncCommands.AddTo(SyncCommands.Create()),
             CompletionCommands.CreateScript(),
             Hide(CompletionCommands.CreateCandidates()),

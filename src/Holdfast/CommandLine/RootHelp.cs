@@ -12,13 +12,14 @@ internal static class RootHelp
     /// <summary>Gets the groups in display order. Commands that are in none are listed under "Other".</summary>
     public static IReadOnlyList<(string Title, string[] Commands)> Groups { get; } =
     [
-        ("Set up a cluster", ["dev", "cluster", "node"]),
+        ("Set up a cluster", ["dev", "cluster", "node", "appliance"]),
         ("Manage configuration", ["apply", "diff", "config", "delete"]),
         ("Run highly available services", ["role", "resource", "volume"]),
         ("Back up and restore", ["backup", "restore", "database", "vault", "vault-server", "volumes"]),
         ("Maintain a vault (also under 'holdfast vault')", ["init", "check", "forget", "prune", "unlock"]),
         ("Browse snapshots", ["snapshots", "ls", "find", "dump", "stats", "tag"]),
         ("Use a snapshot without restoring it", ["mount", "export", "iscsi", "vm", "recovery"]),
+        ("Recover from a disaster", ["recover"]),
         ("Synchronize directories", ["sync"]),
         ("Schedule backups and jobs", ["policy", "job", "calendar", "scheduler"]),
         ("Monitor and troubleshoot", ["alert", "events", "doctor", "what-if", "can-i-reboot", "rehearse"]),

@@ -64,7 +64,7 @@ internal static partial class UsageErrors
             .Where(group => !group.Hidden && group.Subcommands.Any(c => !c.Hidden && (c.Name == word || c.Aliases.Contains(word))))
             .Select(group => $"'{path} {group.Name} {word}'")
             .ToList();
-        if (nested.Count is > 0 and <= 4)
+        if (nested.Count is > 0 and <= 6)
         {
             var hint = $"Did you mean {string.Join(" or ", nested)}?";
             return new UsageException("unknown-command", $"'{word}' is not a command of '{path}'.", hint);

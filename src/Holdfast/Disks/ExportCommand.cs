@@ -11,7 +11,10 @@ internal static class ExportCommand
     public static Verb Create()
     {
         var (access, filter) = (new VaultAccess { LogsToOutput = true }, new SnapshotChoiceOptions());
-        var name = new Argument<string>("SNAPSHOT") { Description = "An image snapshot's ID or ID prefix, or latest." };
+        var name = new Argument<string>("SNAPSHOT")
+        {
+            Description = "The ID or ID prefix of an image or a machine backup, or latest.",
+        };
         var format = new Option<string>("--format")
         {
             Description = "The file's format: raw, qcow2 (QEMU), vhdx (Hyper-V) or vmdk (VMware, VirtualBox).",
@@ -28,7 +31,7 @@ internal static class ExportCommand
         var overwrite = new Option<bool>("--overwrite") { Description = "Replace the file if it exists." };
         var verb = new Verb(
             "export",
-            "Write a volume image as a virtual disk file.",
+            "Write a volume image or a machine backup as a virtual disk file.",
             "holdfast export latest --format qcow2 --target web.qcow2 --vault /srv/vault"
         )
         {

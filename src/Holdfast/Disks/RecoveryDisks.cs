@@ -30,6 +30,8 @@ internal sealed class RecoveryDisks : IAsyncDisposable
             foreach (var (number, snapshot) in session.Snapshots.Index())
             {
                 var files = new OverlayFiles(session.State.DataPath, number);
+                if (snapshot.Facts.IsMachine && !run.Json)
+                    run.Report.Info($"Preparing a bootable disk from machine backup {snapshot.ShortId}.");
                 disks._disks.Add(
                     await OverlayDisk.OpenAsync(
                         session.Source,
@@ -87,7 +89,7 @@ internal sealed class RecoveryDisks : IAsyncDisposable
         switch (command)
         {
             case RecoveryCommand.Backup backup:
-                return await BackUpAsync(backup.Disk, cancellationToken);
+                return await BackUpAsync(backup, cancellationToken);
             case RecoveryCommand.Mirror mirror:
                 await Find(mirror.Disk).StartMirrorAsync(mirror.Target ?? "", mirror.Overwrite, cancellationToken);
                 return new() { Message = $"Mirroring disk {mirror.Disk} to {mirror.Target}." };
@@ -114,10 +116,11 @@ internal sealed class RecoveryDisks : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(_disks.Select(disk => disk.DisposeAsync().AsTask()));
 
-    private async Task<RecoveryReply> BackUpAsync(int number, CancellationToken cancellationToken)
+    private async Task<RecoveryReply> BackUpAsync(RecoveryCommand.Backup command, CancellationToken cancellationToken)
     {
+        var number = command.Disk;
         var disk = Find(number);
-        var chain = new OverlayChain(_session.State.Record!.Id, _session.Name, number);
+        var chain = new OverlayChain(_session.State.Record!.Id, _session.Name, number, command.ContinueChain);
         var backup = new OverlayBackup(_session.Source.Vault, _time);
         var (snapshot, result) = await backup.RunAsync(disk, _session.Snapshots[number], chain, cancellationToken);
         return new()

@@ -1,9 +1,11 @@
 using System.Text.Json.Serialization;
 using Holdfast.Blocks.Exports;
+using Holdfast.Blocks.Machines;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
 using Holdfast.Protection.Images;
+using Holdfast.Protection.Machines;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
@@ -26,9 +28,19 @@ internal sealed class SnapshotExport(VaultRepository vault, IOperationReport rep
         RestoreGuards.CheckCompleteness(report.Warn, choice, snapshot);
 
         var meter = new ImageMeter(request.Target, time);
+        request = request with { Progress = meter };
+        var disk = snapshot.Facts.IsMachine
+            ? new MachineDisk(await MachineSnapshot.OpenAsync(vault, snapshot, cancellationToken), time)
+            {
+                OnIssue = report.Issue,
+            }
+            : null;
         var result = await report.WhileAsync(
-            () => ImageExport.RunAsync(vault, snapshot, request with { Progress = meter }, cancellationToken),
-            meter.Read
+            () =>
+                disk is null
+                    ? ImageExport.RunAsync(vault, snapshot, request, cancellationToken)
+                    : ImageExport.RunAsync(disk, request, cancellationToken),
+            () => meter.Read() is var converted && (disk is null || converted.BytesDone > 0) ? converted : disk.Progress
         );
         if (result.PaddingBytes > 0)
             report.Warn(

@@ -9,7 +9,7 @@ internal static class Prerequisites
     // Services and sudo often have a PATH without the sbin folders; the tools are looked for there all the same.
     private static readonly string[] MoreFolders = ["/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/bin", "/bin"];
 
-    public static IReadOnlyList<Prerequisite> Missing(Func<string, string?> environment) => [.. Prerequisite.All.Where(p => !IsPresent(p, environment))];
+    public static IReadOnlyList<Prerequisite> Missing(Func<string, string?> environment, IEnumerable<Prerequisite>? among = null) => [.. (among ?? Prerequisite.All).Where(p => !IsPresent(p, environment))];
 
     /// <summary>Stops a start that could only fail later and less clearly.</summary>
     /// <exception cref="HoldfastException">Code <c>machine.incomplete</c>.</exception>

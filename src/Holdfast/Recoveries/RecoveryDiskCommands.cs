@@ -11,6 +11,11 @@ internal static class RecoveryDiskCommands
     public static Verb Backup()
     {
         var (client, disk) = (new RecoveryClient(), DiskOption());
+        var continueChain = new Option<bool>("--continue-chain")
+        {
+            Description =
+                "Save it as the original volume's next backup. Use it when the disk has replaced that volume.",
+        };
         var verb = new Verb(
             "backup",
             "Save a disk of a recovery, with its changes, as a new snapshot.",
@@ -18,19 +23,25 @@ internal static class RecoveryDiskCommands
         )
         {
             disk,
+            continueChain,
         };
         return client
             .AddTo(verb)
-            .Does(
-                async (run, cancellationToken) =>
-                {
-                    var recovery = await client.FindAsync(run, cancellationToken);
-                    var backup = client.IsDirect(recovery)
-                        ? await BackUpAsync(run, recovery, run.Get(disk), cancellationToken)
-                        : await BackUpInClusterAsync(run, client, recovery, run.Get(disk), cancellationToken);
-                    run.Report.Result(backup, _ => run.Report.Line(backup.Message));
-                }
-            );
+            .Does((run, stop) => RunBackupAsync(run, client, new(run.Get(disk), run.Get(continueChain)), stop));
+    }
+
+    public static async Task RunBackupAsync(
+        Invocation run,
+        RecoveryClient client,
+        BackupDiskRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        var recovery = await client.FindAsync(run, cancellationToken);
+        var backup = client.IsDirect(recovery)
+            ? await BackUpAsync(run, recovery, request, cancellationToken)
+            : await BackUpInClusterAsync(run, client, recovery, request, cancellationToken);
+        run.Report.Result(backup, _ => run.Report.Line(backup.Message));
     }
 
     public static Verb Mirror()
@@ -97,26 +108,27 @@ internal static class RecoveryDiskCommands
     private static async Task<RecoveryBackup> BackUpAsync(
         Invocation run,
         RecoveryInfo recovery,
-        int disk,
+        BackupDiskRequest request,
         CancellationToken cancellationToken
     )
     {
         var started = run.Surroundings.Time.GetUtcNow();
         var control = RecoveryLocations.Control(run);
-        var reply = await control.SendAsync(recovery.Id, new RecoveryCommand.Backup(disk), cancellationToken);
+        var command = new RecoveryCommand.Backup(request.Disk, request.ContinueChain);
+        var reply = await control.SendAsync(recovery.Id, command, cancellationToken);
         var message = reply.Message ?? $"Saved snapshot {reply.Snapshot}.";
-        return new(disk, started, RecoveryBackupState.Completed, message, reply.Snapshot);
+        return new(request.Disk, started, RecoveryBackupState.Completed, message, reply.Snapshot);
     }
 
     private static async Task<RecoveryBackup> BackUpInClusterAsync(
         Invocation run,
         RecoveryClient client,
         RecoveryInfo recovery,
-        int disk,
+        BackupDiskRequest request,
         CancellationToken cancellationToken
     )
     {
-        var backup = await run.Agent.CallAsync(RecoveryApi.Backup.At(recovery.Id), new(disk), cancellationToken);
+        var backup = await run.Agent.CallAsync(RecoveryApi.Backup.At(recovery.Id), request, cancellationToken);
         while (backup.State == RecoveryBackupState.Running)
         {
             await RecoveryClient.PauseAsync(run, cancellationToken);

@@ -9,14 +9,14 @@ namespace Holdfast.Cli.Vaults;
 internal sealed record SnapshotLine(
     string Id, string ShortId, DateTimeOffset Time, string Hostname, string Username, IReadOnlyList<string> Paths, IReadOnlyList<string> Tags, string Tree, string? Parent, string? Original,
     string? ProgramVersion, SnapshotSummary? Summary, string? Type, long? DeltaBytes, long? UsedBytes, string? Node, IReadOnlyList<string> Volumes, IReadOnlyList<string> SharedVolumes, bool Held, DateTimeOffset? DeleteAfter,
-    bool Incomplete, IReadOnlyList<string> MissedSources)
+    bool Incomplete, IReadOnlyList<string> MissedSources, bool? Machine = null, IReadOnlyList<string>? LiveVolumes = null)
 {
     public static SnapshotLine Of(Snapshot snapshot) => new(
         snapshot.Id, snapshot.ShortId, snapshot.Time, snapshot.Hostname, snapshot.Username, snapshot.Paths, [.. snapshot.Tags.Where(tag => !ReservedTags.IsReserved(tag))], snapshot.Tree.ToString(),
         snapshot.Parent?.ToString(), snapshot.Original?.ToString(), snapshot.ProgramVersion, snapshot.Summary,
         snapshot.Facts.Type == SnapshotType.Unknown ? null : snapshot.Facts.Type == SnapshotType.Full ? "full" : "incremental",
         snapshot.Facts.DeltaBytes, snapshot.Facts.UsedBytes, snapshot.Facts.Node, snapshot.Facts.Volumes, snapshot.Facts.SharedVolumes, snapshot.IsHeld(), snapshot.DeleteAfter(),
-        snapshot.Facts.IsIncomplete, snapshot.Facts.MissedSources);
+        snapshot.Facts.IsIncomplete, snapshot.Facts.MissedSources, snapshot.Facts.IsMachine ? true : null, snapshot.Facts.IsMachine ? snapshot.Facts.LiveVolumes : null);
 }
 
 /// <summary>A group of snapshots.</summary>

@@ -137,6 +137,7 @@ internal static class RegisteredVaults
         var origin = $"the registration of {vault.Name}";
         return new(access.Location, written.Origin)
         {
+            Name = vault.Name,
             Login = access.Login,
             SealedAs = isSealed ? vault.Name : null,
             Password = selector.FindTypedPassword(run)

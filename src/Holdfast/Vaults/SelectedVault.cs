@@ -13,6 +13,9 @@ internal sealed record SelectedVault(string Location, string Origin)
     /// <summary>Gets the saved credentials of a registered vault.</summary>
     public VaultLogin? Login { get; init; }
 
+    /// <summary>Gets the registered name, if the vault was selected by it.</summary>
+    public string? Name { get; init; }
+
     /// <summary>Gets the registered name, if the vault was selected by it and the cluster holds its password.</summary>
     public string? SealedAs { get; init; }
 

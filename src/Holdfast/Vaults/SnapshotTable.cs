@@ -33,6 +33,7 @@ internal static class SnapshotTable
     private static string TagsOf(Snapshot snapshot)
     {
         var words = snapshot.Tags.Where(tag => !ReservedTags.IsReserved(tag)).ToList();
+        if (snapshot.Facts.IsMachine) words.Add(snapshot.Facts.LiveVolumes.Count > 0 ? "(machine, read live)" : "(machine)");
         if (snapshot.Facts.IsIncomplete) words.Add("(incomplete)");
         if (snapshot.IsHeld()) words.Add("(held)");
         if (snapshot.HasTag(ReservedTags.Repaired)) words.Add("(repaired)");

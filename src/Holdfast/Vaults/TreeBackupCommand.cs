@@ -14,12 +14,13 @@ internal static class TreeBackupCommand
     {
         var access = new VaultAccess { LogsToOutput = true };
         var options = new TreeBackupOptions();
-        var verb = new Verb("backup", "Back up files, directories or a volume to a vault. Only new data is stored.",
+        var verb = new Verb("backup", "Back up files, directories, a volume or the whole machine to a vault. Only new data is stored.",
             "holdfast backup --vault /srv/vault --password-file /etc/vault.password /home /etc",
             "holdfast backup --vault rest:https://backup.example:8000/office/ --exclude '*.tmp' --tag nightly /srv",
             "find /srv -newer /srv/last -print0 | holdfast backup --vault /srv/vault --files-from-raw -",
             "holdfast backup --vault /srv/vault --stdin-filename shop.sql --stdin-from-command -- pg_dump shop",
-            "holdfast backup --vault /srv/vault --image /srv/machines/shop.img");
+            "holdfast backup --vault /srv/vault --image /srv/machines/shop.img",
+            "holdfast backup --vault /srv/vault --machine");
         options.AddTo(verb);
         return access.AddWritingTo(verb).Does(async (run, cancellationToken) =>
         {
@@ -38,11 +39,17 @@ internal static class TreeBackupCommand
             await using var input = request.Stream;
             using var scan = new EarlyScan(request.Trees, run.Surroundings.Time);
             // A command that is to run first may change what is there.
-            Action atWork = request.Stream is null && request.Hooks.Before is null ? scan.Begin : static () => { };
+            Action atWork = request.Stream is null && request.Hooks.Before is null && !options.IsMachine(run) ? scan.Begin : static () => { };
             await using var opened = await access.OpenAsync(run, atWork, cancellationToken);
+            if (options.IsMachine(run)) request = request with { Machine = await MachineBackupStep.OptionsAsync(run, opened.Repository.Backend.Location, Warn, cancellationToken) };
             var backup = new SnapshotBackup(opened.Repository, run.Surroundings.Time);
             var started = run.Surroundings.Time.GetTimestamp();
             var (snapshot, result) = await display.WhileAsync(() => backup.RunAsync(request with { Trees = request.Trees with { Scan = scan } }, cancellationToken), () => backup.Progress);
+            if (backup.Machine is { } machine && !run.Json)
+            {
+                foreach (var line in MachineBackupStep.Describe(machine)) run.Report.Info(line);
+            }
+
             Summarise(run, snapshot, result, run.Surroundings.Time.GetElapsedTime(started), request.DryRun);
             if (!result.IsComplete)
             {
@@ -67,7 +74,7 @@ internal static class TreeBackupCommand
         var line = new BackupSummaryLine(
             "summary", counts.FilesNew, counts.FilesChanged, counts.FilesUnmodified, counts.DirectoriesNew, counts.DirectoriesChanged, counts.DirectoriesUnmodified, counts.DataBlobs, counts.TreeBlobs,
             counts.AddedBytes, counts.AddedPackedBytes, counts.ReadBytes, counts.Files, counts.ProcessedBytes, elapsed.TotalSeconds, dryRun || result.IsSkipped ? null : snapshot.Id, parent, dryRun,
-            [.. snapshot.Facts.MissedSources.Select(ByteText.ToPrintable)], result.IsSkipped ? true : null);
+            [.. snapshot.Facts.MissedSources.Select(ByteText.ToPrintable)], result.IsSkipped ? true : null, snapshot.Facts.IsMachine ? snapshot.Facts.LiveVolumes : null);
         run.Report.Result(line, RunLinesJson.Default.BackupSummaryLine, _ =>
         {
             if (run.Report.Quiet && !dryRun && !snapshot.Facts.IsIncomplete) return;

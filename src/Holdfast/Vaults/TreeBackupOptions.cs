@@ -29,6 +29,7 @@ internal sealed class TreeBackupOptions
     private readonly Option<bool> _caches = new("--exclude-caches") { Description = "Exclude directories marked with a CACHEDIR.TAG file." };
     private readonly Option<string?> _largerThan = Arguments.Text("--exclude-larger-than", "Exclude files larger than this size (k, M, G, T).", "SIZE");
     private readonly Option<string?> _image = Arguments.Text("--image", "Back up a block device or image file. For image files on XFS or btrfs, later backups read only changed blocks.", "DEVICE|FILE");
+    private readonly Option<bool> _machine = new("--machine") { Description = "Back up this whole machine: its local volumes, disk layout and network settings, without shared disks. Needs root." };
     private readonly Option<string?> _volume = Arguments.Text("--volume", "With --image: the ID that links the volume's backups. Default: its file system UUID, or host and path.", "ID");
     private readonly Option<bool> _freeze = new("--freeze") { Description = "With --image: freeze the mounted file system while reading it. Writes block for up to 30 seconds." };
     private readonly Option<bool> _oneFileSystem = new("--one-file-system", "-x") { Description = "Do not cross file system boundaries." };
@@ -57,19 +58,22 @@ internal sealed class TreeBackupOptions
         _host.Aliases.Add("-H");
         command.Add(_paths);
         foreach (var option in _lists.All) command.Add(option);
-        foreach (var option in (Option[])[_excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _image, _volume, _freeze, _standardInput,
+        foreach (var option in (Option[])[_excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _machine, _image, _volume, _freeze, _standardInput,
             _fromCommand, _standardInputName, _allowEmpty, _tags, _host, _time, _parent, _force, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers, _before, _after]) command.Add(option);
     }
 
     /// <summary>Whether a volume is to be backed up, and not files.</summary>
     public bool IsImage(Invocation run) => run.Has(_image);
 
+    /// <summary>Whether the whole machine is to be backed up.</summary>
+    public bool IsMachine(Invocation run) => run.Get(_machine);
+
     /// <summary>What was asked for with <c>--image</c>.</summary>
     /// <exception cref="HoldfastException"><c>usage.*</c>.</exception>
     public VolumeSnapshotRequest ReadImage(Invocation run, Action<string> onWarning)
     {
         if (run.Get(_paths).Length > 0) throw new UsageException("paths-and-image", "Paths and --image cannot be combined.", "Run two separate backups.");
-        foreach (var option in (Option[])[.. _lists.All, _excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _standardInput,
+        foreach (var option in (Option[])[.. _lists.All, _excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _machine, _standardInput,
             _fromCommand, _standardInputName, _allowEmpty, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers])
         {
             if (run.Has(option)) throw new UsageException("image-option", $"{option.Name} cannot be used with --image.", $"Remove the option.");
@@ -97,7 +101,8 @@ internal sealed class TreeBackupOptions
         var command = run.Get(_fromCommand) ? Array.ConvertAll(run.Get(_paths), word => RawArguments.RequireUtf8(word, _fromCommand.Name)) : null;
         if (command is []) throw new UsageException("argument-missing", "--stdin-from-command needs a command.", "For example: --stdin-from-command -- pg_dump shop");
         var named = command is null ? run.Get(_paths) : [];
-        var hasSources = named.Length > 0 || _lists.AreIn(run);
+        if (IsMachine(run)) CheckMachine(run);
+        var hasSources = named.Length > 0 || _lists.AreIn(run) || IsMachine(run);
         var isStream = run.Get(_standardInput) || command is not null;
         foreach (var option in (Option[])[_volume, _freeze])
         {
@@ -105,7 +110,7 @@ internal sealed class TreeBackupOptions
         }
 
         if (isStream == hasSources) throw new UsageException(isStream ? "paths-and-stdin" : "paths-missing", isStream ? "Paths and file lists cannot be combined with --stdin or --stdin-from-command." : "No source was given.", "Name paths, or use --files-from, --stdin or --image.");
-        var paths = _lists.Read(run, named, onWarning);
+        var paths = IsMachine(run) ? [] : _lists.Read(run, named, onWarning);
         string[] excludes = [.. run.Get(_excludes), .. run.Get(_excludeFiles).SelectMany(file => PatternFile.Read(file, onWarning))];
         var trees = new BackupRequest
         {
@@ -144,6 +149,15 @@ internal sealed class TreeBackupOptions
             Facts = new() { Node = HostName.Current },
             Hooks = HooksOf(run),
         };
+    }
+
+    private void CheckMachine(Invocation run)
+    {
+        if (run.Get(_paths).Length > 0) throw new UsageException("paths-and-machine", "Paths and --machine cannot be combined.", "A machine backup includes every local volume. Use --exclude to leave something out.");
+        foreach (var option in (Option[])[.. _lists.All, _oneFileSystem, _standardInput, _fromCommand, _standardInputName, _skipIfUnchanged])
+        {
+            if (run.Has(option)) throw new UsageException("machine-option", $"{option.Name} cannot be used with --machine.", "Remove the option.");
+        }
     }
 
     private string HostOf(Invocation run) =>

@@ -16,6 +16,9 @@ internal sealed class VaultAccess
     private readonly LockOptions _locks = new();
     private (Invocation Run, SelectedVault Vault)? _selected;
 
+    /// <summary>Gets or sets the vault to use if neither the command line nor the environment names one.</summary>
+    public SelectedVault? Fallback { get; set; }
+
     public VaultSelector Selector { get; } = new(VaultVariables.Main)
     {
         Vault = new("--vault", "-r", "--repo")
@@ -79,7 +82,7 @@ internal sealed class VaultAccess
 
     /// <summary>The vault as it is written, which may be a registered name.</summary>
     /// <exception cref="UsageException"><c>usage.vault-missing</c>.</exception>
-    public SelectedVault Location(Invocation run) => Selector.FindLocation(run)
+    public SelectedVault Location(Invocation run) => Selector.FindLocation(run) ?? Fallback
         ?? throw new UsageException("vault-missing", "No vault was specified.", "Use --vault, or set HOLDFAST_VAULT or RESTIC_REPOSITORY.");
 
     public LockPolicy Locking(Invocation run) => _locks.Read(run, notice => Log(run, notice));

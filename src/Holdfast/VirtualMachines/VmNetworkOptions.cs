@@ -25,6 +25,12 @@ internal sealed class VmNetworkOptions
         "MODEL"
     );
 
+    private readonly Option<string[]> _cards = new("--card")
+    {
+        Description = "A further virtio network card with this MAC address, unconnected or on a bridge. Repeatable.",
+        HelpName = "MAC[=BRIDGE]",
+    };
+
     private readonly Option<string?> _vnc = Arguments.Text(
         "--vnc",
         "Serve the screen over VNC, such as 127.0.0.1:5900. Other addresses than loopback need a password.",
@@ -39,7 +45,7 @@ internal sealed class VmNetworkOptions
 
     public Verb AddTo(Verb command)
     {
-        foreach (var option in (Option[])[_network, _nic, _vnc, _vncPasswordFile])
+        foreach (var option in (Option[])[_network, _nic, _cards, _vnc, _vncPasswordFile])
             command.Add(option);
         return command;
     }
@@ -55,6 +61,21 @@ internal sealed class VmNetworkOptions
             _ => throw VmOptions.Invalid(run, _network, "Use none, user or bridge:NAME."),
         };
     }
+
+    public IReadOnlyList<VmCard> ReadCards(Invocation run) =>
+        (run.Get(_cards) ?? []) is { Length: <= VmCard.MaxCards } cards
+            ?
+            [
+                .. cards.Select(text =>
+                    VmCard.Parse(text)
+                    ?? throw new UsageException("vm-option", $"--card cannot be '{text}'.", $"Use {VmCard.Form}.")
+                ),
+            ]
+            : throw new UsageException(
+                "vm-option",
+                $"--card is given more than {VmCard.MaxCards} times.",
+                "Name fewer cards."
+            );
 
     public (IPEndPoint? Address, string? Password) ReadVnc(Invocation run)
     {

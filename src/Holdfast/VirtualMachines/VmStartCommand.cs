@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using Holdfast.Blocks.Overlays;
 using Holdfast.Blocks.VirtualMachines;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Disks;
@@ -27,6 +28,12 @@ internal sealed class VmStartCommand
         "DIR"
     );
 
+    private readonly Option<string?> _base = Arguments.Text(
+        "--base",
+        "A raw disk that was already built from the machine backup. The first start moves it into the state directory.",
+        "FILE"
+    );
+
     private readonly DurationOption _shutdownTimeout = new(
         "--shutdown-timeout",
         "How long the guest gets to shut down when the command is stopped.",
@@ -38,12 +45,13 @@ internal sealed class VmStartCommand
         var command = new VmStartCommand();
         var verb = new Verb(
             "start",
-            "Boot an image snapshot without restoring it. Changes go to an overlay. The default is no network.",
+            "Boot an image snapshot without restoring it, or a machine backup. Changes go to an overlay. The default is no network.",
             "holdfast vm start latest --vault /srv/vault --password-file /etc/vault.password",
             "holdfast vm start 4f2a9c1e --state /srv/recovery/shop --memory 8G --vnc 127.0.0.1:5900"
         )
         {
             command._state,
+            command._base,
             command._name,
             command._shutdownTimeout,
         };
@@ -80,9 +88,16 @@ internal sealed class VmStartCommand
     private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
     {
         var (vnc, vncPassword) = _network.ReadVnc(run);
-        var hardware = _vm.ReadHardware(run) with { Network = _network.ReadNetwork(run), Vnc = vnc };
+        var hardware = _vm.ReadHardware(run) with
+        {
+            Network = _network.ReadNetwork(run),
+            Cards = _network.ReadCards(run),
+            Vnc = vnc,
+        };
         if (run.Get(_shutdownTimeout) > TimeSpan.FromDays(1))
             throw VmOptions.Invalid(run, _shutdownTimeout, "Use at most 24h.");
+        if (run.Has(_base) && !run.Has(_state))
+            throw VmOptions.Invalid(run, _base, "Add --state, so that the disk is not deleted at the end.");
         var request = new RecoveryRequest(RecoveryKind.Vm, run.Get(_state) ?? NewStateDirectory(run))
         {
             Name = run.Get(_name),
@@ -92,6 +107,13 @@ internal sealed class VmStartCommand
         };
 
         await using var session = await RecoverySession.OpenAsync(run, request, cancellationToken);
+        if (run.Get(_base) is { } prepared)
+        {
+            if (!session.Snapshots[0].Facts.IsMachine)
+                throw VmOptions.Invalid(run, _base, "It applies only to a machine backup.");
+            new OverlayFiles(session.State.DataPath, 0).AdoptBase(prepared);
+        }
+
         bool isChanged;
         await using (var disks = await RecoveryDisks.OpenAsync(run, session, cancellationToken))
         {
@@ -155,6 +177,8 @@ internal sealed class VmStartCommand
     )
     {
         var time = run.Surroundings.Time;
+        var unclean = new UncleanShutdownMarker(session.State.Path);
+        unclean.Set();
         await using var vm = await VirtualMachine.StartAsync(definition, disks.Disks[0], time, session.Stopping);
         VmOptions.WarnOfEmulation(vm, run.Report.Warn);
         var location = definition.Hardware.Vnc is { } vnc ? $"vnc://{vnc}" : null;
@@ -181,9 +205,13 @@ internal sealed class VmStartCommand
             await Task.WhenAny(vm.Stopped, Task.Delay(timeout, time, CancellationToken.None));
         }
 
-        if (await vm.IsPoweredOffAsync(CancellationToken.None))
-            run.Report.Line("The guest has powered off.");
-        else
+        if (!await vm.IsPoweredOffAsync(CancellationToken.None))
+        {
             run.Report.Warn($"The guest did not shut down within {Durations.Format(timeout)}, so its power was cut.");
+            return;
+        }
+
+        unclean.Clear();
+        run.Report.Line("The guest has powered off.");
     }
 }

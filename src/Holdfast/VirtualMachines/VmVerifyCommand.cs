@@ -45,7 +45,7 @@ internal sealed class VmVerifyCommand
         var command = new VmVerifyCommand();
         var verb = new Verb(
             "verify",
-            "Verify that an image snapshot boots, in an isolated VM. Exits with 4 if it does not.",
+            "Verify that an image snapshot or a machine backup boots, in an isolated VM. Exits with 4 if it does not.",
             "holdfast vm verify latest --screenshot boot.png --vault /srv/vault --password-file /etc/vault.password",
             "holdfast vm verify latest --expect login: --timeout 5m"
         )

@@ -21,6 +21,8 @@ internal static class JobWorkers
             new RepairWorker(time),
             new ExportWorker(time),
             new SessionWorker(time),
+            new ManifestWorker(time),
+            new RecoverWorker(time),
         ];
 
     public static IWorker? Find(string kind, TimeProvider time) =>

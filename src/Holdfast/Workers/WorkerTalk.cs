@@ -27,6 +27,8 @@ internal sealed class WorkerTalk(Surroundings surroundings)
     /// <summary>Gets or sets what has to be so before a snapshot is claimed; it throws when it is not.</summary>
     public Action BeforeClaim { get; set; } = () => { };
 
+    public Func<string, string?> Environment => surroundings.Environment;
+
     /// <summary>Gets the socket on which the agent configures a sync's session; null for other kinds.</summary>
     public string? SyncSocket => surroundings.Environment(SyncAgentLink.SocketVariable);
 

@@ -35,6 +35,7 @@ const routes: [string, PageOf][] = [
   ['/restore/:vault/:snapshot', page(() => import('./pages/Restore'), 'Restore')],
   ['/recoveries', page(() => import('./pages/Recoveries'), 'Recoveries')],
   ['/recoveries/:recovery', page(() => import('./pages/Recovery'), 'Recovery')],
+  ['/disaster-recovery', page(() => import('./pages/DisasterRecovery'), 'DisasterRecovery')],
   ['/syncs', page(() => import('./pages/Syncs'), 'Syncs')],
   ['/new-sync', page(() => import('./pages/SyncEdit'), 'SyncEdit')],
   ['/syncs/:sync', page(() => import('./pages/Sync'), 'Sync')],

@@ -38,6 +38,7 @@ export const sections: { title: string; pages: PageEntry[] }[] = [
       { to: '/schedules', text: 'Schedules', icon: icons.SchedulesIcon, needs: 'GET /schedulers' },
       { to: '/snapshots', text: 'Snapshots', icon: icons.SnapshotsIcon, needs: 'GET /snapshots' },
       { to: '/recoveries', text: 'Recoveries', icon: icons.RestoreIcon, needs: 'GET /recoveries' },
+      { to: '/disaster-recovery', text: 'Disaster recovery', icon: icons.WarnIcon, needs: 'POST /disaster-recovery/plan' },
       { to: '/syncs', text: 'Sync', icon: icons.SyncIcon, needs: 'GET /syncs' },
       { to: '/vaults', text: 'Vaults', icon: icons.VaultIcon, needs: 'GET /vaults' },
     ],

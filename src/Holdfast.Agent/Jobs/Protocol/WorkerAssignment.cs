@@ -53,6 +53,12 @@ public sealed record WorkerAssignment
     /// <summary>Gets the shared volumes that are attached to the node, for the snapshot to remember.</summary>
     public ImmutableArray<AttachedVolume> Attached { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Gets every shared volume of the cluster, wherever it is attached. Only a machine backup is told.</summary>
+    public ImmutableArray<AttachedVolume> Shared { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>Gets the agent's state directory. Only a machine backup is told.</summary>
+    public string? StateDirectory { get; init; }
+
     /// <summary>Gets the logins for the servers of its vaults, by the vaults. This line is the one way to a worker that nobody else can see: no record has it, and no argument.</summary>
     public ImmutableSortedDictionary<string, VaultLogin> Logins { get; init => field = value ?? field; } = ImmutableSortedDictionary<string, VaultLogin>.Empty;
 

@@ -34,6 +34,10 @@ internal static class SharedVolumes
     public static ImmutableArray<AttachedVolume> AttachedTo(ClusterView view, NodeName node) =>
         [.. from role in view.Roles.Values.Select(role => role.Value) from disk in DisksOf(role) where OwnerOf(view, role, disk) == node select new AttachedVolume(disk.Id, disk.Target, disk.Device)];
 
+    /// <summary>All of them, also those that are being attached or detached.</summary>
+    public static ImmutableArray<AttachedVolume> All(ClusterView view) =>
+        [.. from role in view.Roles.Values.Select(role => role.Value) from disk in DisksOf(role) select new AttachedVolume(disk.Id, disk.Target, disk.Device)];
+
     private static SharedVolumeInfo Describe(ClusterView view, RoleSpec role, Disk disk, VolumeBackups backups, NodeName self, DateTimeOffset now)
     {
         var placement = PlacementOf(view, role);

@@ -1,4 +1,5 @@
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Linux.Iscsi;
 using Holdfast.Linux.Mounts;
 
 namespace Holdfast.Agent.Resources.Disks;
@@ -8,7 +9,7 @@ internal static class BlockDevices
 {
     /// <summary>Whether a declared device is an image file rather than a device.</summary>
     public static bool IsImage(string device) =>
-        !device.StartsWith("/dev/", StringComparison.Ordinal) && !IsUuid(device, out _);
+        !device.StartsWith("/dev/", StringComparison.Ordinal) && !IsUuid(device, out _) && !IscsiLun.IsUrl(device);
 
     public static bool IsUuid(string device, out string uuid)
     {
@@ -21,6 +22,7 @@ internal static class BlockDevices
     /// <summary>Returns the path of the device (or image) that is declared, or null when there is none here.</summary>
     public static async Task<string?> FindAsync(string device, CancellationToken cancellationToken)
     {
+        if (IscsiLun.Parse(device) is { } lun) return IscsiInitiator.FindAny(lun);
         if (!IsUuid(device, out var uuid)) return File.Exists(device) ? device : null;
 
         // udev keeps this link when it runs; without it blkid looks at every device, which takes milliseconds more.

@@ -16,6 +16,8 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
     private readonly DiskTools _tools = new(context);
     private readonly DiskLock _lock = new(context);
 
+    private IscsiDisk? Iscsi => field ??= IscsiDisk.LunOf(context.Resource) is { } lun ? new(context, lun, _tools) : null;
+
     private string Device => context.Resource.RequiredText("device");
 
     private string Target => context.Resource.RequiredText("target");
@@ -28,7 +30,10 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
-        var path = await BlockDevices.FindAsync(Device, cancellationToken)
+        var lun = await LogInAsync(cancellationToken);
+        if (IsHeld) await WriteBackAsync(cancellationToken);
+
+        var path = lun ?? await BlockDevices.FindAsync(Device, cancellationToken)
             ?? throw ResourceFailure.Of("disk-missing", $"Node {context.Node} has no device {Device}.", "Run 'lsblk --fs' on that node, and check its cables and paths.");
         var header = ReadHeader(path);
         var fileSystem = context.Resource.Text("filesystem") ?? header.FileSystem ?? await BlockDevices.FileSystemTypeAsync(path, cancellationToken)
@@ -40,7 +45,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         try
         {
             await ClaimAsync(header, path, ClaimState.Claimed, cancellationToken);
-            await MountAsync(header, path, fileSystem, cancellationToken);
+            await MountAsync(header, path, fileSystem, new(Target, Options(fileSystem), tag), cancellationToken);
         }
         finally
         {
@@ -50,6 +55,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 
     public async Task OfflineAsync(CancellationToken cancellationToken)
     {
+        if (IsHeld) await _worker.StopAsync();
         await context.Leash.UnmountAsync(context.Unit, cancellationToken).AsEffectOf("stop-failed", $"{Target} could not be unmounted");
         try
         {
@@ -65,6 +71,8 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
             await _tools.CloseAsync();
             await _lock.GiveBackAsync(cancellationToken);
         }
+
+        await LogOutAsync(cancellationToken);
     }
 
     public async Task<string?> CheckAsync(CancellationToken cancellationToken) =>
@@ -72,6 +80,37 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         : await _lock.CheckAsync(mount.Device, cancellationToken) is { } taken ? taken
         : mount.IsReadOnly && !Options("").Split(',').Contains("ro") ? $"the kernel remounted {Target} read-only; the disk or file system may be damaged"
         : null;
+
+    private async Task<string?> LogInAsync(CancellationToken cancellationToken)
+    {
+        if (Iscsi is null) return null;
+        try
+        {
+            return await Iscsi.LogInAsync(cancellationToken);
+        }
+        finally
+        {
+            await _tools.CloseAsync();
+        }
+    }
+
+    // A session without a mount writes nothing, and the next start here replaces it.
+    private async Task LogOutAsync(CancellationToken cancellationToken)
+    {
+        if (Iscsi is null) return;
+        try
+        {
+            if (await Iscsi.LogOutAsync(cancellationToken) is { } reason) Log.SessionLeft(context.Logger, context.Unit, reason);
+        }
+        catch (LeashRefusedException error)
+        {
+            Log.SessionLeft(context.Logger, context.Unit, error.Message);
+        }
+        finally
+        {
+            await _tools.CloseAsync();
+        }
+    }
 
     private void RefuseStale(DiskHeader header, string path)
     {
@@ -115,9 +154,9 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         await _tools.WriteClaimAsync(new DiskClaim(context.Role.Name.Value, context.Warrant.Epoch, context.Node.Value, state), path, BlockDevices.IsImage(path), cancellationToken);
     }
 
-    private async Task MountAsync(DiskHeader header, string path, string fileSystem, CancellationToken cancellationToken)
+    private async Task MountAsync(DiskHeader header, string path, string fileSystem, MountPlace place, CancellationToken cancellationToken)
     {
-        if (!Directory.Exists(Target)) await _tools.MakeTargetAsync(Target, cancellationToken);
+        if (!Directory.Exists(place.Target)) await _tools.MakeTargetAsync(place.Target, cancellationToken);
 
         var isImage = BlockDevices.IsImage(path);
         var device = isImage ? BlockDevices.LoopOf(path) ?? await _tools.AttachAsync(path, cancellationToken) : path;
@@ -131,8 +170,8 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
             }
 
             if (header.HasMountProtection) Log.SlowProtection(context.Logger, device);
-            await context.Leash.MountAsync(new MountRequest(context.Unit, context.Warrant, device, Target, fileSystem, Options(fileSystem), tag), cancellationToken)
-                .AsEffectOf("disk-mount-failed", $"{device} could not be mounted on {Target}");
+            await context.Leash.MountAsync(new MountRequest(context.Unit, context.Warrant, device, place.Target, fileSystem, place.Options, place.Tag), cancellationToken)
+                .AsEffectOf("disk-mount-failed", $"{device} could not be mounted on {place.Target}");
         }
         finally
         {
@@ -144,7 +183,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 
     private async Task ReleaseAsync(CancellationToken cancellationToken)
     {
-        if (await BlockDevices.FindAsync(Device, cancellationToken) is not { } path) return;
+        if ((Iscsi is null ? await BlockDevices.FindAsync(Device, cancellationToken) : Iscsi.Device) is not { } path) return;
 
         var header = ReadHeader(path);
         if (header.Claim is ClaimArea.Held { Claim: { State: ClaimState.Claimed } claim }
@@ -190,5 +229,8 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 
         [LoggerMessage(3134, LogLevel.Warning, "The claim of {Unit} was not marked as released: {Reason}")]
         public static partial void ClaimLeft(ILogger logger, string unit, string reason);
+
+        [LoggerMessage(3136, LogLevel.Warning, "The iSCSI session of {Unit} was not closed: {Reason}")]
+        public static partial void SessionLeft(ILogger logger, string unit, string reason);
     }
 }

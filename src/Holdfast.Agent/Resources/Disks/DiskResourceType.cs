@@ -1,7 +1,9 @@
 using System.ComponentModel;
+using Holdfast.Agent.Resources.Recoveries;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Iscsi;
 using Holdfast.Linux.Mounts;
 
 namespace Holdfast.Agent.Resources.Disks;
@@ -15,7 +17,10 @@ internal sealed class DiskResourceType : IResourceType
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
-        new("device", PropertyShape.Text, Required: true, "The device: UUID=…, a path under /dev, or an image file."),
+        new("device", PropertyShape.Text, Required: true, $"The device: UUID=…, a path under /dev, an image file, or {IscsiLun.Form}, to which the role's owner logs in with open-iscsi."),
+        new(IscsiDisk.UserKey, PropertyShape.Text, Required: false, "The CHAP user name for an iSCSI device. The default is the login settings in iscsid.conf.", InPlace: true),
+        new(IscsiDisk.SecretKey, PropertyShape.Text, Required: false, "A file with the CHAP secret, on every node, or sealed:ID. A change applies from the next login.", InPlace: true),
+        new(IscsiDisk.ReplacesKey, PropertyShape.Text, Required: false, "The lost device that an iSCSI device stands in for; set by 'holdfast recover storage'. While it is set, a change back to that device is refused.", InPlace: true),
         new("target", PropertyShape.Text, Required: true, "The mount point."),
         new("filesystem", PropertyShape.Text, Required: false, "The file system type. By default it is detected."),
         new("options", PropertyShape.Text, Required: false, "Mount options, separated by commas. For ext2, ext3 and ext4, errors=remount-ro is added unless errors= is set. dirsync is added when the disk holds a file-share."),
@@ -37,8 +42,11 @@ internal sealed class DiskResourceType : IResourceType
     /// <summary>Whether a lost owner is switched off for this disk.</summary>
     public static bool FencedByPower(ResourceSpec disk) => disk.Text("fence") is "power";
 
+    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) => IscsiDisk.LunOf(resource) is null ? [] : [("device: iscsi://", IscsiDisk.SinceFormat)];
+
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
+        foreach (var problem in RecoveryResourceType.AsProblems(role, resource, IscsiDisk.Validate(resource))) yield return problem;
         foreach (var problem in ResourceProperties.CheckAbsolutePath(role, resource, "target")) yield return problem;
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "fsck", "when-dirty", "always", "never")) yield return problem;
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "fence", "reservation", "operator", "power", "lease")) yield return problem;
@@ -51,7 +59,7 @@ internal sealed class DiskResourceType : IResourceType
             {
                 if (uuid.Length == 0 || uuid.Contains('/', StringComparison.Ordinal)) yield return new(path, $"'{device}' is not a valid UUID=…; copy it from blkid.");
             }
-            else if (!device.StartsWith('/'))
+            else if (!device.StartsWith('/') && !IscsiLun.IsUrl(device))
             {
                 yield return new(path, $"is '{device}'; it must be UUID=…, a path under /dev or an image file's absolute path.");
             }
@@ -71,6 +79,9 @@ internal sealed class DiskResourceType : IResourceType
         var problems = new List<SpecProblem>();
         var (declared, target) = (resource.RequiredText("device"), resource.RequiredText("target"));
         if (File.Exists(target)) problems.Add(new(ResourceProperties.PathOf(role, resource, "target"), $"{target} is a file on node {context.Node}; it must be a directory."));
+
+        if (IscsiDisk.LunOf(resource) is { } lun)
+            return [.. problems, .. RecoveryResourceType.AsProblems(role, resource, await IscsiDisk.CheckOnNodeAsync(resource, lun, context, cancellationToken))];
 
         var path = ResourceProperties.PathOf(role, resource, "device");
         if (await BlockDevices.FindAsync(declared, cancellationToken) is not { } device)

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Iscsi;
 
 namespace Holdfast.Agent.Resources.Disks;
 
@@ -54,6 +55,14 @@ internal sealed class DiskTools(ResourceContext context)
                 result.TimedOut ? $"The file system check of {device} did not finish within start-timeout." : $"The check of {device} found damage that needs manual repair (exit {result.ExitCode}): {ResourceFailure.LastLine(result.Output)}.",
                 $"Run 'e2fsck {device}' on {context.Node} while the role is offline.");
         }
+    }
+
+    /// <summary>An <see cref="InitiatorCommand"/>. It runs among the machine's processes, because iscsiadm may ask systemd to start iscsid.</summary>
+    public async Task<string?> RunInitiatorAsync(string[] command, string[] environment, CancellationToken cancellationToken)
+    {
+        var request = new RunRequest { Unit = Unit, Warrant = context.Warrant, Command = command, Environment = environment, Timeout = IscsiInitiator.CommandLimit, InMachine = true };
+        var result = await context.Leash.RunAsync(request, cancellationToken);
+        return result.TimedOut ? "iscsiadm timed out" : result.ExitCode == 0 ? null : result.Output;
     }
 
     /// <summary>Ends the unit that the commands ran in, so that nothing of it keeps the epoch from being closed.</summary>

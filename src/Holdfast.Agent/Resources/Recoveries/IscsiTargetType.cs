@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Holdfast.Agent.Resources.Addresses;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
@@ -47,7 +46,7 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
         new("address", "An IP address of the node to listen on. The default is the addresses in depends-on.")
         {
             Option = null,
-            Requirement = text => ParseAddress(text) is null ? "an IP address without a port" : null,
+            Requirement = text => ListenAddress.Parse(text) is null ? "an IP address without a port" : null,
         },
         RecoveryKey.Number("port", "The TCP port. The default is 3260.", 1, 65535) with
         {
@@ -75,7 +74,8 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
             "serve",
             .. resource.Phrases("snapshots"),
             .. WriteCache.IsSet(resource) ? [] : (string[])["--write-through"],
-            .. AddressesOf(role, resource)
+            .. ListenAddress
+                .Of(role, resource)
                 .Select(address => $"--listen={new IPEndPoint(address, resource.Port() ?? DefaultPort)}"),
         ];
 
@@ -87,7 +87,7 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
         if (luns is 0 or > MostLuns)
             yield return ("snapshots", $"snapshots and images name {luns} LUNs; a target needs 1 to {MostLuns}.");
 
-        var addresses = AddressesOf(role, resource);
+        var addresses = ListenAddress.Of(role, resource);
         if (addresses.Count == 0)
             yield return ("depends-on", "names no ip-address of this role; add one, or set address.");
 
@@ -125,7 +125,10 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
         NodeName node
     )
     {
-        if (ParseAddress(resource.Text("address")) is { } address && !CanListen(role, resource, address))
+        if (
+            ListenAddress.Parse(resource.Text("address")) is { } address
+            && !ListenAddress.IsAvailable(role, resource, address)
+        )
             yield return ("address", $"node {node} does not have the address {address}.");
         if (!UsesVault(resource))
             yield break;
@@ -134,23 +137,6 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
         foreach (var problem in RequireProgram("qemu-img", "qemu-utils", node))
             yield return problem;
     }
-
-    private static bool CanListen(RoleSpec role, ResourceSpec resource, IPAddress address) =>
-        IPAddress.IsLoopback(address)
-        || address.Equals(IPAddress.Any)
-        || address.Equals(IPAddress.IPv6Any)
-        || NetworkNameType.AddressesOf(role, resource).Contains(address)
-        || InterfaceTable.FindHolder(address, InterfaceTable.Read()) is not null;
-
-    private static IReadOnlyList<IPAddress> AddressesOf(RoleSpec role, ResourceSpec resource) =>
-        ParseAddress(resource.Text("address")) is { } address ? [address] : NetworkNameType.AddressesOf(role, resource);
-
-    // IPAddress.TryParse also accepts "3260", and "[::1]:3260" without its port.
-    private static IPAddress? ParseAddress(string? text) =>
-        IPAddress.TryParse(text, out var address)
-        && (text.Contains(':', StringComparison.Ordinal) ? text[0] != '[' : address.ToString() == text)
-            ? address
-            : null;
 
     private static RecoveryKey IscsiName(string name, string help) =>
         new(name, help)

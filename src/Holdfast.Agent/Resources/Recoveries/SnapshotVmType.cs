@@ -4,6 +4,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Agent.Resources.Recoveries;
 
@@ -29,6 +30,16 @@ internal sealed class SnapshotVmType() : RecoveryResourceType("snapshot-vm", Rec
         VmKeys.DiskBus,
         VmKeys.Network,
         VmKeys.Nic,
+        new("cards", $"Further virtio network cards, each as {VmCard.Form}.")
+        {
+            Option = "--card",
+            Shape = PropertyShape.Phrases,
+            Requirement = text => VmCard.Parse(text) is null ? VmCard.Form : null,
+        },
+        RecoveryKey.Directory(
+            "base",
+            "A raw disk that was already built from the machine backup. The first start moves it into the state directory."
+        ),
         RecoveryKey.Choice("accel", "The accelerator: auto (the default), kvm or tcg.", "auto", "kvm", "tcg"),
         new("vnc", "The ADDRESS:PORT of a VNC server for the screen. The default is none.")
         {
@@ -54,6 +65,8 @@ internal sealed class SnapshotVmType() : RecoveryResourceType("snapshot-vm", Rec
     {
         if (resource.Phrases("snapshot").Length > MostDisks)
             yield return ("snapshot", $"names more than {MostDisks} disks.");
+        if (resource.Phrases("cards").Length > VmCard.MaxCards)
+            yield return ("cards", $"names more than {VmCard.MaxCards} cards.");
         if (
             resource.Text("vnc") is { } vnc
             && !IPAddress.IsLoopback(IPEndPoint.Parse(vnc).Address)

@@ -20,8 +20,9 @@ internal sealed class VaultServerType : IResourceType
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
-        new("path", PropertyShape.Text, Required: true, "The directory that holds the vaults. It must be on a disk in depends-on and writable by 'user'."),
-        new("port", PropertyShape.Text, Required: false, "The TCP port on the addresses in depends-on. The default is 8000."),
+        new("path", PropertyShape.Text, Required: true, "The directory that holds the vaults. It must be writable by 'user', and on a disk in depends-on unless address is set."),
+        new("address", PropertyShape.Text, Required: false, "An IP address of the node to listen on, for a role with one possible owner. The default is the addresses in depends-on."),
+        new("port", PropertyShape.Text, Required: false, "The TCP port. The default is 8000."),
         new("append-only", PropertyShape.Text, Required: false, "Whether clients can delete only locks, so that a compromised client cannot delete its backups: yes or no (the default)."),
         new("quota", PropertyShape.Text, Required: false, "The size limit for all vaults together, such as 500G or 2T. The default is no limit."),
         new("tls-cert", PropertyShape.Text, Required: false, "The server's certificate chain, a PEM file on the role's disk or on every node. The default is no TLS."),
@@ -29,6 +30,8 @@ internal sealed class VaultServerType : IResourceType
         new("users", PropertyShape.Text, Required: false, "The users file (see 'holdfast vault-server user'). Without it, all vaults are open to unauthenticated clients."),
         .. RunAs.Rules,
     ];
+
+    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) => resource.Text("address") is null ? [] : [("address", 2)];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
@@ -41,16 +44,21 @@ internal sealed class VaultServerType : IResourceType
             foreach (var problem in ResourceProperties.CheckAbsolutePath(role, resource, property)) yield return problem;
         }
 
+        var own = resource.Text("address");
+        if (own is not null && ListenAddress.Parse(own) is null) yield return new(At("address"), $"'{own}' is not an IP address without a port.");
+        if (own is not null && role.PossibleOwners.Length != 1) yield return new(At("address"), "belongs to one node; name it in possible-owners, or depend on an ip-address instead.");
         if (resource.Text("path") is not { } path) yield return new(At("path"), "is empty; give the directory for the vaults.");
-        else if (path.StartsWith('/') && RoleDisks.Find(role, resource, path) is null) yield return new(At("path"), $"{path} is not on a disk in depends-on, so it would be missing after a failover.");
+        else if (own is null && path.StartsWith('/') && RoleDisks.Find(role, resource, path) is null) yield return new(At("path"), $"{path} is not on a disk in depends-on, so it would be missing after a failover.");
         if (resource.Text("quota") is { } quota && !(ByteSize.TryParse(quota, out var bytes) && bytes > 0)) yield return new(At("quota"), $"'{quota}' is not a size such as 500G.");
         if (resource.Text("tls-key") is not null && resource.Text("tls-cert") is null) yield return new(At("tls-key"), "requires tls-cert.");
-        if (NetworkNameType.AddressesOf(role, resource).Count == 0) yield return new(At("depends-on"), "names no ip-address of this role; a vault server needs an address to listen on.");
+        if (own is null && NetworkNameType.AddressesOf(role, resource).Count == 0) yield return new(At("depends-on"), "names no ip-address of this role; a vault server needs an address to listen on.");
     }
 
     public Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken)
     {
         List<SpecProblem> problems = [.. CommandCheck.Run(role, resource, context.Node)];
+        if (ListenAddress.Parse(resource.Text("address")) is { } address && !ListenAddress.IsAvailable(role, resource, address))
+            problems.Add(new(ResourceProperties.PathOf(role, resource, "address"), $"node {context.Node} does not have the address {address}."));
         foreach (var property in (string[])["tls-cert", "tls-key", "users"])
         {
             if (resource.Text(property) is { } file && RoleDisks.Find(role, resource, file) is null && !File.Exists(file))
@@ -70,7 +78,7 @@ internal sealed class VaultServerType : IResourceType
 
     /// <summary>Where it listens.</summary>
     public static IReadOnlyList<IPEndPoint> PlacesOf(RoleSpec role, ResourceSpec resource) =>
-        [.. NetworkNameType.AddressesOf(role, resource).Select(address => new IPEndPoint(address, resource.Port() ?? DefaultPort))];
+        [.. ListenAddress.Of(role, resource).Select(address => new IPEndPoint(address, resource.Port() ?? DefaultPort))];
 
     /// <summary>The arguments of <c>holdfast</c>.</summary>
     public static string[] ArgumentsOf(RoleSpec role, ResourceSpec resource)

@@ -13,15 +13,22 @@ public sealed record BackupJob(
     IReadOnlyList<string> Exclude,
     string? Source,
     bool OneFileSystem,
-    bool AllowEmpty
+    bool AllowEmpty,
+    bool Machine = false
 ) : VaultJob(Vault)
 {
+    public const string MachineKey = "machine";
+
     public static JobKind<BackupJob> Kind { get; } =
         new(
             "backup",
             [
                 .. JobVault.Properties,
                 List("paths", "Absolute paths to back up."),
+                Text(
+                    MachineKey,
+                    "Back up the whole machine instead of paths, for bare-metal recovery: on or off (the default). Needs user: root and one possible owner."
+                ),
                 Map(
                     "volumes",
                     "Volumes to include (in) or exclude (out), by mount point. For unlisted volumes, paths decides."
@@ -29,7 +36,7 @@ public sealed record BackupJob(
                 List("exclude", "Patterns to exclude from the backup."),
                 Text(
                     "source",
-                    "What a backup job reads: auto (a volume snapshot if supported, otherwise live files; the default), live (live files) or snapshot (require a volume snapshot)."
+                    "What a backup job reads: auto (a volume snapshot if supported, otherwise live files; the default), live (live files) or snapshot (require a btrfs or LVM snapshot). With auto, only a machine backup uses LVM."
                 ),
                 Text(
                     "allow-empty",
@@ -53,7 +60,11 @@ public sealed record BackupJob(
     private static BackupJob Read(JobOptionsReader reader)
     {
         var (paths, volumes) = (reader.List("paths"), reader.Map("volumes"));
-        reader.Require("paths", "a backup job needs paths to back up");
+        var isMachine = reader.Switch(MachineKey);
+        if (isMachine)
+            reader.RefuseAny("does not apply with machine: on. Use exclude.", "paths", "volumes", "one-file-system");
+        else
+            reader.Require("paths", "a backup job needs paths to back up");
         reader.CheckAbsolute("paths", paths);
         reader.CheckAbsolute("volumes", volumes.Keys);
         foreach (var (volume, setting) in volumes.Where(volume => volume.Value is not ("in" or "out")))
@@ -67,7 +78,8 @@ public sealed record BackupJob(
             reader.List("exclude"),
             reader.Text("source"),
             reader.Switch("one-file-system"),
-            reader.Switch("allow-empty")
+            reader.Switch("allow-empty"),
+            isMachine
         );
     }
 }

@@ -68,7 +68,10 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
             );
             if (job.Boot is { } boot)
             {
-                if (await ImageSnapshot.FindAsync(opened.Repository, newest, opened.Working) is null)
+                if (
+                    !newest.Facts.IsMachine
+                    && await ImageSnapshot.FindAsync(opened.Repository, newest, opened.Working) is null
+                )
                     throw new HoldfastException(
                         ErrorKind.Invalid,
                         "image.not-one",

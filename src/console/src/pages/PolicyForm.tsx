@@ -16,7 +16,7 @@ interface Props {
   readOnly: boolean;
 }
 
-const kinds = [{ value: 'tree', label: 'Directory' }, { value: 'volume', label: 'Volume' }, { value: 'shared-volume', label: 'Shared volume' }, { value: 'image', label: 'Disk image' }, { value: 'database', label: 'Database' }, { value: 'node', label: 'Entire node' }];
+const kinds = [{ value: 'tree', label: 'Directory' }, { value: 'volume', label: 'Volume' }, { value: 'shared-volume', label: 'Shared volume' }, { value: 'image', label: 'Disk image' }, { value: 'database', label: 'Database' }, { value: 'node', label: 'Entire node' }, { value: 'machine', label: 'Machine (bootable)' }, { value: 'cluster', label: 'Cluster' }];
 const keeps = ['last', 'hourly', 'daily', 'weekly', 'monthly', 'yearly'];
 
 /** The usual parts of a policy; what it does not show stays as it is. */
@@ -75,7 +75,7 @@ export function PolicyForm({ policy, onChange, problems, fixedName, readOnly }: 
           <FolderInput label="Scratch directory for verification" placeholder="/srv/scratch" node={listOf(schedule.required)[0]} user={user} value={verification?.scratch ?? ''} onChange={value => set('verification.scratch', value)} error={wrong('verification.scratch')} />
           {channels.length > 0 && <MultiSelect label="Alert channels" description="Leave empty to use the channels of the alert rules." data={channels} value={policy.alertChannels ?? []} onChange={value => set('alertChannels', value)} />}
         </SimpleGrid>
-        {(verification?.boot || policy.things?.some(thing => thing.kind === 'image')) && (
+        {(verification?.boot || policy.things?.some(thing => thing.kind === 'image' || thing.kind === 'machine')) && (
           <Switch mt="md" label="Boot disk images" description="After its test restore, each image is started in an isolated VM, and a screenshot is kept."
             checked={verification?.boot ?? false} onChange={event => onChange(withBoot(policy, event.currentTarget.checked))} error={problems.find(problem => problem.field === 'verification.boot')?.message} />
         )}
@@ -110,6 +110,7 @@ function ThingFields({ at, thing, user, problem, onChange, onRemove }: ThingProp
   const nodes = cluster?.nodes.map(node => node.name) ?? [];
   const roles = cluster?.roles.map(role => role.name) ?? [];
   const onRole = thing.kind === 'tree' || thing.kind === 'image' || thing.kind === 'database';
+  const hasFiles = thing.kind !== 'database' && thing.kind !== 'image' && thing.kind !== 'cluster';
   const where = thing.with ? `role ${thing.with}` : (thing.node ?? null);
   const choose = (value: string | null) => {
     const { node: _, with: __, ...rest } = thing;
@@ -125,8 +126,8 @@ function ThingFields({ at, thing, user, problem, onChange, onRemove }: ThingProp
         <Grid.Col span={{ base: 12, sm: 'content' }}><Button variant="default" onClick={onRemove} aria-label={`Remove item ${at + 1}`}>Remove</Button></Grid.Col>
       </Grid>
       {thing.kind === 'database' && <DatabaseServerFields thing={thing} user={user} onChange={onChange} />}
-      {thing.kind !== 'database' && thing.kind !== 'image' && <TagsInput label="Exclude" placeholder={thing.exclude?.length ? undefined : '*.tmp'} value={thing.exclude ?? []} onChange={value => onChange({ ...thing, exclude: value })} />}
-      {((thing.kind !== 'database' && thing.kind !== 'image') || thing.allowEmpty) && (
+      {hasFiles && <TagsInput label="Exclude" placeholder={thing.exclude?.length ? undefined : '*.tmp'} value={thing.exclude ?? []} onChange={value => onChange({ ...thing, exclude: value })} />}
+      {(hasFiles || thing.allowEmpty) && (
         <Switch label="Allow empty" description="Otherwise a backup fails when this item suddenly has no data."
           checked={thing.allowEmpty ?? false} onChange={event => onChange({ ...thing, allowEmpty: event.currentTarget.checked })} />
       )}

@@ -52,7 +52,8 @@ export function PolicyItemName({
   const found = items.filter(
     (item) => item.kind === thing.kind && (!thing.node || !item.node || item.node === thing.node),
   );
-  const names = thing.kind === 'node' ? nodes : [...new Set(found.map((item) => item.name))];
+  const names =
+    thing.kind === 'node' || thing.kind === 'machine' ? nodes : [...new Set(found.map((item) => item.name))];
   return (
     <Autocomplete
       label={`${label} name`}

@@ -18,6 +18,7 @@ export function RecoverMenu({ row }: { row: SnapshotRow }) {
   const { data, error } = useGet(opened ? '/snapshots/{id}/kind' : null, { id: row.id, vault: row.vault });
   if (!can('POST /recoveries')) return null;
   const kind = data?.kind;
+  const isBootable = kind === 'image' || data?.machine;
   const close = () => setDialog(null);
   return (
     <>
@@ -29,11 +30,11 @@ export function RecoverMenu({ row }: { row: SnapshotRow }) {
         </Menu.Target>
         <Menu.Dropdown maw={360}>
           {!kind && <Menu.Item disabled>{error ? sentenceOf(error) : 'Reading the snapshot…'}</Menu.Item>}
-          {kind === 'image' && <Menu.Item onClick={() => setDialog('vm')}>Start VM…</Menu.Item>}
+          {isBootable && <Menu.Item onClick={() => setDialog('vm')}>Start VM…</Menu.Item>}
           {kind && <Menu.Item onClick={() => setDialog('mount')}>Mount…</Menu.Item>}
+          {isBootable && <Menu.Item onClick={() => setDialog('export')}>Export…</Menu.Item>}
           {kind === 'image' && (
             <>
-              <Menu.Item onClick={() => setDialog('export')}>Export…</Menu.Item>
               <Menu.Item onClick={() => setDialog('iscsi')}>Start iSCSI…</Menu.Item>
               <Menu.Item onClick={() => go(`${path`/restore/${row.vault}/${row.id}`}?inside=true`)}>
                 Browse files

@@ -1,0 +1,63 @@
+using Holdfast.Agent.Resources;
+using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.Volumes;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Volumes;
+using Holdfast.Configuration;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+
+namespace Holdfast.Agent.DisasterRecovery;
+
+/// <summary>Derives a cluster's layout from its records.</summary>
+internal static class ClusterLayouts
+{
+    public static ClusterLayout Of(ClusterView view)
+    {
+        var nodes = view.Nodes.Values.Select(node => node.Value).Where(n => n.Intent != NodeIntent.Evicted).ToList();
+        return new(
+            view.Settings?.Name ?? "",
+            view.Settings?.Id ?? "",
+            [.. nodes.Select(n => new LayoutNode(n.Name.Value, n.Kind, n.Voter, n.Address, n.ApiPort))],
+            [
+                .. from role in view.Roles.Values.Select(role => role.Value)
+                where role is { Mode: RoleMode.Single, Deleting: false }
+                from disk in role.Resources
+                where disk.Type == DiskResourceType.TypeName
+                select Describe(view, nodes, role, disk),
+            ]
+        )
+        {
+            Vaults =
+            [
+                .. view
+                    .Roles.Values.SelectMany(role => role.Value.Resources)
+                    .Where(resource => resource.Type == JobRoles.ResourceType)
+                    .SelectMany(job => JobKinds.OptionsOf("", job)?.Vaults() ?? [])
+                    .Select(vault => new LayoutVault(VaultPlace.Split(vault.Location).Place, vault.PasswordFile))
+                    .Distinct(),
+            ],
+        };
+    }
+
+    private static LayoutVolume Describe(ClusterView view, List<NodeRecord> nodes, RoleSpec role, ResourceSpec disk)
+    {
+        var owner = view.Placements.GetValueOrDefault(role.Name).Value?.Owner;
+        var owners = role.PossibleOwners.IsEmpty
+            ? nodes.Where(node => node.Kind == NodeKind.Member).Select(node => node.Name)
+            : role.PossibleOwners;
+        var path = VolumeSettings.Find(role)?.Path ?? disk.Text("target") ?? "";
+        return new(role.Name.Value, disk.Name.Value, disk.Text("device") ?? "", path.TrimEnd('/'))
+        {
+            IsClusterSharedVolume = role.Volume is not null,
+            IsDiskOffline = Dependencies.Of(role, disk).Append(disk).Any(one => one.Desired == DesiredState.Offline),
+            FileSystem = disk.Text("filesystem"),
+            Owners = [.. owners.OrderBy(node => node != owner).Select(node => node.Value)],
+            Dependents = [.. view.DependentsOf(role.Name).Select(dependent => dependent.Name.Value)],
+        };
+    }
+}

@@ -1,0 +1,139 @@
+using Holdfast.Agent.Features;
+using Holdfast.Agent.Looks;
+using Holdfast.Agent.Membership;
+using Holdfast.Agent.Operations;
+using Holdfast.Agent.Peers;
+using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Vaults;
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Nodes;
+using Microsoft.AspNetCore.Http;
+using static Holdfast.Contracts.Http.NodeApi;
+
+namespace Holdfast.Agent.DisasterRecovery;
+
+/// <summary>Serves what cluster manifests and <c>holdfast recover</c> need from a running cluster.</summary>
+internal sealed class DisasterRecoveryFeature(
+    NodeContext node,
+    OperationsFeature operations,
+    MembershipFeature membership,
+    VaultFeature vaults,
+    PeerFeature peers
+) : IAgentFeature
+{
+    public void MapEndpoints(NodeRoutes routes)
+    {
+        routes.Map(DisasterRecoveryApi.GetLayout, _ => ClusterLayouts.Of(operations.Cluster.Situation().View));
+        routes.Map(DisasterRecoveryApi.GetKeys, GetKeysAsync);
+        routes.Map(DisasterRecoveryApi.InspectDisk, InspectDiskAsync);
+        routes.Map(DisasterRecoveryApi.FindSnapshot, FindSnapshotAsync);
+        routes.Map(DisasterRecoveryApi.HoldRole, HoldAsync);
+        routes.Map(DisasterRecoveryApi.StartWriteBack, StartAsync);
+        routes.Map(DisasterRecoveryApi.ReleaseRole, ReleaseAsync);
+        routes.MapPeer(
+            "POST /v1/peer/inspect-disk",
+            () => DisasterRecoveryJson.Default.DiskFacts,
+            async http => await InspectHereAsync(http, await NodeRoutes.ReadAsync<InspectDiskRequest>(http))
+        );
+    }
+
+    private static Task<DiskFacts> InspectHereAsync(HttpContext http, InspectDiskRequest request) =>
+        DiskInspector.InspectAsync(request.Device ?? "", http.RequestAborted);
+
+    private Task<DiskFacts> InspectDiskAsync(HttpContext http, InspectDiskRequest request)
+    {
+        var record = operations.Cluster.FindNode(http.Node()).Value;
+        return peers.ClientFor(record) is { } peer
+            ? peer.InspectDiskAsync(record, request, http.RequestAborted)
+            : InspectHereAsync(http, request);
+    }
+
+    private static WriteBackOrder Validate(WriteBackOrder order) =>
+        order
+            is {
+                Disk.Length: > 0,
+                Vault.Length: > 0,
+                PasswordFile.Length: > 0,
+                Snapshot.Length: 64,
+                Path: ['/', _, ..],
+                Device: ['/', ..]
+            }
+            ? order
+            : throw new HoldfastException(
+                ErrorKind.Invalid,
+                "request.invalid",
+                "A write-back needs disk, vault, passwordFile, a full snapshot ID, and absolute paths in path and device.",
+                "Use 'holdfast recover volume'."
+            );
+
+    private async Task<string> FindSnapshotAsync(HttpContext http, FindSnapshotRequest request)
+    {
+        var record = operations.Cluster.FindNode(http.Node()).Value;
+        var look = new LookRequest(LookKind.Snapshots, request.Vault, request.PasswordFile, request.Snapshot);
+        var list = await (
+            peers.ClientFor(record) is { } peer
+                ? peer.LookAsync(record, look, http.RequestAborted)
+                : NodeLook.HereAsync(look, node.Options.RunDirectory, vaults.Logins, node.Time, http.RequestAborted)
+        );
+        return list.AsSpan().Contains((byte)'{')
+            ? $"Node {record.Name} can read the snapshot."
+            : throw new HoldfastException(
+                ErrorKind.NotFound,
+                "snapshot.not-found",
+                $"The vault {request.Vault} does not have the snapshot."
+            );
+    }
+
+    private async Task<string> HoldAsync(HttpContext http, WriteBackOrder order)
+    {
+        await operations.WriteBacks.ReserveAsync(http.Role(), Validate(order), http.RequestAborted);
+        return Record(
+            http,
+            "write-back.held",
+            $"is held for a recovery of {order.Disk} from snapshot {order.Snapshot[..8]}"
+        );
+    }
+
+    private async Task<string> StartAsync(HttpContext http, WriteBackOrder order)
+    {
+        await operations.WriteBacks.StartAsync(http.Role(), Validate(order), http.RequestAborted);
+        return $"The next owner of role {http.Role()} writes snapshot {order.Snapshot[..8]} to {order.Device}.";
+    }
+
+    private async Task<string> ReleaseAsync(HttpContext http)
+    {
+        var held = operations.WriteBacks.Find(http.Role());
+        await operations.WriteBacks.ReleaseAsync(
+            http.Role(),
+            Booleans.Parse(http.Query("force")) is true,
+            http.RequestAborted
+        );
+        if (held is null)
+            return $"Role {http.Role()} is not held by a volume recovery.";
+        var disk =
+            held.IsPartial() ? "is half-written"
+            : held.Attempt == 0 ? "is unchanged"
+            : $"holds snapshot {held.Order.Snapshot[..8]}";
+        return Record(
+            http,
+            "write-back.released",
+            $"is released and {(held.RestartRole && !held.IsPartial() ? "starts" : "stays stopped")}. Its disk {disk}"
+        );
+    }
+
+    private string Record(HttpContext http, string kind, string outcome)
+    {
+        var message = $"Role {http.Role()} {outcome}.";
+        node.Journal.Add(kind, message, http.Role().Value);
+        return message;
+    }
+
+    private async Task<ClusterKeys> GetKeysAsync(HttpContext http) =>
+        node.Local.Keys is { } keys
+            ? new(
+                (await membership.ClusterKeys.CurrentAsync(http.RequestAborted)).Key,
+                keys.Authorities().ExportCertificatePems()
+            )
+            : new(node.Local.SealingKey, null);
+}

@@ -1,0 +1,139 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using Holdfast.Agent.Local;
+using Holdfast.Agent.Trust;
+using Holdfast.Cluster.Nodes;
+using Holdfast.Store;
+using Holdfast.Store.Backup;
+using Holdfast.Store.Registry;
+
+namespace Holdfast.Agent.Recovery;
+
+/// <summary>A configuration backup that takes the place of this voter's copy of the store in a recovery.</summary>
+internal sealed class BackupSource
+{
+    private readonly NodeKeys _keys;
+    private readonly NodeRecord _node;
+    private readonly ClusterAuthority _authority;
+
+    private BackupSource(
+        StoreView records,
+        byte[] clusterKey,
+        NodeKeys keys,
+        NodeRecord node,
+        ClusterAuthority authority
+    ) => (Records, ClusterKey, _keys, _node, _authority) = (records, clusterKey, keys, node, authority);
+
+    public StoreView Records { get; }
+
+    public byte[] ClusterKey { get; }
+
+    /// <summary>Gets the nodes to evict, by name, each with the token that its replacement joins with.</summary>
+    public Dictionary<string, JoinToken> Replacements { get; private init; } = [];
+
+    /// <summary>Checks that this node can run the cluster from the backup. It changes nothing.</summary>
+    /// <param name="clusterKey">Null for this node's key.</param>
+    /// <exception cref="HoldfastException">Codes <c>backup.*</c>, <c>recover.backup-unusable</c>.</exception>
+    public static BackupSource Open(
+        byte[] file,
+        byte[]? clusterKey,
+        IReadOnlyDictionary<string, string>? replacements,
+        LocalNode local
+    )
+    {
+        var backup = BackupFile.Read(file);
+        if (local is not { Identity: { Store: StoreKind.Etcd, Voter: true } identity, Keys: { } keys })
+            throw Unusable($"node {local.Name} is not an etcd voter", "Run the command on a voter.");
+        if (backup.Cluster.Id != identity.ClusterId)
+            throw Unusable("it is of another cluster", "Use 'holdfast cluster restore' in a new cluster.");
+        var records = new StoreView(
+            backup.StoreId,
+            backup.Revision,
+            backup.Records.ToImmutableSortedDictionary(
+                record => record.Key,
+                record => new StoreRecord(record.Key, record.Value, 1),
+                StringComparer.Ordinal
+            )
+        );
+        var nodes = ViewBuilder.From(records).Nodes;
+        var node = nodes.GetValueOrDefault(local.Name).Value;
+        if (node is not { Voter: true, Intent: not NodeIntent.Evicted } || node.Address != identity.Address)
+            throw Unusable($"it has no voter {local.Name} at {identity.Address}", "Use another backup or node.");
+        var others = nodes.Keys.Where(name => name != local.Name).Select(name => name.Value);
+        if (replacements?.Keys.Except(others).FirstOrDefault() is { } unknown)
+            throw Unusable($"it has no other node {unknown} to replace", "Correct the file of --replacements.");
+
+        clusterKey ??= keys.LoadClusterKey();
+        try
+        {
+            var secret = RegistryJson.Decode(
+                backup.Records[RegistryKeys.AuthorityKey],
+                RegistryJson.Default.SealedSecret
+            );
+            return new(records, clusterKey, keys, node, keys.OpenAuthority(clusterKey, secret))
+            {
+                Replacements = replacements?.ToDictionary(pair => pair.Key, pair => JoinToken.Parse(pair.Value)) ?? [],
+            };
+        }
+        catch (Exception error) when (error is CryptographicException or KeyNotFoundException)
+        {
+            throw Unusable(
+                "its cluster key or certificate authority is not this node's",
+                "If only the key was rotated, add --cluster-key."
+            );
+        }
+    }
+
+    /// <summary>
+    /// Issues this node a new certificate, because the machine that it was restored from has the old one, and registers
+    /// the tokens of the replacements.
+    /// </summary>
+    public Renewal Renew(DateTimeOffset now)
+    {
+        using var former = _keys.LoadCertificate();
+        using var certificate = _authority.Sign(_keys.Request(_node.Name), _node.Name, _node.Address, now);
+        var record = _node with
+        {
+            CertificateFingerprint = certificate.GetCertHashString(HashAlgorithmName.SHA256),
+            CertificateSerial = certificate.SerialNumber,
+            FormerFingerprint = null,
+            FormerSerial = null,
+            PublicKey = Convert.ToBase64String(_keys.PublicKey()),
+        };
+        Dictionary<string, ReadOnlyMemory<byte>> records = new()
+        {
+            [RegistryKeys.Node(_node.Name)] = RegistryJson.Encode(record, RegistryJson.Default.NodeRecord),
+        };
+        foreach (var token in Replacements.Values)
+        {
+            var issued = token.ToRecord(now + ReplacementToken.Lifetime);
+            records[RegistryKeys.Tokens + token.Id] = RegistryJson.Encode(issued, RegistryJson.Default.TokenRecord);
+        }
+
+        return new(
+            [.. records],
+            [.. _node.Serials().Append(former.SerialNumber).Distinct()],
+            certificate.ExportCertificatePem(),
+            ClusterKey
+        );
+    }
+
+    private static HoldfastException Unusable(string cause, string hint) =>
+        new(ErrorKind.Conflict, "recover.backup-unusable", $"The backup cannot be used: {cause}.", hint);
+
+    /// <param name="Records">What changes in the new store.</param>
+    /// <param name="FormerSerials">The certificates to revoke.</param>
+    internal sealed record Renewal(
+        IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Records,
+        IReadOnlyList<string> FormerSerials,
+        string Certificate,
+        byte[] ClusterKey
+    )
+    {
+        public void Install(NodeKeys keys)
+        {
+            keys.InstallClusterKey(ClusterKey);
+            keys.InstallCertificate(Certificate);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using Holdfast.Protection.Machines;
+
+namespace Holdfast.Blocks.Machines;
+
+/// <summary>The files in which a machine's disk differs from its backup.</summary>
+internal static class GuestFiles
+{
+    private const string Crypttab = "/etc/crypttab";
+    private const string LinkDirectory = "/etc/systemd/network";
+    private const string LinkPrefix = "10-holdfast-";
+
+    public static async Task WriteAsync(
+        string root,
+        MachineSnapshot machine,
+        BootConfiguration boot,
+        Guid uuid,
+        CancellationToken cancellationToken
+    )
+    {
+        Write(root, $"{DiskFormat.GrubDirectory}/grub.cfg", boot.ToGrub(uuid));
+        var fstab = await machine.ReadTextAsync(Fstab.Path, cancellationToken) ?? "";
+        Write(root, Fstab.Path, Fstab.ForSingleDisk(fstab, machine.Description, uuid));
+        if (await machine.ReadTextAsync(Crypttab, cancellationToken) is { } crypttab)
+            Write(root, Crypttab, string.Concat(crypttab.Split('\n').Select(line => $"# {line}\n")));
+
+        // A virtual card with an original's MAC address gets its name, and so its settings.
+        var links = Directory.CreateDirectory(RestoredPath.Of(root, LinkDirectory));
+        foreach (var stale in links.GetFiles($"{LinkPrefix}*.link"))
+            stale.Delete();
+        foreach (var (number, card) in machine.Description.Interfaces.Where(card => card.Physical).Index())
+        {
+            Write(
+                root,
+                $"{LinkDirectory}/{LinkPrefix}{number}.link",
+                $"[Match]\nPermanentMACAddress={card.Mac}\n\n[Link]\nName={card.Name}\n"
+            );
+        }
+    }
+
+    private static void Write(string root, string path, string text)
+    {
+        var file = RestoredPath.Of(root, path);
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        File.WriteAllText(file, text);
+    }
+}

@@ -1,0 +1,72 @@
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Nodes;
+using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Approvals.DestructiveActs;
+
+namespace Holdfast.Contracts.DisasterRecovery;
+
+/// <summary>The operations behind <c>holdfast recover</c>.</summary>
+public static class DisasterRecoveryApi
+{
+    private static readonly ApiGroup Node = new(ApiArea.Cluster, ApiServers.Node);
+    private static readonly ApiGroup Rest = new(ApiArea.Vaults, ApiServers.Rest);
+
+    public static Contract<ClusterLayout> GetLayout => new(Node, "/layout", "Returns the nodes and shared disks.");
+
+    public static Contract<ClusterKeys> GetKeys =>
+        new(Node, "/cluster-keys", "Returns the cluster key and the CA certificates.", Admin)
+        {
+            Servers = ApiServers.NodeSocket,
+        };
+
+    public static Contract<RestoreQuorumRequest, Done> RestoreQuorum =>
+        new(Node, "POST /restore-quorum", Admin, [], "Creates a new store on this voter and evicts the other voters.")
+        {
+            HidesBody = true,
+        };
+
+    public static Contract<InspectDiskRequest, DiskFacts> InspectDisk =>
+        new(Node, "POST /nodes/{node}/inspect-disk", Admin, [], "Reads the size and signature of a disk on a node.")
+        {
+            IsAudited = false,
+        };
+
+    public static Contract<FindSnapshotRequest, Done> FindSnapshot =>
+        new(Node, "POST /nodes/{node}/find-snapshot", Admin, [], "Checks that a node can read a snapshot.")
+        {
+            IsAudited = false,
+        };
+
+    public static Contract<WriteBackOrder, Done> HoldRole =>
+        new(Node, "PUT /roles/{role}/write-back", Admin, [], "Stops a role and holds it for a volume recovery.");
+
+    public static Contract<WriteBackOrder, Done> StartWriteBack =>
+        new(Node, "POST /roles/{role}/write-back/start", Admin, [], "Has a held role's owner overwrite its disk.");
+
+    public static Contract<Done> ReleaseRole =>
+        new(Node, "DELETE /roles/{role}/write-back", Admin, [], "Ends a volume recovery's hold on a role.")
+        {
+            Query = [("force", "Set to true to release a role whose disk is half-written.")],
+        };
+
+    public static Contract<IReadOnlyList<ScenarioInfo>> ListScenarios =>
+        new(Rest, "/disaster-recovery/scenarios", "Lists the disaster recovery scenarios and their options.");
+
+    public static Contract<DisasterRecoveryRequest, PlannedRecovery> Plan =>
+        new(Rest, "POST /disaster-recovery/plan", Admin, [], "Plans a disaster recovery. It changes nothing.")
+        {
+            Areas = [ApiArea.Vaults, ApiArea.Cluster],
+        };
+
+    public static Contract<DisasterRecoveryRequest, DisasterRecoveryStarted> Start =>
+        new(
+            Rest,
+            "POST /disaster-recovery/start",
+            Admin,
+            [SnapshotRestore],
+            "Starts or resumes a confirmed disaster recovery as a job."
+        )
+        {
+            Areas = [ApiArea.Vaults, ApiArea.Cluster],
+        };
+}

@@ -1,0 +1,16 @@
+using System.Text.Json.Serialization;
+
+namespace Holdfast.Contracts.DisasterRecovery;
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(string[]))]
+[JsonSerializable(typeof(RecoveryPlan))]
+[JsonSerializable(typeof(IReadOnlyList<ScenarioInfo>))]
+[JsonSerializable(typeof(ClusterLayout))]
+[JsonSerializable(typeof(ClusterKeys))]
+[JsonSerializable(typeof(RestoreQuorumRequest))]
+[JsonSerializable(typeof(InspectDiskRequest))]
+[JsonSerializable(typeof(FindSnapshotRequest))]
+[JsonSerializable(typeof(PlannedRecovery))]
+[JsonSerializable(typeof(DisasterRecoveryStarted))]
+public sealed partial class DisasterRecoveryJson : JsonSerializerContext;

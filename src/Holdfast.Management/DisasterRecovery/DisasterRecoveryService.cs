@@ -1,0 +1,114 @@
+using System.Text.Json;
+using Holdfast.Cluster.Naming;
+using Holdfast.Contracts;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Management.Api;
+using Holdfast.Management.Jobs;
+using Holdfast.Management.Link;
+using Holdfast.Management.People;
+using Holdfast.Management.Recoveries;
+using Holdfast.Management.Vaults;
+
+namespace Holdfast.Management.DisasterRecovery;
+
+/// <summary>Has a node plan a disaster recovery, and runs a confirmed plan there as a job. It knows no scenario.</summary>
+internal sealed class DisasterRecoveryService(
+    AgentLink agent,
+    VaultDesk vaults,
+    JobDesk jobs,
+    FormatGuard format,
+    TimeProvider time
+)
+{
+    // A job that waits for its node must not overwrite a volume long after somebody else has recovered it.
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(10);
+
+    public IEnumerable<Operation> Operations() =>
+        [
+            DisasterRecoveryApi.ListScenarios.HandledBy((http, _) => ListScenariosAsync(http.RequestAborted)),
+            DisasterRecoveryApi.Plan.HandledBy((http, _, request) => PlanAsync(request, http.RequestAborted)),
+            DisasterRecoveryApi.Start.HandledBy((http, by, request) => StartAsync(request, by, http.RequestAborted)),
+        ];
+
+    private static T Parse<T>(byte[] json) => JsonSerializer.Deserialize(json, ContractJson.Of<T>())!;
+
+    private async Task<IReadOnlyList<ScenarioInfo>> ListScenariosAsync(CancellationToken cancellationToken)
+    {
+        var self = await agent.CallAsync(AgentApi.Get, cancellationToken);
+        var look = new LookRequest(LookKind.RecoveryScenarios);
+        var scenarios = Parse<IReadOnlyList<ScenarioInfo>>(
+            await agent.DownloadAsync(NodeVaultApi.Look.At(self.Node!), look, cancellationToken)
+        );
+        var layout = await agent.CallAsync(DisasterRecoveryApi.GetLayout, cancellationToken);
+        return
+        [
+            .. scenarios.Select(scenario =>
+                scenario with
+                {
+                    Options = [.. scenario.Options.Select(option => Suggest(option, layout))],
+                }
+            ),
+        ];
+    }
+
+    private static ScenarioOption Suggest(ScenarioOption option, ClusterLayout layout) =>
+        option.Placeholder switch
+        {
+            "VOLUME" => option with { Suggestions = [.. layout.Volumes.Select(volume => volume.Id)] },
+            "NODE" => option with { Suggestions = [.. layout.Nodes.Select(node => node.Name)] },
+            _ => option,
+        };
+
+    private async Task<PlannedRecovery> PlanAsync(DisasterRecoveryRequest request, CancellationToken cancellationToken)
+    {
+        await format.RequireAsync("A disaster recovery", cancellationToken);
+        if (
+            request
+                .Options?.FirstOrDefault(option =>
+                    option.Value is null || option.Key.Contains('=', StringComparison.Ordinal)
+                )
+                .Key is
+            { } name
+        )
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "recover.option",
+                $"options: '{name}' is not a valid option with a text value."
+            );
+        var vault = vaults.Require(request.Vault);
+        var node = NodeName.Normalize(request.Node) ?? vaults.NodeFor(vault);
+        var look = new LookRequest(LookKind.RecoveryPlan) { Recovery = request };
+        return new(Parse<RecoveryPlan>(await vaults.LookAsync(vault, node, look, cancellationToken)), node);
+    }
+
+    private async Task<DisasterRecoveryStarted> StartAsync(
+        DisasterRecoveryRequest request,
+        Person by,
+        CancellationToken cancellationToken
+    )
+    {
+        if (string.IsNullOrEmpty(request.Fingerprint))
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "request.invalid",
+                "fingerprint: is missing.",
+                "Review the plan from POST /api/v1/disaster-recovery/plan, and send its fingerprint."
+            );
+
+        var (plan, node) = await PlanAsync(request, cancellationToken);
+        plan.RequireUnblocked();
+        plan.RequireFingerprint(request.Fingerprint);
+        var options = new RecoverJob(
+            vaults.Require(request.Vault).ToJobVault(),
+            request.Scenario,
+            request.Options ?? new Dictionary<string, string>(),
+            request.Cluster,
+            plan.Fingerprint,
+            time.GetUtcNow() + StartLimit
+        );
+        var (operation, job) = await jobs.BeginAsync("recover", node, options, by, cancellationToken);
+        return new(operation, job, $"{plan.Title}: job {job} started on {node}.");
+    }
+}

@@ -1,0 +1,195 @@
+using System.Security.Cryptography;
+using Holdfast.Linux.Native;
+using Holdfast.Protection.Backups;
+using Holdfast.Protection.Machines.Rear;
+using Holdfast.Protection.Native;
+using Holdfast.Protection.Patterns;
+using Holdfast.Protection.Scanning;
+using Holdfast.Protection.Volumes;
+using Holdfast.Protection.VolumeSnapshots;
+using Holdfast.Vault.Snapshots;
+using Microsoft.Win32.SafeHandles;
+
+namespace Holdfast.Protection.Machines;
+
+/// <param name="StateDirectory">The agent's, whether or not there is one.</param>
+/// <param name="VaultLocation">Excluded if it is a directory on this machine.</param>
+/// <param name="Warn">Receives what weakens the backup, such as a volume that is read live.</param>
+public sealed record MachineOptions(
+    IReadOnlyList<SharedDisk> SharedDisks,
+    string StateDirectory,
+    string VaultLocation,
+    Action<string> Warn
+)
+{
+    public TreeSource Source { get; init; }
+}
+
+/// <summary>The local volumes and the description of this machine, ready to be backed up as trees.</summary>
+public sealed class HeldMachine : IAsyncDisposable
+{
+    // Machine backups take turns, so each may remove the volume snapshots of any earlier one. No job has this name.
+    private const string Job = "@machine";
+    private const string WorkDirectory = "/run/holdfast-machine";
+
+    private static readonly string[] Disposable = [.. VolumeSelection.DisposablePatterns, HeldTrees.OwnFiles];
+
+    private readonly SafeFileHandle _lock;
+
+    private HeldMachine(SafeFileHandle held, HeldTrees trees, MachineDescription description, string[] excludes) =>
+        (_lock, Trees, Description, Excludes) = (held, trees, description, excludes);
+
+    public HeldTrees Trees { get; }
+
+    public MachineDescription Description { get; }
+
+    /// <summary>Gets the patterns that every machine backup excludes.</summary>
+    public IReadOnlyList<string> Excludes { get; }
+
+    /// <summary>Gets the sources. The root is last, so that its mount points do not take the place of their volumes.</summary>
+    public IReadOnlyList<BackupSource> Sources =>
+        [new(MachineSnapshot.MetadataDirectory) { ReadFrom = Metadata }, .. Trees.Sources.Reverse()];
+
+    private static string Metadata => Path.Join(WorkDirectory, "metadata");
+
+    /// <summary>Makes issues name a file by its path on the machine, not by the mount that it is read from.</summary>
+    public Action<FileIssue>? WithOwnPaths(Action<FileIssue>? report) =>
+        report is null ? null : issue => report(issue with { Path = OwnPathOf(issue.Path, Sources) });
+
+    internal static string OwnPathOf(string path, IEnumerable<BackupSource> sources) =>
+        sources.FirstOrDefault(source =>
+            source.ReadFrom != source.Path
+            && $"{path}/".StartsWith($"{source.ReadFrom.TrimEnd('/')}/", StringComparison.Ordinal)
+        )
+            is { } found
+            ? Path.Join(found.Path, path[found.ReadFrom.TrimEnd('/').Length..].TrimStart('/'))
+            : path;
+
+    /// <param name="filter">A volume whose mount point it excludes is not part of the backup.</param>
+    /// <exception cref="HoldfastException"><c>machine.*</c>, <c>snapshot.unavailable</c> or <c>tool.*</c>.</exception>
+    public static async Task<HeldMachine> TakeAsync(
+        MachineOptions options,
+        SourceFilter filter,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        MachineProbe.RequireRoot("A machine backup");
+        RequireMetadata(filter);
+        var held = await LockAsync(options.Warn, time, cancellationToken);
+        HeldTrees? trees = null;
+        try
+        {
+            if (Directory.Exists(Metadata))
+                Directory.Delete(Metadata, recursive: true);
+            Directory.CreateDirectory(Metadata);
+            var run = RandomNumberGenerator.GetHexString(8, lowercase: true);
+            var machine = await MachineProbe.DescribeAsync(options, filter, time, cancellationToken);
+            if (machine.Devices.Any(device => device.Type == "lvm"))
+                await LvmSnapshots.ReapAsync(Job, run, cancellationToken);
+
+            // Before the volume snapshots exist, which must not become part of the layout.
+            var layout = Path.Join(Metadata, MachineSnapshot.LayoutDirectory);
+            var problem = await RearLayout.SaveAsync(layout, machine, cancellationToken);
+            if (problem is not null)
+                options.Warn($"this backup cannot be recovered to bare metal: {problem}");
+
+            string[] paths = [.. machine.Volumes.Select(volume => volume.MountPoint)];
+            trees = await HeldTrees.TakeVolumesAsync(
+                paths,
+                options.Source,
+                Job,
+                run,
+                options.Warn,
+                time,
+                cancellationToken
+            );
+            machine = machine with
+            {
+                LayoutProblem = problem,
+                Volumes = [.. machine.Volumes.Select(one => one with { HeldBy = trees.KindOf(one.MountPoint) })],
+            };
+            var file = Path.Join(Metadata, MachineSnapshot.DescriptionFile);
+            await File.WriteAllBytesAsync(file, machine.ToJson(), cancellationToken);
+            return new(held, trees, machine, [.. Disposable, .. ExcludedPaths(options).Select(OtherVolumes.PatternOf)]);
+        }
+        catch
+        {
+            using (held)
+                await (trees?.DisposeAsync() ?? default);
+            throw;
+        }
+    }
+
+    /// <summary>Labels a snapshot as a machine backup, with the volumes that were read live.</summary>
+    public SnapshotFacts Label(SnapshotFacts facts) =>
+        facts with
+        {
+            IsMachine = true,
+            Node = Description.Node?.Name ?? facts.Node,
+            LiveVolumes =
+            [
+                .. Description.Volumes.Where(one => one.HeldBy == SnapshotKind.None).Select(one => one.MountPoint),
+            ],
+        };
+
+    public async ValueTask DisposeAsync()
+    {
+        using (_lock)
+        {
+            await Trees.DisposeAsync();
+            Directory.Delete(Metadata, recursive: true);
+        }
+    }
+
+    private static void RequireMetadata(SourceFilter filter)
+    {
+        if (filter.LeavesOut($"{MachineSnapshot.MetadataDirectory}/{MachineSnapshot.DescriptionFile}"))
+        {
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "machine.description-excluded",
+                $"An exclude pattern matches {MachineSnapshot.MetadataDirectory}/machine.json, which a recovery needs.",
+                "Limit the pattern to a directory, such as /srv/**/*.json."
+            );
+        }
+    }
+
+    // The vault and the swap files.
+    private static IEnumerable<string> ExcludedPaths(MachineOptions options) =>
+        File.ReadLines("/proc/swaps")
+            .Select(line => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
+            .Where(fields => fields is [_, "file", ..])
+            .Select(fields => fields[0].Replace("\\040", " ", StringComparison.Ordinal))
+            .Append(Directory.Exists(options.VaultLocation) ? BytePaths.Resolve(options.VaultLocation) : null)
+            .OfType<string>();
+
+    private static async Task<SafeFileHandle> LockAsync(Action<string> warn, TimeProvider time, CancellationToken token)
+    {
+        Directory.CreateDirectory(
+            WorkDirectory,
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
+        );
+        var descriptor = LibC.open(WorkDirectory, LibC.Directory | LibC.CloseOnExec);
+        var handle =
+            descriptor >= 0
+                ? new SafeFileHandle(descriptor, ownsHandle: true)
+                : throw VolumeCalls.Failed($"open {WorkDirectory}");
+        try
+        {
+            for (var isFirst = true; LibC.flock(descriptor, LibC.LockExclusiveWithoutWaiting) != 0; isFirst = false)
+            {
+                if (isFirst)
+                    warn("waiting for another backup of this machine");
+                await Task.Delay(TimeSpan.FromSeconds(1), time, token);
+            }
+
+            return handle;
+        }
+        catch
+        {
+            handle.Dispose();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using System.ComponentModel;
+using Holdfast.Linux.Mounts;
+using Holdfast.Protection.Native;
+using Holdfast.Protection.Scanning;
+
+namespace Holdfast.Protection.VolumeSnapshots;
+
+/// <summary>A path on a logical volume, which can be read from a mounted LVM snapshot.</summary>
+/// <param name="Within">The path, relative to the root of the file system.</param>
+internal sealed record LvmTree(string Device, string FileSystem, string Within)
+{
+    private const int CloseChecks = 40;
+    private static readonly TimeSpan CloseInterval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Returns null unless the path is on ext2, ext3, ext4 or XFS on a logical volume.</summary>
+    public static async Task<LvmTree?> FindAsync(string path, CancellationToken cancellationToken)
+    {
+        if (new FileInfo(path).LinkTarget is not null || BytePaths.Resolve(path) is not { } real)
+            return null;
+        string[] query = ["--json", "--list", "--output", "TARGET,SOURCE,FSTYPE,FSROOT", "--target", real];
+        var mounts = Inventory.MountedFileSystem.Parse(await Tool.RunAsync("findmnt", query, cancellationToken));
+        return
+            mounts is [.., { FileSystem: "ext2" or "ext3" or "ext4" or "xfs" } mount]
+            && Path.Exists(mount.Source)
+            && LvmSnapshots.IsLogicalVolume(mount.Source)
+            ? new(mount.Source, mount.FileSystem, Path.Join(mount.Root, Path.GetRelativePath(mount.Target, real)))
+            : null;
+    }
+
+    public string PathIn(VolumeSnapshot snapshot) => Path.Join(snapshot.Path, Within);
+
+    /// <summary>Takes a snapshot and mounts it, after removing those of the job's earlier runs.</summary>
+    /// <exception cref="HoldfastException"><c>tool.missing</c> or <c>tool.failed</c>.</exception>
+    public async Task<VolumeSnapshot> TakeAsync(SnapshotName name, TimeProvider time, CancellationToken token)
+    {
+        await LvmSnapshots.ReapAsync(name.Job, name.Run, token);
+
+        // The device number keeps the name short: device-mapper allows 127 characters, with the volume group's.
+        var own = name with { Of = $"{name.Of}{VolumeCalls.Stat(Device).DeviceNumberMinor}" };
+
+        // A killed lvcreate can leave the volume suspended, or a snapshot that nothing removes.
+        token.ThrowIfCancellationRequested();
+        var device = await LvmSnapshots.TakeAsync(Device, own, Timeout.InfiniteTimeSpan, time, CancellationToken.None);
+        try
+        {
+            // LVM froze the file system, so there is no log to replay. XFS refuses the origin's UUID.
+            string[] options = FileSystem == "xfs" ? ["nouuid", "norecovery"] : [];
+            var mount = DetachedMount.Create(FileSystem, [$"source={device.Path}", .. options], readOnly: true);
+            return new(
+                SnapshotKind.Lvm,
+                mount.Path,
+                Timeout.InfiniteTimeSpan,
+                () => ReleaseAsync(mount, device, time),
+                time
+            );
+        }
+        catch (Win32Exception refused)
+        {
+            await device.DisposeAsync();
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "tool.failed",
+                $"The LVM snapshot of {Device} cannot be mounted: {refused.Message.TrimEnd('.')}.",
+                "See the kernel's log."
+            );
+        }
+    }
+
+    private static async Task ReleaseAsync(DetachedMount mount, VolumeSnapshot device, TimeProvider time)
+    {
+        mount.Dispose();
+
+        // A cancelled reader may still have a file open.
+        for (var check = 0; check < CloseChecks && Images.VolumeSource.IsHeld(device.Path); check++)
+            await Task.Delay(CloseInterval, time, CancellationToken.None);
+        await device.DisposeAsync();
+    }
+}

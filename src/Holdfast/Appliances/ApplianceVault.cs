@@ -1,0 +1,86 @@
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Vaults;
+using Holdfast.Linux.Files;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
+
+namespace Holdfast.Cli.Appliances;
+
+/// <summary>One cluster's vault on an appliance, and the file with its password.</summary>
+/// <param name="givenPasswordFile">Replaces the stored or generated password.</param>
+internal sealed class ApplianceVault(
+    Invocation run,
+    ConnectionOptions connection,
+    string path,
+    string storedPasswordFile,
+    string? givenPasswordFile
+)
+{
+    public bool HasPassword => givenPasswordFile is not null || File.Exists(storedPasswordFile);
+
+    public bool Exists => File.Exists(Path.Join(path, "config"));
+
+    /// <summary>Checks that the password can be read and opens the vault, if there is one.</summary>
+    public async Task VerifyAsync(CancellationToken cancellationToken)
+    {
+        if (!HasPassword)
+            return;
+        ReadPassword().Dispose();
+        ReadPassword().Dispose(); // A pipe is empty the second time, and must not replace the stored password.
+        if (Exists)
+            await (await OpenAsync(path, cancellationToken)).DisposeAsync();
+    }
+
+    /// <summary>Opens any vault with this vault's password.</summary>
+    public Task<OpenedVault> OpenAsync(string location, CancellationToken cancellationToken) =>
+        connection.OpenAsync(
+            run,
+            new(location, "the appliance"),
+            () => Task.FromResult(ReadPassword()),
+            new() { Time = run.Surroundings.Time },
+            cancellationToken
+        );
+
+    /// <summary>Saves the password, then creates the vault if it is missing.</summary>
+    public async Task EnsureAsync(OpenedVault? source, CancellationToken cancellationToken)
+    {
+        if (givenPasswordFile is not null)
+            DurableFile.Write(storedPasswordFile, File.ReadAllBytes(givenPasswordFile), ApplianceSecrets.OwnerOnly);
+        else if (!HasPassword)
+            ApplianceSecrets.Write(storedPasswordFile, ApplianceSecrets.Generate() + "\n");
+        if (Exists)
+            return;
+        await using var backend = new DirectoryBackend(path);
+        using var password = VaultPassword.FromFile(storedPasswordFile);
+        var options = new VaultInitOptions { ChunkerPolynomial = source?.Repository.Config.ChunkerPolynomial };
+        await using var created = await VaultRepository.InitAsync(backend, password, options, cancellationToken);
+    }
+
+    /// <summary>Copies the snapshots that it does not have yet.</summary>
+    public async Task CopyFromAsync(OpenedVault source, CancellationToken cancellationToken)
+    {
+        var time = run.Surroundings.Time;
+        await using var reading = await ReadLock.TakeAsync(run, source.Repository, cancellationToken);
+        await using var target = await OpenAsync(path, cancellationToken);
+        await using var held = await VaultLock.ShareAsync(target.Repository, time, cancellationToken);
+        var (all, incomplete) = await SnapshotCopy.ListAsync(source.Repository, run.Report.Warn, cancellationToken);
+        var copy = new SnapshotCopy(source.Repository, target.Repository, held, new RunDisplay(run, "snapshots"), time);
+        try
+        {
+            run.Report.Info(SnapshotCopy.Summarize(await copy.RunAsync(all, _ => { }, cancellationToken)));
+        }
+        catch (HoldfastException error) when (error.Code is "vault.file-missing" or "vault.damaged" or "blob.missing")
+        {
+            const string Hint =
+                "To use the intact snapshots, run the command again without --from, then copy them with 'holdfast vault copy'.";
+            throw new HoldfastException(error.Kind, error.Code, error.Message, Hint, error);
+        }
+
+        if (incomplete is not null)
+            throw incomplete;
+    }
+
+    private VaultPassword ReadPassword() => VaultPassword.FromFile(givenPasswordFile ?? storedPasswordFile);
+}

@@ -1,0 +1,44 @@
+using System.CommandLine;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.DisasterRecovery;
+
+namespace Holdfast.Cli.DisasterRecovery;
+
+/// <summary>The hidden commands that the agent runs for the REST API, which links no vault code.</summary>
+internal static class ConsoleQueries
+{
+    public static Verb Scenarios() =>
+        new Verb("scenarios", "Describe the scenarios as JSON.", "holdfast recover scenarios") { Hidden = true }.Does(
+            (run, _) =>
+            {
+                run.Report.JsonLine<IReadOnlyList<ScenarioInfo>>([.. RecoveryScenarios.All.Select(one => one.Info)]);
+                return Task.CompletedTask;
+            }
+        );
+
+    /// <summary>Unlike <c>--dry-run</c>, it succeeds when the plan has blockers.</summary>
+    public static Verb Plan()
+    {
+        var shared = new RecoverOptions();
+        var scenario = new Argument<string>("SCENARIO") { Description = "The scenario." };
+        var options = Arguments.Repeated("--set", "An option of the scenario.", "NAME=VALUE");
+        var verb = new Verb("plan", "Print a scenario's plan as JSON.", "holdfast recover plan volume --set volume=db")
+        {
+            scenario,
+            options,
+        };
+        verb.Hidden = true;
+        return shared
+            .AddTo(verb)
+            .Does((run, stop) => shared.UseAsync(run, context => PrintAsync(run, context, stop), stop));
+
+        async Task PrintAsync(Invocation run, RecoveryContext context, CancellationToken stop)
+        {
+            Dictionary<string, string> given = [];
+            foreach (var pair in run.Get(options).Select(text => text.Split('=', 2)))
+                given[pair[0]] = pair.ElementAtOrDefault(1) ?? "";
+            var runner = new RecoveryRunner(context, JournalStore.In(null, run.Surroundings.Environment));
+            run.Report.JsonLine(await runner.PlanAsync(RecoveryScenarios.Require(run.Get(scenario)), given, stop));
+        }
+    }
+}

@@ -1,0 +1,107 @@
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
+using Holdfast.Contracts.Nodes;
+
+namespace Holdfast.Cli.DisasterRecovery;
+
+/// <summary><c>holdfast recover</c></summary>
+internal static class RecoverCommands
+{
+    public static VerbGroup Create()
+    {
+        var group = new VerbGroup(
+            "recover",
+            "Recover a cluster's nodes and storage from a vault. Each scenario shows its plan first.",
+            "holdfast recover volume db --vault /srv/vault --dry-run",
+            "holdfast recover runbook --vault /srv/vault"
+        );
+        foreach (var scenario in RecoveryScenarios.All)
+            group.Add(new ScenarioCommand(scenario).Create());
+        group.Add(Manifests.ProtectCommand.Create());
+        group.Add(RunbookCommand.Create());
+        group.Add(MediaCommands.Media());
+        group.Add(MediaCommands.CopyDisk());
+        group.Add(Status());
+        group.Add(Cancel());
+        group.Add(Volumes.ReleaseCommand.Create());
+        group.Add(Storage.StandInBackupCommand.Create());
+        group.Add(Drills.DrillCommand.Create());
+        group.Add(ConsoleQueries.Scenarios());
+        group.Add(ConsoleQueries.Plan());
+        return group;
+    }
+
+    private static Verb Status()
+    {
+        var directory = RecoverOptions.JournalDirectory();
+        return new Verb("status", "Show the unfinished recovery on this machine.", "holdfast recover status")
+        {
+            directory,
+        }.Does(
+            (run, _) =>
+            {
+                if (RecoverOptions.Journals(run, directory).ReadCurrent() is { } journal)
+                    run.Report.Result(journal, RecoverJson.Default.RecoveryJournal, _ => Write(run, journal));
+                else if (run.Json)
+                    run.Report.JsonText("null");
+                else
+                    run.Report.Line("No recovery is unfinished on this machine.");
+                return Task.CompletedTask;
+            }
+        );
+    }
+
+    private static void Write(Invocation run, RecoveryJournal journal)
+    {
+        foreach (var line in PlanText.Lines(journal.Plan, run.Surroundings.Time.GetUtcNow()))
+            run.Report.Line(line);
+        run.Report.Line($"Started: {Phrases.Instant(journal.Started)}");
+        if (journal.Error is { } error)
+            run.Report.Line($"Last error: {error}");
+        run.Report.Line($"If it is not running, resume it: {PlanText.CommandOf(journal)}");
+    }
+
+    private static Verb Cancel()
+    {
+        var (shared, directory, yes) = (new RecoverOptions(), RecoverOptions.JournalDirectory(), Confirmation.Option());
+        var verb = new Verb(
+            "cancel",
+            "Give up the unfinished recovery on this machine and unpin its snapshots. What it wrote is not undone.",
+            "holdfast recover cancel --vault /srv/vault"
+        )
+        {
+            directory,
+            yes,
+        };
+        return shared
+            .AddTo(verb)
+            .Does(
+                async (run, stop) =>
+                {
+                    var journals = RecoverOptions.Journals(run, directory);
+                    using var exclusive = journals.Lock();
+                    var journal = journals.ReadCurrent()
+                        ?? throw new HoldfastException(
+                            ErrorKind.NotFound,
+                            "recover.none",
+                            "No recovery is unfinished on this machine.",
+                            "Run the command on the machine that started the recovery."
+                        );
+                    Confirmation.Ask(run, yes, $"{journal.Plan.Title}: give up this recovery?");
+                    shared.DefaultToVaultOf(journal);
+                    await shared.UseAsync(run, CancelAsync, stop);
+
+                    async Task CancelAsync(RecoveryContext context)
+                    {
+                        if (context.VaultLocation != journal.Vault)
+                            context.Warn(
+                                $"The pin in {journal.Vault} stays. Remove it there: holdfast vault unpin {journal.Id}"
+                            );
+                        var scenario = RecoveryScenarios.Require(journal.Plan.Scenario);
+                        var state = await new RecoveryRunner(context, journals).CancelAsync(scenario, journal, stop);
+                        run.Report.Done(new Done($"The recovery was cancelled. {state}"));
+                    }
+                }
+            );
+    }
+}

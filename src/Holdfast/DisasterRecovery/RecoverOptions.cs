@@ -1,0 +1,64 @@
+using System.CommandLine;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Vaults;
+
+namespace Holdfast.Cli.DisasterRecovery;
+
+/// <summary>The options that the commands of <c>holdfast recover</c> share, and the context that follows from them.</summary>
+internal sealed class RecoverOptions
+{
+    private readonly VaultAccess _access = new();
+    private readonly Option<string?> _cluster = Arguments.Text(
+        "--cluster",
+        "The cluster's name or ID, if the vault holds manifests of several.",
+        "NAME"
+    );
+
+    public static Option<string?> JournalDirectory() =>
+        Arguments.Text(
+            "--journal-dir",
+            "Directory of the recovery journal. The default is recover in $HOLDFAST_STATE or /var/lib/holdfast.",
+            "DIR"
+        );
+
+    public static JournalStore Journals(Invocation run, Option<string?> directory) =>
+        JournalStore.In(run.Get(directory), run.Surroundings.Environment);
+
+    public static HoldfastException Invalid(string option, string message) =>
+        new(ErrorKind.Invalid, "recover.option", $"{option}: {message}", "Nothing was changed.");
+
+    public Verb AddTo(Verb verb)
+    {
+        verb.Add(_cluster);
+        return _access.AddTo(verb);
+    }
+
+    public void DefaultToVaultOf(RecoveryJournal journal) =>
+        _access.Fallback = new(journal.VaultName ?? journal.Vault, "the recovery's journal");
+
+    /// <summary>Opens the vault and runs an action with the context.</summary>
+    public async Task UseAsync(
+        Invocation run,
+        Func<RecoveryContext, Task> action,
+        CancellationToken cancellationToken,
+        Appliances.Appliance? drill = null
+    )
+    {
+        var selected = await _access.SelectAsync(run, cancellationToken);
+        await using var vault = await _access.OpenAsync(run, cancellationToken);
+        using var context = new RecoveryContext
+        {
+            Vault = await vault.LockedAsync(run, cancellationToken),
+            VaultLocation = RecoveryContext.Normalize(selected.Location),
+            VaultName = selected.Name,
+            PasswordFile = selected.Password?.Reference,
+            LocalAgent = File.Exists(run.Socket.Path) ? run.Agent : null,
+            DrillAppliance = drill,
+            ClusterChoice = run.Get(_cluster),
+            Time = run.Surroundings.Time,
+            Say = run.Report.Info,
+            Warn = run.Report.Warn,
+        };
+        await action(context);
+    }
+}

@@ -1,0 +1,48 @@
+using Holdfast.Cli.Appliances;
+using Holdfast.Cli.CommandLine;
+
+namespace Holdfast.Cli.DisasterRecovery;
+
+/// <summary><c>holdfast recover runbook</c></summary>
+internal static class RunbookCommand
+{
+    public static Verb Create()
+    {
+        var shared = new RecoverOptions();
+        var verb = new Verb(
+            "runbook",
+            "Print a cluster's recovery procedure as Markdown, for offline use. It needs only the vault.",
+            "holdfast recover runbook --vault /srv/vault"
+        );
+        return shared
+            .AddTo(verb)
+            .Does((run, stop) => shared.UseAsync(run, context => PrintAsync(run, context, stop), stop));
+    }
+
+    private static async Task PrintAsync(Invocation run, RecoveryContext context, CancellationToken cancellationToken)
+    {
+        var manifest = await context.RequireManifestAsync(cancellationToken);
+        var appliance = await FindApplianceAsync(context, cancellationToken);
+        var runbook = Runbook.Of(
+            manifest,
+            await context.SnapshotsAsync(cancellationToken),
+            RunbookVault.Of(manifest.Layout, context.VaultLocation, context.VaultName, appliance),
+            RecoveryScenarios.All,
+            context.Time.GetUtcNow()
+        );
+        run.Report.Result(runbook, RecoverJson.Default.Runbook, _ => run.Report.Line(runbook.Markdown));
+    }
+
+    private static async Task<Appliance?> FindApplianceAsync(RecoveryContext context, CancellationToken stop)
+    {
+        try
+        {
+            return context.LocalAgent is { } agent ? await Appliance.FindAsync(agent, stop) : null;
+        }
+        catch (HoldfastException error)
+        {
+            context.Warn($"The runbook assumes that this machine is not an appliance. {error.Message}");
+            return null;
+        }
+    }
+}

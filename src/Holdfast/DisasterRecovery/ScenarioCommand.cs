@@ -1,0 +1,96 @@
+using System.CommandLine;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.DisasterRecovery;
+
+namespace Holdfast.Cli.DisasterRecovery;
+
+/// <summary><c>holdfast recover SCENARIO</c>, generated from the scenario's description.</summary>
+internal sealed class ScenarioCommand(IRecoveryScenario scenario)
+{
+    private readonly RecoverOptions _shared = new();
+    private readonly Option<string?> _journal = RecoverOptions.JournalDirectory();
+    private readonly Option<bool> _yes = Confirmation.Option();
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show the plan and change nothing." };
+    private readonly Dictionary<string, Func<Invocation, string?>> _readers = [];
+
+    public Verb Create()
+    {
+        var verb = new Verb(scenario.Info.Name, scenario.Info.Description, [.. scenario.Examples]);
+        foreach (var option in scenario.Info.Options)
+            _readers[option.Name] = Add(verb, option);
+        verb.Add(_dryRun);
+        verb.Add(_yes);
+        verb.Add(_journal);
+        return _shared
+            .AddTo(verb)
+            .Does((run, stop) => _shared.UseAsync(run, context => RunAsync(run, context, stop), stop));
+    }
+
+    private static Func<Invocation, string?> Add(Verb verb, ScenarioOption option)
+    {
+        if (option.Required)
+        {
+            var argument = new Argument<string>(option.Placeholder!) { Description = option.Description };
+            verb.Add(argument);
+            return run => run.Get(argument);
+        }
+
+        if (option.Placeholder is null)
+        {
+            var flag = new Option<bool>($"--{option.Name}") { Description = option.Description };
+            verb.Add(flag);
+            return run => run.Get(flag) ? "true" : null;
+        }
+
+        var text = Arguments.Text($"--{option.Name}", option.Description, option.Placeholder);
+        verb.Add(text);
+        return run => run.Get(text);
+    }
+
+    private static void Show(Invocation run, RecoveryPlan plan) => run.Report.Result(plan, _ =>
+        {
+            foreach (var line in PlanText.Lines(plan, run.Surroundings.Time.GetUtcNow()))
+                run.Report.Line(line);
+        });
+
+    private async Task RunAsync(Invocation run, RecoveryContext context, CancellationToken cancellationToken)
+    {
+        var options = _readers
+            .Where(reader => reader.Value(run) is not null)
+            .ToDictionary(reader => reader.Key, reader => reader.Value(run)!);
+        var runner = new RecoveryRunner(context, RecoverOptions.Journals(run, _journal));
+        if (run.Get(_dryRun))
+        {
+            var plan = await runner.PlanAsync(scenario, options, cancellationToken);
+            Show(run, plan);
+            plan.RequireUnblocked();
+            run.Report.Line("Dry run: nothing was changed.");
+            return;
+        }
+
+        var journal = await runner.RunAsync(scenario, options, plan => Confirm(run, plan), null, cancellationToken);
+        run.Report.Result(journal, RecoverJson.Default.RecoveryJournal, _ =>
+            run.Report.Line(
+                options.ContainsKey(RecoveryRunner.DrillOption) ? "The drill passed." : "The recovery is complete."
+            )
+        );
+    }
+
+    private void Confirm(Invocation run, RecoveryPlan plan)
+    {
+        Show(run, plan);
+        plan.RequireUnblocked();
+        run.Report.Line();
+        if (!run.Get(_yes) && (run.Json || !run.Surroundings.CanAsk))
+            throw new UsageException(
+                "confirmation-required",
+                "A recovery needs confirmation, and there is no terminal to ask on. Nothing was changed.",
+                "Review the plan, then add --yes."
+            );
+        Confirmation.Ask(
+            run,
+            _yes,
+            plan.Steps.Any(step => step.Done) ? "Resume this recovery?" : "Start this recovery?"
+        );
+    }
+}

@@ -1,0 +1,111 @@
+import { Button, Group, Radio, Stack, Stepper } from '@mantine/core';
+import { useState } from 'react';
+import type { ScenarioInfo } from '../../generated/api';
+import { executed, useSecondPerson } from '../api/acts';
+import { path } from '../api/client';
+import { useChange, useList } from '../api/hooks';
+import { ConfirmDialog } from '../parts/ConfirmDialog';
+import { PlanView } from '../parts/disaster/PlanView';
+import { emptyDraft, isComplete, requestOf } from '../parts/disaster/scenarioDraft';
+import { ScenarioFields } from '../parts/disaster/ScenarioFields';
+import { PageFrame } from '../parts/PageFrame';
+import { Panel } from '../parts/Panel';
+import { ProblemNote } from '../parts/ProblemNote';
+import { go } from '../parts/router';
+import { told } from '../parts/told';
+
+/** The wizard for `holdfast recover`. The service describes the scenarios, so this page knows none of them. */
+export function DisasterRecovery() {
+  const scenarios = useList('/disaster-recovery/scenarios');
+  const vaults = useList('/vaults').items.map(({ name }) => name);
+  const [scenario, setScenario] = useState<ScenarioInfo>();
+  const [edited, setDraft] = useState(emptyDraft);
+  const [step, setStep] = useState(0);
+  const [confirming, setConfirming] = useState(false);
+  const planning = useChange('POST /disaster-recovery/plan');
+  const start = useChange('POST /disaster-recovery/start', ['/operations', '/jobs']);
+  const secondPerson = useSecondPerson()('POST /disaster-recovery/start');
+  const draft = { ...edited, vault: edited.vault || (vaults.length === 1 ? (vaults[0] ?? '') : '') };
+  const planned = planning.data;
+
+  const choose = (name: string) => {
+    setScenario(scenarios.items.find((one) => one.name === name));
+    setDraft({ ...edited, options: {} });
+  };
+  const plan = () => {
+    if (scenario) planning.mutate({ body: requestOf(scenario, draft) }, { onSuccess: () => setStep(2) });
+  };
+  const submit = async (reason: string) => {
+    if (!scenario || !planned) return;
+    const body = { ...requestOf(scenario, draft), node: planned.node, fingerprint: planned.plan.fingerprint };
+    const answer = await start.mutateAsync({ body, reason });
+    told(answer, 'Recovery started.');
+    const started = executed(answer);
+    go(started ? path`/operations/${started.operation}` : '/approvals');
+  };
+  const verb = planned?.plan.steps.some(({ done }) => done) ? 'Resume recovery' : 'Start recovery';
+
+  return (
+    <PageFrame title="Disaster recovery" lead="Recover from a vault. Nothing is changed before you confirm the plan.">
+      <Panel title="Recovery wizard">
+        <Stepper active={step} size="xs" mb="md" allowNextStepsSelect={false} onStepClick={setStep}>
+          <Stepper.Step label="Scenario" />
+          <Stepper.Step label="Options" />
+          <Stepper.Step label="Plan" />
+        </Stepper>
+        <Stack gap="sm">
+          {step === 0 && (
+            <Radio.Group label="What happened?" value={scenario?.name ?? null} onChange={choose}>
+              <Stack gap={6} mt={6}>
+                {scenarios.items.map(({ name, situation, description }) => (
+                  <Radio key={name} value={name} label={situation} description={description} />
+                ))}
+              </Stack>
+            </Radio.Group>
+          )}
+          {step === 1 && scenario && (
+            <ScenarioFields scenario={scenario} vaults={vaults} draft={draft} onChange={setDraft} />
+          )}
+          {step === 2 && planned && <PlanView plan={planned.plan} node={planned.node} />}
+          <ProblemNote error={step === 0 ? scenarios.error : planning.error} />
+          <Group justify="flex-end" gap="xs">
+            {step > 0 && (
+              <Button variant="default" onClick={() => setStep(step - 1)}>
+                Back
+              </Button>
+            )}
+            {step === 0 && (
+              <Button disabled={!scenario} onClick={() => setStep(1)}>
+                Next
+              </Button>
+            )}
+            {step === 1 && (
+              <Button disabled={!scenario || !isComplete(scenario, draft)} loading={planning.isPending} onClick={plan}>
+                Show plan
+              </Button>
+            )}
+            {step === 2 && (
+              <Button color="red.8" disabled={planned?.plan.blockers.length !== 0} onClick={() => setConfirming(true)}>
+                {verb}…
+              </Button>
+            )}
+          </Group>
+        </Stack>
+      </Panel>
+      {confirming && planned && (
+        <ConfirmDialog
+          title={planned.plan.title}
+          verb={verb}
+          typed={planned.plan.cluster}
+          secondPerson={secondPerson}
+          onConfirm={submit}
+          onClose={() => setConfirming(false)}
+        >
+          {planned.plan.overwrites.map((text) => (
+            <div key={text}>Overwrites {text}</div>
+          ))}
+        </ConfirmDialog>
+      )}
+    </PageFrame>
+  );
+}

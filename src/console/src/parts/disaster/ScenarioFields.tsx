@@ -1,0 +1,65 @@
+import { Autocomplete, Checkbox, Select, Stack, TextInput } from '@mantine/core';
+import type { ScenarioInfo } from '../../../generated/api';
+import { useCluster } from '../useCluster';
+import type { ScenarioDraft } from './scenarioDraft';
+
+interface Props {
+  scenario: ScenarioInfo;
+  vaults: string[];
+  draft: ScenarioDraft;
+  onChange: (draft: ScenarioDraft) => void;
+}
+
+export function ScenarioFields({ scenario, vaults, draft, onChange }: Props) {
+  const nodes = useCluster().data?.nodes.filter(({ kind, state }) => kind === 'member' && state === 'up') ?? [];
+  const set = (name: string, value: string) => onChange({ ...draft, options: { ...draft.options, [name]: value } });
+  return (
+    <Stack gap="sm" maw={560}>
+      <Select
+        label="Vault"
+        required
+        data={vaults}
+        value={draft.vault || null}
+        onChange={(vault) => onChange({ ...draft, vault: vault ?? '' })}
+      />
+      {scenario.options.map(({ name, label, description, placeholder, required, suggestions }) =>
+        placeholder ? (
+          <Autocomplete
+            key={name}
+            label={label}
+            description={description}
+            required={required}
+            data={suggestions}
+            spellCheck={false}
+            value={draft.options[name] ?? ''}
+            onChange={(value) => set(name, value)}
+          />
+        ) : (
+          <Checkbox
+            key={name}
+            label={label}
+            description={description}
+            checked={draft.options[name] === 'true'}
+            onChange={(event) => set(name, event.currentTarget.checked ? 'true' : '')}
+          />
+        ),
+      )}
+      <Select
+        label="Run on"
+        description="The node that keeps the recovery's journal. To resume a recovery, choose the same one."
+        placeholder="Automatic"
+        allowDeselect
+        data={nodes.map(({ name }) => name)}
+        value={draft.node || null}
+        onChange={(node) => onChange({ ...draft, node: node ?? '' })}
+      />
+      <TextInput
+        label="Cluster"
+        description="Needed only if the vault holds manifests of several clusters."
+        spellCheck={false}
+        value={draft.cluster}
+        onChange={(event) => onChange({ ...draft, cluster: event.currentTarget.value })}
+      />
+    </Stack>
+  );
+}
