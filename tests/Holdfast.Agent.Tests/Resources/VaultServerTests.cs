@@ -44,7 +44,20 @@ public sealed class VaultServerTests
         Assert.Equal(("backup", "vault-server"), (start.User, start.Command[1]));
     }
 
+    [Fact]
+    public void On_one_node_it_serves_a_local_directory_on_the_nodes_address_once_every_node_knows_the_key()
+    {
+        var result = DeclarationReader.Read("roles: { v: { possible-owners: [a], resources: { it: { type: vault-server, path: /srv/local, address: 10.0.0.7 } } } }", "f", null);
+        result.ThrowIfInvalid();
+        var role = result.Roles.Single();
+
+        Assert.Equal(["vault-server", "--data", "/srv/local", "--listen", "10.0.0.7:8000"], VaultServerType.ArgumentsOf(role, role.Resources[0]));
+        Assert.Equal("format.not-yet", Assert.Throws<HoldfastException>(() => ResourceTypes.RequireFormat(role, 1)).Code);
+    }
+
     [Theory]
+    [InlineData("path: /srv/other, address: 10.0.0.7", "name it in possible-owners")]
+    [InlineData("path: /srv/other, address: '10.0.0.7:80'", "is not an IP address")]
     [InlineData("path: /srv/other, depends-on: [disk, address]", "is not on a disk in depends-on")]
     [InlineData("path: /srv/vaults, depends-on: [address]", "is not on a disk in depends-on")]
     [InlineData("path: /srv/vaults, depends-on: [disk]", "names no ip-address of this role")]

@@ -30,6 +30,19 @@ public sealed class ProtocolTests
     }
 
     [Fact]
+    public async Task An_inquiry_may_carry_the_LUN_as_in_SCSI_2_but_a_read_may_not()
+    {
+        await using var target = new TestTarget();
+        using var initiator = target.LogIn("a");
+
+        Assert.Equal(
+            initiator.Run([0x12, 0, 0, 0, 36, 0]).Succeeded(),
+            initiator.Run([0x12, 0x20, 0, 0, 36, 0]).Succeeded()
+        );
+        Assert.Equal(Sense.InvalidFieldInCdb, initiator.Run(Cdb10(0x28, 0, 1, flags: 0x20)).Sense);
+    }
+
+    [Fact]
     public async Task Disk_errors_become_sense_data()
     {
         await using var target = new TestTarget();

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Holdfast.Blocks.Tests.Support;
+using Holdfast.Blocks.VirtualMachines;
 using Holdfast.Contracts.Recoveries;
 using static Holdfast.Blocks.Tests.VirtualMachines.TinyGuests;
 
@@ -47,9 +48,11 @@ public sealed class VmStartTests : IAsyncLifetime
         var first = Start("--state", State, "--shutdown-timeout", "0s");
         await WrittenAsync(first);
         Assert.Contains("its power was cut", (await first.StopAsync()).Errors);
+        Assert.True(new UncleanShutdownMarker(State).IsSet);
 
         var resumed = await Start("--state", State).EndedAsync();
         Assert.Contains("The guest has powered off.", resumed.Succeeded());
+        Assert.False(new UncleanShutdownMarker(State).IsSet);
 
         var killed = Start("--state", _workspace["other"]);
         await WrittenAsync(killed);

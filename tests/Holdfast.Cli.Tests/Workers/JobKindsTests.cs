@@ -29,6 +29,8 @@ public sealed class JobKindsTests
         ["copy"] = ($"{Vault}, from-password-file: /p, seed: true", "from-vault: /w"),
         ["repair"] = (Vault, "part: index"),
         ["export"] = ($"{Vault}, snapshot: latest, target: /t", "format: vhdx"),
+        ["manifest"] = ("password-file: /p", "vault: /v"),
+        ["recover"] = ($"{Vault}, scenario: volume, start-by: '2026-05-01T12:00:00Z'", "fingerprint: ab"),
     };
 
     // A sync's job has no keys or paths of its own: kind: Sync declares them.
@@ -65,7 +67,7 @@ public sealed class JobKindsTests
     [MemberData(nameof(Kinds))]
     public void A_kind_names_its_data_paths_unless_it_is_known_to_have_none(string kind)
     {
-        string[] without = ["command", "prune", "check", "proof", "copy", "repair"];
+        string[] without = ["command", "prune", "check", "proof", "copy", "repair", "manifest", "recover"];
         var options = JobKinds.Find(kind)!.Read(new("j", ImmutableDictionary<string, PropertyValue>.Empty));
 
         var declaredBy = options.GetType().GetMethod(nameof(JobOptions.DataPaths))!.DeclaringType;

@@ -35,6 +35,15 @@ public sealed class CopyFreshnessTests
     }
 
     [Fact]
+    public void Empty_voters_do_not_vouch_for_each_other()
+    {
+        var empty = new MarkSighting(0, Quorate: false);
+        Assert.Equal(CopyVerdict.Unproven, CopyFreshness.Judge(own: 0, 3, [empty, empty], isEmpty: true));
+        Assert.Equal(CopyVerdict.Old, CopyFreshness.Judge(own: 0, 3, [empty, new(Own, Quorate: false)], isEmpty: true));
+        Assert.Equal(CopyVerdict.Current, CopyFreshness.Judge(own: 0, 3, [new(0, Quorate: true)], isEmpty: true)); // It is joining.
+    }
+
+    [Fact]
     public void When_nobody_answers_nothing_is_proven() => Assert.Equal(CopyVerdict.Unproven, CopyFreshness.Judge(Own, 3, []));
 
     [Fact]

@@ -15,6 +15,10 @@ public sealed class DemoScenarioTests
         AssertLosesNothingAsync("instant-restore");
 
     [ClusterFact]
+    public Task A_database_whose_disk_was_overwritten_is_recovered_with_the_same_rows_and_files() =>
+        AssertLosesNothingAsync("volume-recovery");
+
+    [ClusterFact]
     [Trait(Tier.Name, Tier.Long)]
     public Task A_sync_resumes_mid_file_after_its_file_server_loses_power() => AssertLosesNothingAsync("sync-failover");
 

@@ -93,7 +93,7 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
         await lab.AllUpAsync();
     }
 
-    private static async Task SignInFirstAsync(Window window, string oneTime)
+    internal static async Task SignInFirstAsync(Window window, string oneTime)
     {
         await window.LoadAsync("/");
         await window.Page.Locator("input[name=username]").FillAsync("anna");

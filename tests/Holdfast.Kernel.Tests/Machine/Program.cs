@@ -20,7 +20,8 @@ internal static class Program
             {
                 var asked = line.Trim().Split(' ');
                 var type = Assembly.GetExecutingAssembly().GetType(asked[0], throwOnError: true)!;
-                await (Task)type.GetMethod(asked[1])!.Invoke(Activator.CreateInstance(type, new VirtualMachine()), null)!;
+                object[] fixtures = type.GetConstructor([]) is null ? [new VirtualMachine()] : [];
+                await (Task)type.GetMethod(asked[1])!.Invoke(Activator.CreateInstance(type, fixtures), null)!;
                 Say("");
             }
             catch (Exception failed)

@@ -21,22 +21,25 @@ public sealed class VirtualMachine : IAsyncLifetime
     /// <summary>Gets or sets whether this process is in the machine.</summary>
     internal static bool IsInside { get; set; }
 
+    /// <summary>Gets whether an emulated clock counts instructions. Several agents need that, or their timers leave no time for anything else.</summary>
+    internal bool CountsInstructions { get; init; }
+
     public async Task InitializeAsync()
     {
         if (IsInside || MachineFactAttribute.Kernel is not { } kernel) return;
         var dotnet = Path.Combine(Directory.GetParent(RuntimeEnvironment.GetRuntimeDirectory())!.Parent!.Parent!.Parent!.FullName, "dotnet");
         var folder = AppContext.BaseDirectory.TrimEnd('/');
-        _process = Process.Start(new ProcessStartInfo("sh", [Path.Combine(folder, "Machine/boot.sh"), kernel, folder, dotnet]) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        _process = Process.Start(new ProcessStartInfo("sh", [Path.Combine(folder, "Machine/boot.sh"), kernel, folder, dotnet]) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, Environment = { ["HOLDFAST_MACHINE_CLOCK"] = CountsInstructions ? "instructions" : "" } })!;
         _process.ErrorDataReceived += (_, line) =>
         {
             lock (_log) _log.AppendLine(line.Data);
         };
         _process.BeginErrorReadLine();
-        await AnswerAsync();
+        await AnswerAsync(Limit);
     }
 
     /// <summary>Runs a test's body in the machine; what it throws there is thrown here.</summary>
-    public async Task RunAsync(Func<Task> body, [CallerMemberName] string test = "")
+    public async Task RunAsync(Func<Task> body, [CallerMemberName] string test = "", TimeSpan? limit = null)
     {
         if (IsInside)
         {
@@ -49,7 +52,7 @@ public sealed class VirtualMachine : IAsyncLifetime
         while (type.DeclaringType is { } outer) type = outer; // The compiler puts a lambda into a class within.
         await _process!.StandardInput.WriteLineAsync($"{type.FullName} {test}");
         await _process.StandardInput.FlushAsync();
-        if (await AnswerAsync() is { Length: > 0 } problem) Assert.Fail($"In the virtual machine: {problem}\n{Log()}");
+        if (await AnswerAsync(limit ?? Limit) is { Length: > 0 } problem) Assert.Fail($"In the virtual machine: {problem}\n{Log()}");
     }
 
     public async Task DisposeAsync()
@@ -62,12 +65,12 @@ public sealed class VirtualMachine : IAsyncLifetime
     }
 
     /// <summary>An answer is a line: base64 of what went wrong, or of nothing.</summary>
-    private async Task<string> AnswerAsync()
+    private async Task<string> AnswerAsync(TimeSpan limit)
     {
         _isLost = true;
         try
         {
-            while (await _process!.StandardOutput.ReadLineAsync().WaitAsync(Limit) is { } line)
+            while (await _process!.StandardOutput.ReadLineAsync().WaitAsync(limit) is { } line)
             {
                 if (!line.StartsWith(Program.Answer, StringComparison.Ordinal)) continue;
                 _isLost = false;
@@ -76,7 +79,7 @@ public sealed class VirtualMachine : IAsyncLifetime
         }
         catch (TimeoutException)
         {
-            throw new InvalidOperationException($"The virtual machine did not answer within {Limit.TotalMinutes} minutes.\n{Log()}");
+            throw new InvalidOperationException($"The virtual machine did not answer within {limit.TotalMinutes} minutes.\n{Log()}");
         }
 
         throw new InvalidOperationException($"The virtual machine has ended.\n{Log()}");

@@ -30,12 +30,14 @@ cp "$folder/Machine/init.sh" "$work/files/init"
 chmod +x "$work/files/init"
 (cd "$work/files" && find . | cpio --quiet -o -H newc) >"$work/initramfs"
 
-acceleration=tcg,thread=multi
+acceleration=tcg,thread=multi clock=
+# The clock counts instructions, so that timers and timeouts do not depend on the speed of the emulation.
+if [ "${HOLDFAST_MACHINE_CLOCK:-}" = instructions ]; then acceleration=tcg clock=shift=0; fi
 # Some virtual machines have the device without the processor's support; an ordinary kernel never starts on that.
-if [ -w /dev/kvm ] && grep -qwE 'vmx|svm' /proc/cpuinfo; then acceleration=kvm; fi
+if [ -w /dev/kvm ] && grep -qwE 'vmx|svm' /proc/cpuinfo; then acceleration=kvm clock=; fi
 mkfifo "$work/asked"
 # One processor: of two emulated ones, each waits in vain for the other whenever that has to wait for this machine's.
-qemu-system-x86_64 -accel "$acceleration" -cpu max -m 2G -nodefaults -display none -no-reboot \
+qemu-system-x86_64 -accel "$acceleration" ${clock:+-icount "$clock"} -cpu max -m 2G -nodefaults -display none -no-reboot \
   -kernel "$kernel/boot/vmlinuz-$release" -initrd "$work/initramfs" \
   -append "console=ttyS0 quiet panic=-1 mitigations=off HOLDFAST_FOLDER=$folder HOLDFAST_DOTNET=$dotnet HOLDFAST_MODULES=$kernel/lib/modules/$release" \
   -chardev file,id=log,path=/dev/stderr -serial chardev:log -chardev stdio,id=talk,signal=off -serial chardev:talk \

@@ -17,7 +17,7 @@ public sealed class MachineInventoryTests
         var inventory = MachineInventory.Of(cluster, sights);
 
         Assert.Equal([("a", true, true), ("b", true, false), ("c", true, false), ("w", false, false)], inventory.Nodes.Select(node => (node.Name, node.RunsJobs, node.Told)));
-        Assert.Equal([("a", "/"), ("b", "/srv")], inventory.Things.Select(thing => (thing.Node!, thing.Name)));
+        Assert.Equal([("a", "/"), ("b", "/srv"), (null, cluster.Name)], inventory.Things.Select(thing => (thing.Node, thing.Name)));
     }
 
     [Fact]

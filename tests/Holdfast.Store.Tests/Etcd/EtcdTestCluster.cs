@@ -37,7 +37,7 @@ public sealed class EtcdTestCluster : IAsyncDisposable
     };
 
     /// <summary>Gets options for tests that are not about time: a busy machine answers late, and an answer that did not come is no part of what they show.</summary>
-    public EtcdOptions Patient => Options with { ConnectTimeout = TimeSpan.FromSeconds(10), ReadTimeout = TimeSpan.FromSeconds(20), CommitTimeout = TimeSpan.FromSeconds(20) };
+    public EtcdOptions Patient => Options with { ConnectTimeout = TimeSpan.FromSeconds(10), ReadTimeout = TimeSpan.FromSeconds(20), CommitTimeout = TimeSpan.FromSeconds(20), HeartbeatTimeout = TimeSpan.FromSeconds(20) };
 
     public static async Task<EtcdTestCluster> StartAsync(int size, bool tls, params string[] more)
     {

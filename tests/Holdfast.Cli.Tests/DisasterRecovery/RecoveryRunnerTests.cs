@@ -1,0 +1,281 @@
+using Holdfast.Cli.DisasterRecovery;
+using Holdfast.Cli.DisasterRecovery.Manifests;
+using Holdfast.Cli.Workers;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Cli.Tests.DisasterRecovery;
+
+public sealed class RecoveryRunnerTests : IAsyncLifetime
+{
+    private static readonly Dictionary<string, string> Options = new() { ["volume"] = "db" };
+
+    private readonly TwoSteps _scenario = new();
+    private ScratchVault _scratch = null!;
+    private VaultRepository _vault = null!;
+
+    private JournalStore Journals => new(_scratch["journal"]);
+
+    private RecoveryRunner Runner =>
+        new(
+            new()
+            {
+                Vault = _vault,
+                VaultLocation = _scratch.Vault,
+                Time = TimeProvider.System,
+                Say = _ => { },
+                Warn = Assert.Fail,
+            },
+            Journals
+        );
+
+    public async Task InitializeAsync()
+    {
+        _scratch = await ScratchVault.MakeAsync();
+        using var password = new VaultPassword("secret");
+        _vault = await VaultRepository.OpenAsync(new DirectoryBackend(_scratch.Vault), password, default);
+        await _vault.LoadIndexAsync(default);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _vault.DisposeAsync();
+        _scratch.Dispose();
+    }
+
+    [Fact]
+    public async Task A_step_is_repeated_during_a_short_outage_of_the_cluster()
+    {
+        _scenario.Outages = 1;
+
+        await RunAsync(Options);
+
+        Assert.Equal(["one:a", "one:a", "two:a"], _scenario.Ran);
+    }
+
+    [Fact]
+    public async Task A_failed_recovery_stays_pinned_and_resumes_its_confirmed_plan_at_the_failed_step()
+    {
+        await FailAtSecondStepAsync();
+        Assert.Equal([TwoSteps.First], Assert.Single(await SnapshotPins.ListAsync(_vault, default)).Snapshots);
+        Assert.Equal("The disk is gone.", Journals.ReadCurrent()!.Error);
+
+        _scenario.Snapshot = new('b', 64);
+        await RunAsync(Options);
+
+        Assert.Equal(["one:a", "two:a", "two:a"], _scenario.Ran);
+        Assert.Empty(await SnapshotPins.ListAsync(_vault, default));
+        Assert.Null(Journals.ReadCurrent());
+        Assert.True(Journals.ReadPast("id")!.IsComplete);
+    }
+
+    [Fact]
+    public async Task A_failed_drill_leaves_no_pin_and_keeps_no_recovery_from_starting()
+    {
+        _scenario.Fails = true;
+        await RefusedAsync("disk.not-found", RunAsync(new(Options) { ["drill"] = "true" }));
+
+        Assert.Empty(await SnapshotPins.ListAsync(_vault, default));
+        Assert.Null(Journals.Drills.ReadCurrent());
+        _scenario.Fails = false;
+        using var runningDrill = Journals.Drills.Lock();
+        Assert.True((await RunAsync(Options)).IsComplete);
+    }
+
+    [Fact]
+    public async Task Another_recovery_is_refused_until_the_unfinished_one_is_cancelled()
+    {
+        await FailAtSecondStepAsync();
+        Dictionary<string, string> other = new() { ["volume"] = "web" };
+        await RefusedAsync("recover.unfinished", RunAsync(other));
+
+        await Runner.CancelAsync(_scenario, Journals.ReadCurrent()!, default);
+
+        Assert.Empty(await SnapshotPins.ListAsync(_vault, default));
+        Assert.False(Journals.ReadPast("id")!.IsComplete);
+        Assert.True((await RunAsync(other)).IsComplete);
+    }
+
+    [Fact]
+    public async Task Nothing_runs_without_confirmation_with_a_blocker_or_beside_another_recovery()
+    {
+        await RefusedAsync(
+            "declined",
+            Runner.RunAsync(
+                _scenario,
+                Options,
+                _ => throw new HoldfastException(ErrorKind.Invalid, "declined", "No."),
+                null,
+                default
+            )
+        );
+        await RefusedAsync("recover.option", RunAsync(new(Options) { ["typo"] = "x" }));
+        using (Journals.Lock())
+            await RefusedAsync("recover.running", RunAsync(Options));
+        _scenario.Blockers = ["No snapshot."];
+        await RefusedAsync("recover.blocked", RunAsync(Options));
+
+        Assert.Empty(_scenario.Ran);
+        Assert.Null(Journals.ReadCurrent());
+    }
+
+    [Fact]
+    public async Task A_journal_of_a_newer_version_is_refused()
+    {
+        _scratch.Write("journal/current.json", """{"version":2}""");
+
+        Assert.Contains("needs a newer Holdfast", (await RefusedAsync("recover.journal", RunAsync(Options))).Message);
+    }
+
+    [Fact]
+    public async Task A_job_runs_only_the_confirmed_plan_and_begins_only_in_time()
+    {
+        var plan = await Runner.PlanAsync(_scenario, Options, default);
+        var now = DateTimeOffset.UnixEpoch;
+        var job = new RecoverJob(new("/vault", "/key"), "test", Options, null, plan.Fingerprint, now);
+
+        RecoverWorker.RequireConfirmed(job, plan, now);
+        RecoverWorker.RequireConfirmed(job, plan with { Steps = [new("one", "One", Done: true)] }, now.AddDays(1));
+        Assert.Equal(
+            "recover.expired",
+            Assert.Throws<HoldfastException>(() => RecoverWorker.RequireConfirmed(job, plan, now.AddSeconds(1))).Code
+        );
+        Assert.Equal(
+            "recover.plan-changed",
+            Assert
+                .Throws<HoldfastException>(() => RecoverWorker.RequireConfirmed(job, plan with { Snapshots = [] }, now))
+                .Code
+        );
+    }
+
+    [Fact]
+    public async Task The_runbook_needs_only_the_vault_and_holds_no_secret()
+    {
+        Assert.Contains("[manifest.not-found]", (await _scratch.RunAsync("recover", "runbook")).Error);
+        await StoreManifestAsync("office", "c1");
+
+        var runbook = await _scratch.RunAsync("recover", "runbook");
+
+        Assert.Contains("| a | member | yes | 10.0.0.1 | 7401 |", runbook.Out);
+        Assert.Contains($"holdfast recover volume db/disk --vault {_scratch.Vault} --cluster c1", runbook.Out);
+        Assert.Contains("no complete snapshot of this volume", runbook.Out);
+        Assert.All(RecoveryScenarios.All, scenario => Assert.Contains($"## {scenario.Info.Situation}", runbook.Out));
+        Assert.DoesNotContain("PRIVATE", runbook.Out);
+
+        await StoreManifestAsync("branch", "c2");
+        Assert.Contains("[manifest.ambiguous]", (await _scratch.RunAsync("recover", "runbook")).Error);
+        Assert.Contains("cluster branch", (await _scratch.RunAsync("recover", "runbook", "--cluster", "branch")).Out);
+    }
+
+    [Fact]
+    public async Task A_manifest_whose_names_could_leave_a_directory_is_refused()
+    {
+        await StoreManifestAsync("office", "c1", node: "../../a");
+
+        Assert.Contains("[manifest.unreadable]", (await _scratch.RunAsync("recover", "runbook")).Error);
+    }
+
+    private static async Task<HoldfastException> RefusedAsync(string code, Task task)
+    {
+        var error = await Assert.ThrowsAnyAsync<HoldfastException>(() => task);
+        Assert.Equal(code, error.Code);
+        return error;
+    }
+
+    private Task<RecoveryJournal> RunAsync(Dictionary<string, string> options) =>
+        Runner.RunAsync(_scenario, options, _ => { }, "id", default);
+
+    private async Task FailAtSecondStepAsync()
+    {
+        _scenario.Fails = true;
+        await RefusedAsync("disk.not-found", RunAsync(Options));
+        _scenario.Fails = false;
+    }
+
+    private async Task StoreManifestAsync(string name, string id, string node = "a")
+    {
+        var layout = new ClusterLayout(
+            name,
+            id,
+            [new(node, Cluster.Nodes.NodeKind.Member, true, "10.0.0.1", 7401)],
+            [new("db", "disk", "/dev/sdb", "/srv/db")]
+        );
+        var manifest = new ClusterManifest(DateTimeOffset.UnixEpoch, layout, new([1], null), [], "PRIVATE KEY");
+        await SnapshotFiles.SaveAsync(
+            _vault,
+            await ManifestStore.WriteAsync(_vault, manifest, name, TimeProvider.System, default),
+            default
+        );
+    }
+
+    private sealed class TwoSteps : IRecoveryScenario
+    {
+        public static readonly string First = new('a', 64);
+
+        public string Snapshot { get; set; } = First;
+
+        public IReadOnlyList<string> Blockers { get; set; } = [];
+
+        public int Outages { get; set; }
+
+        public bool Fails { get; set; }
+
+        public List<string> Ran { get; } = [];
+
+        public ScenarioInfo Info { get; } =
+            new(
+                "test",
+                "",
+                "",
+                [new("volume", "Volume", "", "VOLUME") { Required = true }, new("drill", "Drill", "", null)]
+            );
+
+        public IReadOnlyList<string> Examples => [];
+
+        public Task<RecoveryPlan> PlanAsync(
+            RecoveryContext context,
+            IReadOnlyDictionary<string, string> options,
+            CancellationToken cancellationToken
+        ) =>
+            Task.FromResult(
+                new RecoveryPlan
+                {
+                    Scenario = Info.Name,
+                    Title = "Test",
+                    Cluster = "office",
+                    ClusterId = "c1",
+                    Snapshots = [new(Snapshot, "db", "files", "host", DateTimeOffset.UnixEpoch, 1)],
+                    Blockers = Blockers,
+                }
+            );
+
+        public IReadOnlyList<RecoveryStep> StepsOf(RecoveryPlan plan) => [Step("one", plan), Step("two", plan)];
+
+        public Task<string> CancelAsync(
+            RecoveryContext context,
+            RecoveryPlan plan,
+            CancellationToken cancellationToken
+        ) => Task.FromResult("");
+
+        public IEnumerable<string> RunbookSection(
+            ClusterManifest manifest,
+            IReadOnlyList<Snapshot> snapshots,
+            RunbookVault vault
+        ) => [];
+
+        private RecoveryStep Step(string id, RecoveryPlan plan) => new(id, id, (_, _) =>
+            {
+                Ran.Add($"{id}:{plan.Snapshots[0].Id[0]}");
+                if (Outages-- > 0)
+                    throw new HoldfastException(ErrorKind.Unavailable, "recover.cluster-unavailable", "No quorum.");
+                return Fails && id == "two"
+                    ? throw new HoldfastException(ErrorKind.NotFound, "disk.not-found", "The disk is gone.")
+                    : Task.CompletedTask;
+            });
+    }
+}

@@ -1,0 +1,291 @@
+using Holdfast.EndToEnd.Tests.Labs;
+using Holdfast.EndToEnd.Tests.Volumes;
+using Holdfast.Lab.Clusters;
+using Holdfast.Lab.Hosts;
+using Holdfast.Lab.Linux;
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Holdfast.EndToEnd.Tests.DisasterRecovery;
+
+/// <summary>Three members with the management service and a shared disk, and a host d outside the cluster.</summary>
+public sealed class ManagedNodesWithDiskAndSpare() : ClusterFixture(["a", "b", "c"], spares: ["d"], profile: "wan")
+{
+    protected override Task PrepareAsync()
+    {
+        Management = $"{ThreeManagedNodes.Address}/24";
+        return Lab.AddSharedDiskAsync("orders", 64 << 20);
+    }
+}
+
+public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
+    : IClassFixture<ManagedNodesWithDiskAndSpare>,
+        IAsyncLifetime
+{
+    private const string Role = LabVolume.Name;
+    private const string Data = LabVolume.Path;
+    private const string Device = LabVolume.Device;
+    private const string Starts = "/opt/beats/starts";
+    private const string Checksums = $"cd {Data}; stat -c '%U %a' .; find . -type f | sort | xargs sha256sum";
+
+    // Records each start. It does not declare that it needs the disk.
+    private const string Service =
+        $"{{ type: process, user: root, command: [sh, -c, 'echo started >>{Starts}; exec sleep 9999'] }}";
+
+    private readonly string _directory = $"/opt/beats/vault-{Guid.NewGuid():n}";
+
+    private LabCluster Cluster => lab.Cluster;
+
+    private string Vault => $"--vault {_directory} --password-file /opt/beats/key";
+
+    private string[] Recover => ["recover", "volume", Role, .. Vault.Split(' ')];
+
+    public async Task InitializeAsync()
+    {
+        await lab.ReadyAsync();
+        await lab["a"]
+            .ShellAsync(
+                $"mkfs.ext4 -q -F -L orders {Device}; echo secret >/opt/beats/key; holdfast vault init {Vault}"
+            );
+    }
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    [ClusterFact]
+    public async Task A_role_stays_stopped_until_an_interrupted_recovery_of_its_files_is_resumed()
+    {
+        var (a, b, c) = (lab["a"], lab["b"], lab["c"]);
+        var checksums = await CreateDiskRoleAsync();
+        var uuid = await a.ShellAsync($"blkid -p -o value -s UUID -s LABEL {Device}");
+        await a.ShellAsync($"echo damage >{Data}/large; echo later >{Data}/extra");
+        await Cluster.RefusedAsync(c, 2, "usage.confirmation-required", Recover);
+
+        // A FIFO in place of the largest pack blocks the restore after the disk was formatted.
+        var pack = (await a.ShellAsync($"ls -S {_directory}/data/*/* | head -1")).Trim();
+        await a.ShellAsync($"mv {pack} /opt/beats/pack; mkfifo {pack}");
+        var command = c.Start(["holdfast", .. Recover, "--yes"]);
+        await lab.UntilAsync(() => IsRestoring(a), "a restores the files");
+        await Cluster.RefusedAsync(c, 4, "recover.running", [.. Recover, "--yes"]);
+        c.Send(command.Id!.Value, Signal.Kill);
+        await command.WaitForExitAsync();
+
+        // Without --wait, because a held role does not come online.
+        await Cluster.CommandAsync(c, "role", "move", Role, "--to", "b");
+        await lab.UntilAsync(() => IsRestoring(b) && !IsRestoring(a), "b takes over the write-back");
+        var worker = b.Find(IsFilesPhase)[0];
+        b.Send(b.Find(ProductProcess.Agent).Single(), Signal.Kill);
+        await lab.UntilAsync(
+            () => Cluster.Hosts.Any(IsRestoring) && !b.Find(IsFilesPhase).Contains(worker),
+            "a new agent restarts the write-back"
+        );
+        await Cluster.CommandAsync(c, "role", "stop", Role, "--wait");
+        Assert.Contains("half-written", await Cluster.RefusedAsync(c, 4, "role.recovering", "role", "start", Role));
+        await Cluster.RefusedAsync(c, 4, "role.recovering", "recover", "release", Role);
+        Assert.Equal(1, await CountStartsAsync());
+        Assert.Contains("recover volume", await c.ShellAsync($"holdfast vault pins {Vault}"));
+
+        await a.ShellAsync($"mv /opt/beats/pack {pack}");
+        Assert.Contains("(done)", await Cluster.CommandAsync(c, [.. Recover, "--yes"]));
+
+        var owner = await lab.OnlineAsync(Role);
+        Assert.Equal(checksums, await owner.ShellAsync(Checksums));
+        Assert.Equal(uuid, await owner.ShellAsync($"blkid -p -o value -s UUID -s LABEL {Device}"));
+        await lab.UntilAsync(async () => await CountStartsAsync() == 2, "the service has started once more");
+        Assert.Contains("No snapshot is pinned", await c.ShellAsync($"holdfast vault pins {Vault}"));
+    }
+
+    [ClusterFact]
+    [Trait(Tier.Name, Tier.Long)]
+    public async Task Another_node_finishes_the_recovery_after_the_writer_and_its_journal_lose_power()
+    {
+        var (a, b) = (lab["a"], lab["b"]);
+        var checksums = await CreateDiskRoleAsync();
+        var pack = (await a.ShellAsync($"ls -S {_directory}/data/*/* | head -1")).Trim();
+        await a.ShellAsync($"mv {pack} /opt/beats/pack; mkfifo {pack}");
+        a.Start(["holdfast", .. Recover, "--yes"]);
+        await lab.UntilAsync(() => IsRestoring(a), "a restores the files");
+        await lab.RenewedAsync(a);
+
+        await a.PowerOffAsync();
+        await b.ShellAsync($"mv /opt/beats/pack {pack}");
+        await lab.UntilAsync(async () => await StateAsync(b) == "written", "another node finishes the write-back");
+        Assert.Equal(1, await CountStartsAsync());
+        Assert.Contains("takes over", await Cluster.CommandAsync(b, [.. Recover, "--yes"]));
+        var owner = await lab.OnlineAsync(Role, asked: b);
+        Assert.Equal(checksums, await owner.ShellAsync(Checksums));
+
+        await owner.ShellAsync($"echo newer >{Data}/newer");
+        await a.PowerOnAsync();
+        await lab.AllUpAsync();
+        await Cluster.RefusedAsync(a, 4, "recover.superseded", [.. Recover, "--yes"]);
+        await Cluster.CommandAsync(a, ["recover", "cancel", .. Vault.Split(' ')[2..]]);
+        Assert.Equal("newer\n", await (await lab.OnlineAsync(Role)).ShellAsync($"cat {Data}/newer"));
+    }
+
+    [ClusterFact]
+    public async Task A_cluster_shared_volume_without_a_file_system_is_recovered_from_outside_with_the_vault_alone()
+    {
+        var (a, outside) = (lab["a"], lab.Spare);
+        await new LabVolume(lab).CreateAsync();
+        await Cluster.ApplyAsync(
+            a,
+            $"roles:\n  app:\n    shared-volumes: [{Role}]\n    resources:\n      service: {Service}"
+        );
+        await lab.OnlineAsync("app");
+        var checksums = await FillAsync(a);
+        await RunPolicyAsync();
+        await a.ShellAsync(
+            $"holdfast role stop {Role} --wait; dd if=/dev/urandom of={Device} bs=1M count=4 oflag=direct conv=fsync; holdfast role start {Role}"
+        );
+
+        await outside.ShellAsync($"HOLDFAST_PASSWORD=secret holdfast recover volume {Role} --vault {_directory} --yes");
+
+        Assert.Equal("online", (await Cluster.RoleAsync(a, "app")).Text("state"));
+
+        // A node on which the damaged volume has failed ranks last, so any node may have attached it.
+        var owner = await lab.OnlineAsync(Role);
+        var states = Cluster.Hosts.Select(host => $"{host.Name}={(host == owner ? "attached" : "online")}");
+        await new LabVolume(lab).UntilAsync(string.Join(' ', states));
+        Assert.Equal(checksums, await lab["c"].ShellAsync(Checksums));
+        var runbook = await outside.ShellAsync($"holdfast recover runbook {Vault}");
+        Assert.Contains($"Roles that stop: app, {Role}.", runbook);
+        Assert.Contains(a.Address, runbook);
+    }
+
+    [BrowserFact]
+    public async Task The_wizard_shows_the_plan_and_recovers_a_volume_with_a_job_that_never_repeats()
+    {
+        var a = lab["a"];
+        var checksums = await CreateDiskRoleAsync();
+        await RegisterVaultAsync();
+        await a.ShellAsync($"rm {Data}/large");
+        var oneTime = (await Cluster.QueryAsync(a, "console", "password", "anna", "--level", "admin")).Text(
+            "oneTimePassword"
+        );
+        await using var browser = await LabBrowser.StartAsync(lab.Lab.Client);
+        await using var window = await browser.OpenAsync(ThreeManagedNodes.Address);
+        await Management.ConsoleTests.SignInFirstAsync(window, oneTime);
+        var page = window.Page;
+
+        await window.GoAsync("/disaster-recovery", "Disaster recovery");
+        await page.GetByLabel("A shared volume is corrupted").CheckAsync();
+        await window.PressAsync("Next");
+        await FillAsync("Volume", $"{Role}/disk");
+        await FillAsync("Device", "/dev/missing");
+        await window.PressAsync("Show plan");
+        await window.SeesAsync("No possible owner that is up has the device /dev/missing.");
+        await Assertions
+            .Expect(page.GetByRole(AriaRole.Button, new() { Name = "Start recovery…" }))
+            .ToBeDisabledAsync();
+        await window.PressAsync("Back");
+        await FillAsync("Device", "");
+        await window.PressAsync("Show plan");
+        await window.SeesAsync("with a new ext4 file system");
+        await window.CheckLayoutAsync("disaster-recovery-plan");
+        await window.PressAsync("Start recovery…");
+        await page.GetByRole(AriaRole.Dialog)
+            .GetByRole(AriaRole.Textbox)
+            .FillAsync((await Cluster.SeeAsync(a, "cluster")).Text("name"));
+        await window.PressAsync("Start recovery");
+        await window.SeesAsync($"Recover volume {Role}/disk: completed");
+
+        var owner = await lab.OnlineAsync(Role);
+        Assert.Equal(checksums, await owner.ShellAsync(Checksums));
+        await owner.ShellAsync($"echo newer >{Data}/newer");
+        await Cluster.CommandAsync(a, "job", "run", (await JobsAsync("recover-")).Single(), "--wait");
+        Assert.Equal("newer\n", await owner.ShellAsync($"cat {Data}/newer"));
+        Assert.Empty(window.Faults);
+
+        async Task FillAsync(string label, string value)
+        {
+            var field = page.GetByLabel(label).First;
+            await field.FillAsync(value);
+            await field.BlurAsync();
+        }
+    }
+
+    private static bool IsFilesPhase(string[] arguments) => arguments is [_, "write-back", "files", ..];
+
+    private static bool IsRestoring(LabHost host) => host.Find(IsFilesPhase).Count > 0;
+
+    private static async Task<string> FillAsync(LabHost host)
+    {
+        await host.ShellAsync(
+            $"cd {Data}; mkdir sub; head -c 4M /dev/urandom >large; echo small >sub/small; chown postgres .; chmod 750 ."
+        );
+        return await host.ShellAsync(Checksums);
+    }
+
+    private async Task<string> StateAsync(LabHost asked) =>
+        (await Cluster.RoleAsync(asked, Role)).TryGetProperty("writeBack", out var held) ? held.Text("state") : "";
+
+    private async Task<int> CountStartsAsync() =>
+        (await lab["c"].ShellAsync($"cat {Starts}")).Count(letter => letter == '\n');
+
+    /// <summary>Starts a role with a disk on a, and backs its files up with a job.</summary>
+    private async Task<string> CreateDiskRoleAsync()
+    {
+        var a = lab["a"];
+        await Cluster.ApplyAsync(
+            a,
+            $$"""
+            roles:
+              {{Role}}:
+                preferred-owners: [a]
+                resources:
+                  disk: { type: disk, device: {{Device}}, fence: lease, target: {{Data}} }
+                  service: {{Service}}
+            ---
+            kind: Job
+            name: nightly
+            run: backup
+            user: root
+            placement: { with: {{Role}} }
+            paths: [{{Data}}]
+            vault: {{_directory}}
+            password-file: /opt/beats/key
+            """
+        );
+        await lab.OnlineAsync(Role, a);
+        var checksums = await FillAsync(a);
+        await Cluster.CommandAsync(a, "job", "run", "nightly", "--wait");
+        return checksums;
+    }
+
+    private async Task RegisterVaultAsync()
+    {
+        await lab.UntilAsync(
+            async () => await Cluster.TryQueryAsync(lab["a"], "policy", "list") is not null,
+            "the management service answers"
+        );
+        await lab["a"].ShellAsync($"holdfast vault set office location={_directory} passwordFile=/opt/beats/key");
+    }
+
+    private async Task RunPolicyAsync()
+    {
+        await RegisterVaultAsync();
+        await Cluster.ApplyAsync(
+            lab["a"],
+            """
+            kind: Policy
+            name: gold
+            user: root
+            items: [{ shared-volume: "*" }, { cluster: "*" }]
+            vaults: [office]
+            schedule: on-demand
+            """
+        );
+        await lab.UntilAsync(async () => (await JobsAsync("gold-")).Count == 2, "the policy has its jobs");
+        foreach (var job in await JobsAsync("gold-"))
+            await Cluster.CommandAsync(lab["a"], "job", "run", job, "--wait");
+        await Cluster.CommandAsync(lab["a"], "policy", "delete", "gold", "--yes");
+    }
+
+    private async Task<List<string>> JobsAsync(string prefix) =>
+        [
+            .. (await Cluster.SeeAsync(lab["a"], "jobs"))
+                .EnumerateArray()
+                .Select(job => job.Text("name"))
+                .Where(name => name.StartsWith(prefix, StringComparison.Ordinal)),
+        ];
+}

@@ -1,0 +1,59 @@
+using Holdfast.Linux.Processes;
+using Xunit.Abstractions;
+
+namespace Holdfast.Kernel.Tests.Guests;
+
+/// <summary>The stages in <c>Holdfast.Lab/Sites/stages.sh</c> compare the rows and file checksums.</summary>
+[Trait(Tier.Name, Tier.Long)]
+public sealed class SiteTests(ITestOutputHelper log)
+{
+    private static readonly string[] NodeStages = ["replace_node", "lose_node", "fail_back_node", "lose_site"];
+    private static readonly string[] StorageStages = ["lose_storage", "fail_back_storage", "renew_storage 3"];
+
+    [RootFact]
+    public async Task Containers_survive_a_drill_a_lost_node_its_failback_and_the_loss_of_their_site() =>
+        Assert.Contains(
+            "owners=1\n",
+            await RunAsync(["--containers", "run_drill", .. NodeStages]),
+            StringComparison.Ordinal
+        );
+
+    [RootFact]
+    public async Task Three_voters_and_another_member_return_together_and_can_be_drilled_again() =>
+        Assert.Contains(
+            "owners=1\n",
+            await RunAsync(["--containers", "lose_site", "run_drill backed-up"], "a b c d"),
+            StringComparison.Ordinal
+        );
+
+    [RootFact]
+    public async Task The_recovery_of_a_node_is_not_complete_while_the_cluster_is_stopped() =>
+        Assert.Equal("", await RunAsync(["--containers", "lose_node_of_stopped_cluster"]));
+
+    [RootFact]
+    public async Task A_recovered_node_boots_as_a_guest_and_mounts_its_volume_from_the_appliance() =>
+        Assert.Equal("", await RunAsync(["--containers", "recover_as_guest"]));
+
+    [RootFact]
+    public async Task Emulated_guests_keep_their_rows_through_each_loss_and_failback() =>
+        Assert.Contains(
+            "owners=1\nrowsLost=0\n",
+            await RunAsync([.. StorageStages, .. NodeStages]),
+            StringComparison.Ordinal
+        );
+
+    // One node, because a drill doubles the number of guests.
+    [RootFact]
+    public async Task A_drill_starts_the_database_beside_production() =>
+        Assert.Equal("", await RunAsync(["run_drill"], "a"));
+
+    private async Task<string> RunAsync(string[] arguments, string nodes = "a b")
+    {
+        var program = Path.GetFullPath(Environment.GetEnvironmentVariable("HOLDFAST_PROGRAM") ?? "dist/holdfast");
+        var script = Path.Join(Path.GetDirectoryName(program), "../tests/Holdfast.Lab/Sites/run");
+        var result = await ProcessRunner.RunAsync(new("env", [$"NODES={nodes}", script, .. arguments]), default);
+        log.WriteLine(result.Errors);
+        Assert.Equal(0, result.ExitCode);
+        return result.Output;
+    }
+}
