@@ -40,6 +40,22 @@ public sealed class LeftoverTests
     }
 
     [LabFact]
+    public async Task Labs_that_start_together_can_all_sweep_the_same_leftovers()
+    {
+        var dead = new LabIdentity(Environment.ProcessId, StartTicks: 1, Number: 1).ToString();
+        var staged = Directory.CreateDirectory(Path.Combine(Folder, $"staged-{dead}"));
+        for (var number = 0; number < 3000; number++)
+        {
+            staged.CreateSubdirectory($"{number}/logs");
+        }
+
+        staged.MoveTo(Path.Combine(Folder, dead));
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(() => LabLeftovers.SweepAsync(Folder))));
+
+        Assert.Empty(Traces(dead));
+    }
+
+    [LabFact]
     public async Task An_interrupted_lab_leaves_nothing()
     {
         using var victim = StartLab();

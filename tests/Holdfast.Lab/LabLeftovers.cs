@@ -23,8 +23,22 @@ public static class LabLeftovers
         .. DeadProcesses().Select(process => $"process {process.Id} of {process.Lab}"),
     ];
 
-    /// <summary>Removes what <see cref="List"/> lists.</summary>
+    /// <summary>Removes what <see cref="List"/> lists. Labs that start together take turns, even across processes.</summary>
     public static async Task SweepAsync(string folder)
+    {
+        using var turn = Libc.Open(Directory.CreateDirectory(folder).FullName, Libc.ReadOnly);
+        await Waiting.UntilAsync(() => Libc.flock(turn.Descriptor(), Libc.TryLockExclusive) == 0, TimeSpan.FromMinutes(2), "another lab's sweep does not end");
+        try
+        {
+            await RemoveAsync(folder);
+        }
+        finally
+        {
+            _ = Libc.flock(turn.Descriptor(), Libc.Unlock); // A child that is being forked also has the descriptor.
+        }
+    }
+
+    private static async Task RemoveAsync(string folder)
     {
         foreach (var (id, _) in DeadProcesses())
         {

@@ -13,6 +13,8 @@ internal static partial class Libc
     internal const int CloseOnExec = 0x80000;
     internal const int NonBlocking = 0x800;
     internal const int Exclusive = 0x80;
+    internal const int TryLockExclusive = 6; // LOCK_EX | LOCK_NB
+    internal const int Unlock = 8;
     internal const int Interrupted = 4;
     internal const int Again = 11;
     internal const int NoDevice = 6; // ENXIO
@@ -62,6 +64,9 @@ internal static partial class Libc
 
     [LibraryImport("libc", SetLastError = true)]
     internal static partial int kill(int processId, int signal);
+
+    [LibraryImport("libc", SetLastError = true)]
+    internal static partial int flock(int descriptor, int operation);
 
     [LibraryImport("libc", SetLastError = true)]
     internal static partial int ioctl(int descriptor, nuint request, nint argument);
