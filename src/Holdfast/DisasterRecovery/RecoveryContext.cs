@@ -15,6 +15,7 @@ internal sealed class RecoveryContext : IDisposable
 {
     private readonly Dictionary<string, RemoteClusterClient> _remotes = [];
     private IReadOnlyList<Snapshot>? _snapshots;
+    private AvailableBlobs? _blobs;
 
     /// <summary>Gets the vault, locked for reading and with its index loaded.</summary>
     public required VaultRepository Vault { get; init; }
@@ -57,6 +58,10 @@ internal sealed class RecoveryContext : IDisposable
     /// <summary>All snapshots, oldest first. The list is read once.</summary>
     public async Task<IReadOnlyList<Snapshot>> SnapshotsAsync(CancellationToken cancellationToken) =>
         _snapshots ??= await SnapshotFiles.ListAsync(Vault, LockedVault.LeftOut(Warn), cancellationToken);
+
+    /// <summary>The data that the vault can supply. Its pack files are listed once.</summary>
+    public async Task<AvailableBlobs> BlobsAsync(CancellationToken cancellationToken) =>
+        _blobs ??= await AvailableBlobs.ListAsync(Vault, cancellationToken);
 
     /// <summary>The layout of this machine's own cluster; null if it has no agent or belongs to none.</summary>
     public async Task<ClusterLayout?> FindLocalLayoutAsync(CancellationToken cancellationToken)

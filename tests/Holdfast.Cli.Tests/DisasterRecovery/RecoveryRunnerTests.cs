@@ -27,6 +27,7 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
             {
                 Vault = _vault,
                 VaultLocation = _scratch.Vault,
+                VaultName = "office",
                 Time = TimeProvider.System,
                 Say = _ => { },
                 Warn = Assert.Fail,
@@ -72,6 +73,28 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
         Assert.Empty(await SnapshotPins.ListAsync(_vault, default));
         Assert.Null(Journals.ReadCurrent());
         Assert.True(Journals.ReadPast("id")!.IsComplete);
+    }
+
+    [Fact]
+    public async Task The_command_that_resumes_a_recovery_keeps_the_name_of_its_vault()
+    {
+        await FailAtSecondStepAsync();
+
+        Assert.EndsWith("--vault office", PlanText.CommandOf(Journals.ReadCurrent()!));
+    }
+
+    [Fact]
+    public async Task A_plan_shows_the_listed_ID_of_a_snapshot_whose_tags_have_changed()
+    {
+        await StoreManifestAsync("office", "c1");
+        _scratch.Restic("tag", "--add", "changed");
+        var listed = Assert.Single(await SnapshotFiles.ListAsync(_vault, null, default));
+        _scenario.Snapshot = listed.LastingId;
+
+        var plan = await Runner.PlanAsync(_scenario, Options, default);
+
+        Assert.NotEqual(listed.Id, listed.LastingId);
+        Assert.StartsWith($"db: {listed.ShortId} ", PlanText.Describe(plan.Snapshots[0], DateTimeOffset.UnixEpoch));
     }
 
     [Fact]

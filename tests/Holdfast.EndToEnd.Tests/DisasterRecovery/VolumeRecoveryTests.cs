@@ -60,9 +60,12 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         await a.ShellAsync($"echo damage >{Data}/large; echo later >{Data}/extra");
         await Cluster.RefusedAsync(c, 2, "usage.confirmation-required", Recover);
 
-        // A FIFO in place of the largest pack blocks the restore after the disk was formatted.
-        var pack = (await a.ShellAsync($"ls -S {_directory}/data/*/* | head -1")).Trim();
-        await a.ShellAsync($"mv {pack} /opt/beats/pack; mkfifo {pack}");
+        var pack = await LargestPackAsync();
+        await a.ShellAsync($"mv {pack} /opt/beats/pack");
+        Assert.Contains("vault lacks", await Cluster.RefusedAsync(c, 4, "recover.blocked", [.. Recover, "--yes"]));
+        Assert.Equal("later\n", await a.ShellAsync($"mv /opt/beats/pack {pack}; cat {Data}/extra"));
+
+        var stall = await StallRestoresAsync();
         var command = c.Start(["holdfast", .. Recover, "--yes"]);
         await lab.UntilAsync(() => IsRestoring(a), "a restores the files");
         await Cluster.RefusedAsync(c, 4, "recover.running", [.. Recover, "--yes"]);
@@ -84,7 +87,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         Assert.Equal(1, await CountStartsAsync());
         Assert.Contains("recover volume", await c.ShellAsync($"holdfast vault pins {Vault}"));
 
-        await a.ShellAsync($"mv /opt/beats/pack {pack}");
+        lab.Spare.Send(stall.Id!.Value, Signal.Kill);
         Assert.Contains("(done)", await Cluster.CommandAsync(c, [.. Recover, "--yes"]));
 
         var owner = await lab.OnlineAsync(Role);
@@ -100,14 +103,13 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
     {
         var (a, b) = (lab["a"], lab["b"]);
         var checksums = await CreateDiskRoleAsync();
-        var pack = (await a.ShellAsync($"ls -S {_directory}/data/*/* | head -1")).Trim();
-        await a.ShellAsync($"mv {pack} /opt/beats/pack; mkfifo {pack}");
+        var stall = await StallRestoresAsync();
         a.Start(["holdfast", .. Recover, "--yes"]);
         await lab.UntilAsync(() => IsRestoring(a), "a restores the files");
         await lab.RenewedAsync(a);
 
         await a.PowerOffAsync();
-        await b.ShellAsync($"mv /opt/beats/pack {pack}");
+        lab.Spare.Send(stall.Id!.Value, Signal.Kill);
         await lab.UntilAsync(async () => await StateAsync(b) == "written", "another node finishes the write-back");
         Assert.Equal(1, await CountStartsAsync());
         Assert.Contains("takes over", await Cluster.CommandAsync(b, [.. Recover, "--yes"]));
@@ -214,6 +216,29 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
             $"cd {Data}; mkdir sub; head -c 4M /dev/urandom >large; echo small >sub/small; chown postgres .; chmod 750 ."
         );
         return await host.ShellAsync(Checksums);
+    }
+
+    private async Task<string> LargestPackAsync() =>
+        (await lab.Spare.ShellAsync($"ls -S {_directory}/data/*/* | head -1")).Trim();
+
+    /// <summary>Blocks each restore after it has formatted the disk, until the returned process is killed.</summary>
+    private async Task<HostProcess> StallRestoresAsync()
+    {
+        // fanotify_init and fanotify_mark: opening the pack needs a permission that is never given.
+        const string Script = """
+            my ($pack, $ready) = @ARGV;
+            my $group = syscall(300, 4, 0);
+            syscall(301, $group, 1, 0x10000, -100, $pack) == 0 or die "fanotify: $!";
+            mkdir $ready;
+            sleep;
+            """;
+        var ready = $"{_directory}.stalled";
+        var stall = lab.Spare.Start(["perl", "-e", Script, await LargestPackAsync(), ready]);
+        await lab.UntilAsync(
+            async () => await lab.Spare.ShellAsync($"if test -d {ready}; then echo yes; fi") != "",
+            "the pack cannot be opened"
+        );
+        return stall;
     }
 
     private async Task<string> StateAsync(LabHost asked) =>

@@ -109,6 +109,19 @@ internal static class MachineBackups
             snapshot.Facts.UsedBytes ?? 0
         );
 
+    /// <summary>The blocker for a backup whose data is not all in the vault, or null.</summary>
+    public static async Task<string?> FindDamageAsync(
+        RecoveryContext context,
+        Snapshot snapshot,
+        CancellationToken token
+    )
+    {
+        var (_, missing) = await (await context.BlobsAsync(token)).MeasureAsync(snapshot.Tree, token);
+        return missing == 0
+            ? null
+            : $"Snapshot {snapshot.ShortId} refers to data that the vault lacks. Run 'holdfast vault check'.";
+    }
+
     /// <summary>What a plan must say about the backup.</summary>
     public static IEnumerable<string> Warnings(Snapshot snapshot, MachineDescription machine)
     {

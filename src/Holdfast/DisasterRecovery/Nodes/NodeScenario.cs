@@ -71,6 +71,9 @@ internal sealed class NodeScenario : IRecoveryScenario
         );
         var (snapshot, node) = (MachineBackups.Describe(machine.Snapshot), machine.Description.Node);
         var presence = node is null ? null : await NodePresence.ReadAsync(context, node, cancellationToken);
+        List<string> blockers = [.. presence?.Blockers() ?? []];
+        if (await MachineBackups.FindDamageAsync(context, machine.Snapshot, cancellationToken) is { } damage)
+            blockers.Add($"{damage} Choose another with --snapshot.");
         var plan = new RecoveryPlan
         {
             Scenario = Info.Name,
@@ -79,7 +82,7 @@ internal sealed class NodeScenario : IRecoveryScenario
             ClusterId = node?.ClusterId ?? "",
             Snapshots = [snapshot],
             EstimatedSeconds = snapshot.Bytes / BytesPerSecond,
-            Blockers = [.. presence?.Blockers() ?? []],
+            Blockers = blockers,
             Warnings =
             [
                 .. MachineBackups.Warnings(machine.Snapshot, machine.Description),

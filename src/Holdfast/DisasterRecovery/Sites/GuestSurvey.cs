@@ -63,7 +63,7 @@ internal static class GuestSurvey
                 new(
                     node,
                     presence,
-                    await FindBackupAsync(context, layout.Id, node.Name, cancellationToken),
+                    await FindBackupAsync(context, layout.Id, node.Name, presence, cancellationToken),
                     hasGuest && !isDrill
                 )
             );
@@ -98,10 +98,11 @@ internal static class GuestSurvey
             _ => Presence.Silent,
         };
 
-    private static async Task<NodeBackup?> FindBackupAsync(
+    internal static async Task<NodeBackup?> FindBackupAsync(
         RecoveryContext context,
         string clusterId,
         string node,
+        Presence presence,
         CancellationToken stop
     )
     {
@@ -122,6 +123,11 @@ internal static class GuestSurvey
                     .. MachineBackups.Warnings(snapshot, described),
                 ],
             };
+            if (
+                presence != Presence.Answers
+                && await MachineBackups.FindDamageAsync(context, snapshot, stop) is { } damage
+            )
+                return backup with { Problem = $"{damage} {VolumeSnapshots.SkipHint(snapshot)}" };
             try
             {
                 await new MachineDisk(machine, context.Time).ValidateAsync(stop);

@@ -136,7 +136,7 @@ internal static class StoragePlanner
         if (lost.Snapshot is not { } snapshot)
             yield return $"The vault has no complete snapshot of {id}. {Others}";
         else if (lost.Content is not { MissingBlobs: 0 })
-            yield return $"Snapshot {snapshot.ShortId} lacks data of {id}. Run 'holdfast vault check'. {Others}";
+            yield return $"Snapshot {snapshot.ShortId} lacks data of {id}. Run 'holdfast vault check'. {VolumeSnapshots.SkipHint(snapshot)} {Others}";
 
         // It may be on another server, and would lose everything since its snapshot.
         if (lost.OnlineOn is { } node && !isNamed)

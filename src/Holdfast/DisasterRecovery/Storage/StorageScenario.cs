@@ -137,7 +137,12 @@ internal sealed class StorageScenario : IRecoveryScenario
         var snapshot = VolumeSnapshots.FindLatest(snapshots, volume, volume.Disk?.Uuid);
         var content = snapshot is null
             ? null
-            : await SnapshotContent.ReadAsync(context.Vault, snapshot, volume.Path, cancellationToken);
+            : await SnapshotContent.ReadAsync(
+                await context.BlobsAsync(cancellationToken),
+                snapshot,
+                volume.Path,
+                cancellationToken
+            );
         var own = snapshots.Where(one => VolumeSnapshots.Holds(one, volume, volume.Disk?.Uuid)).ToList();
         HashSet<string?> names = [volume.Device, volume.Disk?.StablePath, .. own.SelectMany(one => one.Paths)];
         return new(volume, declared, snapshot, content)

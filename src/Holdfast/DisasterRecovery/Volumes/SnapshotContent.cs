@@ -1,9 +1,7 @@
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Restores;
-using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Snapshots;
-using Holdfast.Vault.Trees;
 
 namespace Holdfast.Cli.DisasterRecovery.Volumes;
 
@@ -15,12 +13,12 @@ internal sealed record SnapshotContent(bool IsImage, string Path, long Bytes)
     /// <summary>Gets the UUID of the ext or XFS file system in an image.</summary>
     public string? ImageUuid { get; init; }
 
-    /// <summary>Gets how many references to data the vault's index cannot resolve.</summary>
+    /// <summary>Gets how many references to data the vault cannot supply.</summary>
     public long MissingBlobs { get; init; }
 
     /// <summary>Reads all of the snapshot's trees for a volume; null if it has neither an image nor that directory.</summary>
     public static async Task<SnapshotContent?> ReadAsync(
-        IBlobSource vault,
+        AvailableBlobs vault,
         Snapshot snapshot,
         string directory,
         CancellationToken cancellationToken
@@ -28,7 +26,7 @@ internal sealed record SnapshotContent(bool IsImage, string Path, long Bytes)
     {
         if (await Protection.Volumes.ImageSnapshot.FindAsync(vault, snapshot, cancellationToken) is { } image)
         {
-            var (_, missing) = await MeasureAsync(vault, image.Tree, cancellationToken);
+            var (_, missing) = await vault.MeasureAsync(image.Tree, cancellationToken);
             var start = new byte[4096];
             if (missing == 0)
                 await new ImageReader(image, vault).ReadAsync(0, start, cancellationToken);
@@ -42,44 +40,12 @@ internal sealed record SnapshotContent(bool IsImage, string Path, long Bytes)
         try
         {
             var tree = await TreeRestore.FindAsync(vault, snapshot.Tree, directory, cancellationToken);
-            var (bytes, missing) = await MeasureAsync(vault, tree, cancellationToken);
+            var (bytes, missing) = await vault.MeasureAsync(tree, cancellationToken);
             return new(IsImage: false, directory, bytes) { MissingBlobs = missing };
         }
         catch (HoldfastException error) when (error.Code == "snapshot.path-not-found")
         {
             return null;
         }
-    }
-
-    // Hard links count once, and so does a run of equal blobs, which is how a hole is stored.
-    private static async Task<(long Bytes, long Missing)> MeasureAsync(
-        IBlobSource vault,
-        BlobId root,
-        CancellationToken cancellationToken
-    )
-    {
-        long bytes = 0,
-            missing = 0;
-        HashSet<(ulong, ulong)> linked = [];
-        var pending = new Stack<BlobId>([root]);
-        while (pending.TryPop(out var tree))
-        {
-            foreach (var node in (await Tree.LoadAsync(vault, tree, cancellationToken)).Nodes)
-            {
-                if (node.Subtree is { } subtree)
-                    pending.Push(subtree);
-                if (node.Content is not { } blobs || (node.Links > 1 && !linked.Add((node.DeviceId, node.Inode))))
-                    continue;
-                foreach (var blob in blobs.Where((blob, index) => index == 0 || blob != blobs[index - 1]))
-                {
-                    if (vault.TryGetLength(BlobKind.Data, blob, out var length))
-                        bytes += length;
-                    else
-                        missing++;
-                }
-            }
-        }
-
-        return (bytes, missing);
     }
 }

@@ -36,6 +36,10 @@ internal static class VolumeSnapshots
             yield return $"The newest snapshot of {item}, {newest.ShortId} of {Phrases.Instant(newest.Time)}, is skipped because it is incomplete or was repaired.";
     }
 
+    /// <summary>How to pass over a snapshot in a scenario that always takes the newest.</summary>
+    public static string SkipHint(Snapshot snapshot) =>
+        $"To use an older snapshot, move this one to the trash: 'holdfast vault forget {snapshot.ShortId} --delay 14d'.";
+
     public static bool LacksData(Snapshot snapshot) =>
         snapshot.Facts.IsIncomplete || snapshot.HasTag(ReservedTags.Repaired);
 }

@@ -108,7 +108,12 @@ internal sealed class VolumeSurvey(RecoveryContext context, IClusterClient clust
                     : [],
             Content = snapshot is null
                 ? null
-                : await SnapshotContent.ReadAsync(context.Vault, snapshot, volume.Path, cancellationToken),
+                : await SnapshotContent.ReadAsync(
+                    await context.BlobsAsync(cancellationToken),
+                    snapshot,
+                    volume.Path,
+                    cancellationToken
+                ),
             NodeVault = snapshot is null ? null : await FindNodeVaultAsync(layout, recorded, snapshot),
             NodeProblems = _problems,
         };

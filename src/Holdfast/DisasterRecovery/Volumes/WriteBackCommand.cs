@@ -135,7 +135,8 @@ internal sealed class WriteBackCommand(
 
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
-        var content = await SnapshotContent.ReadAsync(vault, snapshot, order.Path, cancellationToken);
+        var blobs = await AvailableBlobs.ListAsync(vault, cancellationToken);
+        var content = await SnapshotContent.ReadAsync(blobs, snapshot, order.Path, cancellationToken);
         if (content is not { MissingBlobs: 0 } || content.IsImage != order.FileSystem is null)
             throw Refused(
                 $"Snapshot {snapshot.ShortId} lacks data of {order.Path} in {order.Vault}.",
