@@ -42,17 +42,23 @@ public sealed class LeftoverTests
     [LabFact]
     public async Task Labs_that_start_together_can_all_sweep_the_same_leftovers()
     {
-        var dead = new LabIdentity(Environment.ProcessId, StartTicks: 1, Number: 1).ToString();
-        var staged = Directory.CreateDirectory(Path.Combine(Folder, $"staged-{dead}"));
-        for (var number = 0; number < 3000; number++)
+        for (var round = 1; round <= 10; round++)
         {
-            staged.CreateSubdirectory($"{number}/logs");
+            var dead = new LabIdentity(Environment.ProcessId, StartTicks: 1, round).ToString();
+            var staged = Directory.CreateDirectory(Path.Combine(Folder, $"staged-{dead}"));
+            for (var number = 0; number < 1000; number++)
+            {
+                staged.CreateSubdirectory($"{number}/logs");
+            }
+
+            staged.MoveTo(Path.Combine(Folder, dead));
+
+            // Threads of their own, because the pool may run the sweeps one after the other.
+            await Task.WhenAll(Enumerable.Range(0, 4).Select(_ =>
+                Task.Factory.StartNew(() => LabLeftovers.SweepAsync(Folder), default, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap()));
+
+            Assert.Empty(Traces(dead));
         }
-
-        staged.MoveTo(Path.Combine(Folder, dead));
-        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(() => LabLeftovers.SweepAsync(Folder))));
-
-        Assert.Empty(Traces(dead));
     }
 
     [LabFact]
