@@ -76,7 +76,7 @@ public sealed class PostgresTests : IAsyncLifetime
         var acknowledged = await AcknowledgedAsync(log);
         foreach (var client in _lab.Client.Find(arguments => arguments.Contains(_a.Address)))
         {
-            _lab.Client.Send(client, Signal.Kill);
+            _lab.Client.TrySend(client, Signal.Kill);
         }
 
         Assert.True(acknowledged.Count < Rows, "the writer was done before the power-off");
@@ -96,7 +96,7 @@ public sealed class PostgresTests : IAsyncLifetime
     {
         if (_a.Find(arguments => arguments is [var program, ..] && program.EndsWith("/postgres", StringComparison.Ordinal)) is [var running, ..])
         {
-            _a.Send(running, Signal.Terminate);
+            _a.TrySend(running, Signal.Terminate);
             await Waiting.UntilAsync(() => _a.Find(arguments => arguments is [var program, ..] && program.EndsWith("/postgres", StringComparison.Ordinal)).Count == 0, Limit, "PostgreSQL does not stop");
         }
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using Holdfast.Demo.Replication;
 using Holdfast.Lab.Hosts;
@@ -80,7 +79,7 @@ internal static class PhaseFaults
         fault.Missed = !Strike(host, victim, victim.FindOn(host));
         await FinishAsync(fault, host, victim);
         if (victim == Victim.Agent)
-            TrySend(host, rewind, Signal.Continue);
+            host.TrySend(rewind, Signal.Continue);
     }
 
     /// <summary>Holds <c>pg_rewind</c> with SIGSTOP. Returns null if the member rejoins without that.</summary>
@@ -105,14 +104,14 @@ internal static class PhaseFaults
             return null;
 
         await Waiting.UntilAsync(() => !(BytesWritten(process) < written), Limit, "pg_rewind writes");
-        return TrySend(host, process, Signal.Stop) && host.CommandLine(process).Count > 0 ? process : null;
+        return host.TrySend(process, Signal.Stop) && host.CommandLine(process).Count > 0 ? process : null;
     }
 
     // Cutting the power takes longer than a promotion, so the host's processes are frozen first.
     private static bool Strike(LabHost host, Victim victim, int process)
     {
         if (victim != Victim.Host)
-            return TrySend(host, process, Signal.Kill);
+            return host.TrySend(process, Signal.Kill);
         host.FreezeUntilPowerOff();
         return true;
     }
@@ -123,19 +122,6 @@ internal static class PhaseFaults
         if (victim == Victim.Host)
             await host.PowerOffAsync();
         await fault.PauseAsync(1000);
-    }
-
-    private static bool TrySend(LabHost host, int process, Signal signal)
-    {
-        try
-        {
-            host.Send(process, signal);
-            return true;
-        }
-        catch (Exception exception) when (exception is ArgumentException or Win32Exception)
-        {
-            return false; // It has ended.
-        }
     }
 
     private static long? BytesWritten(int process)

@@ -69,7 +69,7 @@ internal static partial class FaultCatalog
 
     private static Task ContinueAsync(LabHost host, ProductProcess process)
     {
-        foreach (var stopped in host.Find(process)) host.Send(stopped, Signal.Continue);
+        foreach (var stopped in host.Find(process)) host.TrySend(stopped, Signal.Continue);
         return Task.CompletedTask;
     }
 }

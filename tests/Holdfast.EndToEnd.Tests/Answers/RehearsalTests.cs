@@ -129,7 +129,7 @@ public sealed class RehearsalTests(ThreeNodesWithDiskAndStandbys lab) : IClassFi
         {
             foreach (var started in new[] { client, open })
             {
-                if (started.Id is { } process) A.Send(process, Signal.Kill);
+                if (started.Id is { } process) A.TrySend(process, Signal.Kill);
             }
         }
 

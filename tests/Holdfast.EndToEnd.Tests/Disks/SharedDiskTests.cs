@@ -176,7 +176,7 @@ public sealed class SharedDiskTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         }
         finally
         {
-            if (owner.Find(ProductProcess.Leash).Contains(leash)) owner.Send(leash, Signal.Continue);
+            owner.TrySend(leash, Signal.Continue);
         }
 
         await lab.AllUpAsync();

@@ -73,7 +73,7 @@ public sealed class LeashTests(ThreeNodes lab) : IAsyncLifetime
         }
         finally
         {
-            if (owner.Find(ProductProcess.Leash).Contains(leash)) owner.Send(leash, Signal.Continue);
+            owner.TrySend(leash, Signal.Continue);
         }
 
         await lab.AllUpAsync();
@@ -89,10 +89,10 @@ public sealed class LeashTests(ThreeNodes lab) : IAsyncLifetime
         var processes = owner.Find(ProductProcess.Agent).Concat(owner.Find(ProductProcess.StandbyAgent)).Concat(owner.Find(ProductProcess.Leash)).Concat(owner.Find(ProductProcess.Etcd)).Concat(owner.FindRole("frozen")).Distinct().ToList();
 
         // A machine that freezes as a whole, as under a debugger or a hypervisor that swaps.
-        foreach (var process in processes) owner.Send(process, Signal.Stop);
+        foreach (var process in processes) owner.TrySend(process, Signal.Stop);
         var taker = await TakenOverAsync("frozen", owner);
         Assert.False(await owner.HasAddressAsync("10.77.0.143")); // The kernel took it away: nobody refreshed its lifetime.
-        foreach (var process in processes.Where(process => owner.Find(_ => true).Contains(process))) owner.Send(process, Signal.Continue);
+        foreach (var process in processes) owner.TrySend(process, Signal.Continue); // The first to thaw kill the others.
 
         await lab.AllUpAsync();
         await lab.UntilAsync(() => owner.FindService(Script).Count == 0, "the thawed service is ended");

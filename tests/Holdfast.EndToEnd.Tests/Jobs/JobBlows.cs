@@ -87,7 +87,7 @@ internal sealed class JobBlows(ThreeNodes lab, Random choices, ITestOutputHelper
                 await owner.PowerOnAsync();
                 break;
             case Blow.KillAgent or Blow.KillLeash:
-                if (owner.Find(blow == Blow.KillAgent ? ProductProcess.Agent : ProductProcess.Leash) is [var process, ..]) owner.Send(process, Signal.Kill);
+                if (owner.Find(blow == Blow.KillAgent ? ProductProcess.Agent : ProductProcess.Leash) is [var process, ..]) owner.TrySend(process, Signal.Kill);
                 break;
             case Blow.PullCable:
                 await owner.PullCableAsync();
@@ -96,9 +96,9 @@ internal sealed class JobBlows(ThreeNodes lab, Random choices, ITestOutputHelper
                 break;
             case Blow.StopAgent:
                 if (owner.Find(ProductProcess.Agent) is not [var stopped, ..]) break;
-                owner.Send(stopped, Signal.Stop);
+                owner.TrySend(stopped, Signal.Stop);
                 await PassAsync(TimeSpan.FromMilliseconds(choices.Next(200, 3000)));
-                if (owner.Find(_ => true).Contains(stopped)) owner.Send(stopped, Signal.Continue);
+                owner.TrySend(stopped, Signal.Continue);
                 break;
         }
     }

@@ -150,7 +150,7 @@ public sealed class SyncTests(ThreePatientNodes lab) : IAsyncLifetime
         finally
         {
             if (editor.Id is { } id)
-                a.Send(id, Signal.Kill);
+                a.TrySend(id, Signal.Kill);
         }
     }
 

@@ -50,7 +50,7 @@ public sealed class OcfTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeNodesW
         var owner = await lab.OnlineAsync("web");
         var before = Masters(owner);
 
-        foreach (var id in before) owner.Send(id, Holdfast.Lab.Linux.Signal.Kill);
+        foreach (var id in before) owner.TrySend(id, Holdfast.Lab.Linux.Signal.Kill);
 
         await lab.UntilAsync(() => Masters(owner) is { Count: > 0 } now && !now.Intersect(before).Any(), "the web server runs anew");
         await lab.OnlineAsync("web", owner);

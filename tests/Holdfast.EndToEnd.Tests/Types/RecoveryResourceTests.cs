@@ -246,7 +246,7 @@ public sealed partial class RecoveryResourceTests(ThreeNodesWithDisk lab) : IAsy
     {
         if (_vaultServer?.Id is not { } id)
             return;
-        lab.Lab.Client.Send(id, Signal.Kill);
+        lab.Lab.Client.TrySend(id, Signal.Kill);
         await _vaultServer.WaitForExitAsync();
     }
 

@@ -206,7 +206,7 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
     {
         var walk = host.Start(["holdfast", "cluster", "upgrade"]);
         await lab.UntilAsync(async () => (await Cluster.QueryAsync(lab["c"], "node", "list")).EnumerateArray().Any(node => node.Text("intent") == "draining"), "the walk has begun");
-        if (walk.Id is { } id) host.Send(id, Signal.Kill);
+        if (walk.Id is { } id) host.TrySend(id, Signal.Kill);
     }
 
     private async Task<IReadOnlyList<JsonElement>> BuildsAsync(LabHost asked) => [.. (await Cluster.QueryAsync(asked, "cluster", "upgrade", "--check")).GetProperty("nodes").EnumerateArray()];

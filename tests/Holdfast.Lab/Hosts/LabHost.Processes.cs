@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Holdfast.Lab.Linux;
 
 namespace Holdfast.Lab.Hosts;
@@ -86,14 +87,22 @@ public sealed partial class LabHost
     /// <param name="processId">Its id as the machine sees it.</param>
     /// <param name="signal">The signal.</param>
     /// <returns>The instant after it was sent.</returns>
-    public TimeSpan Send(int processId, Signal signal)
+    public TimeSpan Send(int processId, Signal signal) =>
+        TrySend(processId, signal) ? BootClock.Now : throw new ArgumentException($"process {processId} is not on host {Name}", nameof(processId));
+
+    /// <summary>Sends a signal to a process that may exit at any moment. Checking first and then calling <see cref="Send"/> is a race.</summary>
+    /// <returns>False if the host has no such process.</returns>
+    public bool TrySend(int processId, Signal signal)
     {
         if (ProcFs.HostNetworkOf(processId) != Network.Inode)
         {
-            throw new ArgumentException($"process {processId} is not on host {Name}", nameof(processId));
+            return false;
         }
 
-        Libc.Check(Libc.kill(processId, (int)signal), $"Cannot signal process {processId}");
+        if (Libc.kill(processId, (int)signal) < 0)
+        {
+            return Marshal.GetLastPInvokeError() == Libc.NoProcess ? false : throw Libc.Failure($"Cannot signal process {processId}");
+        }
 
         // nsenter stops itself with its child and would never notice the child's end.
         if (signal == Signal.Continue && ProcFs.ParentId(processId) is { } parent && IsProgram(ProcFs.CommandLine(parent), "nsenter"))
@@ -101,7 +110,7 @@ public sealed partial class LabHost
             Libc.kill(parent, (int)signal);
         }
 
-        return BootClock.Now;
+        return true;
     }
 
     // The leash says which is which; its ids are those of the host's own PID namespace.

@@ -15,6 +15,7 @@ internal static partial class Libc
     internal const int Exclusive = 0x80;
     internal const int TryLockExclusive = 6; // LOCK_EX | LOCK_NB
     internal const int Unlock = 8;
+    internal const int NoProcess = 3; // ESRCH
     internal const int Interrupted = 4;
     internal const int Again = 11;
     internal const int NoDevice = 6; // ENXIO

@@ -45,6 +45,7 @@ public sealed class PostgresServer : IAsyncLifetime, IDisposable
     {
         if (_isDisposed) return;
         _isDisposed = true;
+        if (_process is { HasExited: false }) Kill(); // Its children write to the folder until they have ended.
         _process?.Dispose();
         _folder.Dispose();
     }
