@@ -139,6 +139,20 @@ public sealed class ObservationTests : IAsyncLifetime
         Assert.True(outage.FirstGood.EndedAt - released < TimeSpan.FromSeconds(2), $"{outage.FirstGood.EndedAt - released}");
     }
 
+    [LabFact]
+    public async Task A_signal_to_a_process_that_has_exited_is_not_sent()
+    {
+        var sleeper = _a.Start(["sleep", "1001"]);
+        await Waiting.UntilAsync(() => _a.Find(arguments => arguments is ["sleep", "1001"]).Count > 0, Limit, "it does not start");
+        var id = sleeper.Id!.Value;
+
+        Assert.True(_a.TrySend(id, Signal.Kill));
+        await sleeper.WaitForExitAsync();
+
+        Assert.False(_a.TrySend(id, Signal.Continue));
+        Assert.Throws<ArgumentException>(() => _a.Send(id, Signal.Continue));
+    }
+
     private static Dictionary<string, string> RoleVariables(string role) =>
         new() { ["HOLDFAST_ROLE"] = role, ["HOLDFAST_EPOCH"] = "1.1", ["HOLDFAST_UNIT"] = $"{role}/service" };
 
