@@ -20,6 +20,9 @@ public sealed class Copier(VaultRepository source, VaultRepository target, IProg
     /// <summary>Gets whether both cut files alike. If not, a copy works, but what is then backed up to the target shares nothing with it.</summary>
     public bool ShareCuts => source.Config.ChunkerPolynomial == target.Config.ChunkerPolynomial;
 
+    /// <summary>Gets what is told of each snapshot that is skipped because its data in the source is damaged. If null, the first one ends the copy.</summary>
+    public Action<Snapshot, HoldfastException>? OnDamaged { get; init; }
+
     /// <summary>Copies, the oldest first; each outcome as soon as it is there.</summary>
     public async IAsyncEnumerable<CopyOutcome> CopyAsync(IEnumerable<Snapshot> snapshots, VaultLock targetLock, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -32,10 +35,26 @@ public sealed class Copier(VaultRepository source, VaultRepository target, IProg
                 continue;
             }
 
-            var (blobs, bytes) = await CopyBlobsAsync(snapshot.Tree, number, cancellationToken);
+            if (await TryCopyBlobsAsync(snapshot, number, cancellationToken) is not var (blobs, bytes)) continue;
             await target.FlushAsync(cancellationToken);
             await targetLock.EnsureHeldAsync(cancellationToken);
             yield return new(snapshot, await SnapshotFiles.SaveAsync(target, CopiedSnapshot.Of(snapshot), cancellationToken), WasThere: false, blobs, bytes);
+        }
+    }
+
+    private async Task<(long Blobs, long Bytes)?> TryCopyBlobsAsync(Snapshot snapshot, int number, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await CopyBlobsAsync(snapshot.Tree, number, cancellationToken);
+        }
+        catch (HoldfastException error) when (OnDamaged is not null && error.Code is "vault.file-missing" or "vault.damaged" or "blob.missing" or "blob.damaged" or "tree.damaged")
+        {
+            // It now names trees whose data was not copied. A later snapshot that shares one would be saved without that data.
+            _copiedTrees.Clear();
+            await target.FlushAsync(cancellationToken); // Throws the error again if it was the target's.
+            OnDamaged(snapshot, error);
+            return null;
         }
     }
 

@@ -166,8 +166,7 @@ internal sealed class ApplianceInitCommand
             before: null,
             cancellationToken
         );
-        if (source is not null)
-            await vault.CopyFromAsync(source, cancellationToken);
+        var skipped = source is null ? null : await vault.CopyFromAsync(source, cancellationToken);
 
         var account = new ConsoleAccount(run.Agent, run.Surroundings.Time);
         var hasNoUsers = await account.IsEmptyAsync(cancellationToken);
@@ -185,6 +184,10 @@ internal sealed class ApplianceInitCommand
             ApplianceText.WriteStatus(run.Report, status);
             ApplianceText.WriteNextSteps(run.Report, appliance, cluster);
         });
+
+        // Last, because a recovery from the intact snapshots needs a complete appliance.
+        if (skipped is not null)
+            throw skipped;
     }
 
     private static void CreateFiles(Appliance appliance, string cluster, bool isNew, TimeProvider time)

@@ -59,7 +59,8 @@ internal sealed class ApplianceVault(
     }
 
     /// <summary>Copies the snapshots that it does not have yet.</summary>
-    public async Task CopyFromAsync(OpenedVault source, CancellationToken cancellationToken)
+    /// <returns>The error to end with if damaged or unreadable snapshots were skipped.</returns>
+    public async Task<HoldfastException?> CopyFromAsync(OpenedVault source, CancellationToken cancellationToken)
     {
         var time = run.Surroundings.Time;
         await using var reading = await ReadLock.TakeAsync(run, source.Repository, cancellationToken);
@@ -67,19 +68,9 @@ internal sealed class ApplianceVault(
         await using var held = await VaultLock.ShareAsync(target.Repository, time, cancellationToken);
         var (all, incomplete) = await SnapshotCopy.ListAsync(source.Repository, run.Report.Warn, cancellationToken);
         var copy = new SnapshotCopy(source.Repository, target.Repository, held, new RunDisplay(run, "snapshots"), time);
-        try
-        {
-            run.Report.Info(SnapshotCopy.Summarize(await copy.RunAsync(all, _ => { }, cancellationToken)));
-        }
-        catch (HoldfastException error) when (error.Code is "vault.file-missing" or "vault.damaged" or "blob.missing")
-        {
-            const string Hint =
-                "To use the intact snapshots, run the command again without --from, then copy them with 'holdfast vault copy'.";
-            throw new HoldfastException(error.Kind, error.Code, error.Message, Hint, error);
-        }
-
-        if (incomplete is not null)
-            throw incomplete;
+        var (copied, damage) = await copy.RunAsync(all, _ => { }, cancellationToken);
+        run.Report.Info(SnapshotCopy.Summarize(copied));
+        return damage ?? incomplete;
     }
 
     private VaultPassword ReadPassword() => VaultPassword.FromFile(givenPasswordFile ?? storedPasswordFile);

@@ -27,7 +27,9 @@ internal static class CopyCommand
     {
         var display = new RunDisplay(run, "snapshots");
         var copy = new SnapshotCopy(source.Repository, target.Repository, target.Lock, display, run.Surroundings.Time);
-        run.Report.Info(SnapshotCopy.Summarize(await copy.RunAsync(snapshots, outcome => display.Line(() => Tell(run, outcome)), cancellationToken)));
+        var (copied, damage) = await copy.RunAsync(snapshots, outcome => display.Line(() => Tell(run, outcome)), cancellationToken);
+        run.Report.Info(SnapshotCopy.Summarize(copied));
+        if (damage is not null) throw damage;
     }
 
     private static void Tell(Invocation run, CopyOutcome outcome)

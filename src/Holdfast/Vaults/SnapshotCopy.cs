@@ -69,8 +69,9 @@ internal sealed class SnapshotCopy(
     public static string Summarize(IReadOnlyList<CopyOutcome> copied) =>
         $"{Phrases.Count(copied.Count, "snapshot was", "snapshots were")} copied.";
 
-    /// <returns>The outcomes of the snapshots that the target did not have yet.</returns>
-    public async Task<IReadOnlyList<CopyOutcome>> RunAsync(
+    /// <summary>Skips damaged snapshots, so that an old one cannot keep all newer ones from being copied.</summary>
+    /// <returns>The outcomes of the snapshots that the target did not have yet, and the error to end with.</returns>
+    public async Task<(IReadOnlyList<CopyOutcome> Copied, HoldfastException? Damage)> RunAsync(
         IReadOnlyList<Snapshot> snapshots,
         Action<CopyOutcome> onSnapshot,
         CancellationToken cancellationToken
@@ -89,12 +90,20 @@ internal sealed class SnapshotCopy(
         await source.LoadIndexAsync(cancellationToken);
         await target.LoadIndexAsync(cancellationToken);
         var meter = new CopyMeter(snapshots.Count, time);
-        var copier = new Copier(source, target, meter);
+        List<HoldfastException> damaged = [];
+        var copier = new Copier(source, target, meter) { OnDamaged = Skip };
         if (!copier.ShareCuts)
             report.Warn(
                 "The vaults use different chunker parameters, so copies will not deduplicate against new backups. To avoid this, create the vault with: holdfast vault init --copy-chunker-params-from"
             );
-        return await report.WhileAsync(CopyAsync, meter.Read);
+        var outcomes = await report.WhileAsync(CopyAsync, meter.Read);
+        return (outcomes, damaged is [var first, ..] ? DamageError(first, damaged.Count) : null);
+
+        void Skip(Snapshot snapshot, HoldfastException error)
+        {
+            damaged.Add(error);
+            report.Warn($"Snapshot {snapshot.ShortId} is damaged and was not copied. {error.Message}");
+        }
 
         async Task<List<CopyOutcome>> CopyAsync()
         {
@@ -109,4 +118,13 @@ internal sealed class SnapshotCopy(
             return copied;
         }
     }
+
+    private static HoldfastException DamageError(HoldfastException first, int count) =>
+        new(
+            first.Kind,
+            first.Code,
+            $"{Phrases.Count(count, "damaged snapshot was", "damaged snapshots were")} not copied. {first.Message}",
+            "The others were copied. Run 'holdfast vault check --read-data' on the source.",
+            first
+        );
 }

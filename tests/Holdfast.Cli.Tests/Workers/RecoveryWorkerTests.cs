@@ -228,6 +228,21 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_copy_job_copies_the_snapshots_after_one_that_lost_its_data_and_fails()
+    {
+        var target = Vault with { Location = _folder.In("second") };
+        await ScratchVault.InitAsync(target.Location);
+        var lost = Directory.GetFiles($"{Vault.Location}/data", "*", SearchOption.AllDirectories);
+        await BackUpAsync("newer");
+        Array.ForEach(lost, File.Delete);
+
+        var job = await RunAsync(new CopyJob(target, Vault, []));
+
+        AssertFails("vault.file-missing", job);
+        Assert.Equal((2, 1), (job.Figures!["snapshots"], job.Figures["copied"]));
+    }
+
+    [Fact]
     public async Task A_copy_into_its_own_source_is_refused() =>
         AssertFails(
             "copy.same-vault",

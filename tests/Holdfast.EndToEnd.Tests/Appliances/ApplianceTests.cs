@@ -27,7 +27,11 @@ public sealed class ApplianceTests(NodeAndAppliance lab) : IClassFixture<NodeAnd
         echo other-password >/srv/wrong
         export HOLDFAST_VAULT=/srv/seed HOLDFAST_PASSWORD_FILE=/srv/password
         holdfast vault init
+        holdfast backup /srv/wrong
+        ls /srv/seed/snapshots >/srv/damaged
+        lost=$(find /srv/seed/data -type f)
         holdfast backup /srv/seeded
+        rm $lost
         """;
 
     private const string Policy = """
@@ -51,9 +55,15 @@ public sealed class ApplianceTests(NodeAndAppliance lab) : IClassFixture<NodeAnd
         await lab.Cluster.RefusedAsync(appliance, 3, "appliance.not-set-up", "appliance", "status");
         await appliance.ShellAsync("test ! -e /srv/holdfast-appliance; test ! -e /var/lib/holdfast/node.json");
 
-        var printed = await lab.Cluster.CommandAsync(
+        // The seed's older snapshot is damaged. That fails the command, but only after the setup is complete.
+        var printed = await lab.Cluster.RefusedAsync(
             appliance,
+            3,
+            "vault.file-missing",
             [.. init, "--password-file=/srv/password", "--keep-within=90d"]
+        );
+        await appliance.ShellAsync(
+            "holdfast vault forget $(cat /srv/damaged) --vault /srv/seed --password-file /srv/password"
         );
         var login = (await appliance.ShellAsync($"cat {Secrets}/office.login")).Trim();
         Assert.DoesNotContain(login, printed, StringComparison.Ordinal);

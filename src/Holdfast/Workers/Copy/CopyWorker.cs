@@ -32,7 +32,7 @@ internal sealed class CopyWorker(TimeProvider time) : Worker<CopyJob>(CopyJob.Ki
                 source.Working
             );
             var copy = new SnapshotCopy(source.Repository, target.Repository, target.Lock, report, time);
-            var copied = await target.WhileLockedAsync(() =>
+            var (copied, damage) = await target.WhileLockedAsync(() =>
                 copy.RunAsync(snapshots, outcome => talk.Log(SnapshotCopy.Describe(outcome)), target.Working)
             );
             var result = report.Completed(
@@ -41,7 +41,7 @@ internal sealed class CopyWorker(TimeProvider time) : Worker<CopyJob>(CopyJob.Ki
                 ("copied", copied.Count),
                 ("addedBytes", copied.Sum(outcome => outcome.AddedBytes))
             );
-            return failure is null ? result : ResultOf(failure) with { Figures = result.Figures };
+            return (damage ?? failure) is { } error ? ResultOf(error) with { Figures = result.Figures } : result;
         });
     }
 
