@@ -188,7 +188,15 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         await page.GetByRole(AriaRole.Dialog)
             .GetByRole(AriaRole.Textbox)
             .FillAsync((await Cluster.SeeAsync(a, "cluster")).Text("name"));
+        var request = new TaskCompletionSource<IRoute>();
+        await page.RouteAsync("**/disaster-recovery/start*", route => request.TrySetResult(route));
         await window.PressAsync("Start recovery");
+        var sent = await request.Task.WaitAsync(ClusterFixture.Limit, TimeProvider.System);
+        await page.Keyboard.PressAsync("Escape");
+        await Assertions
+            .Expect(page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Cancel" }))
+            .ToBeDisabledAsync();
+        await sent.ContinueAsync();
         await window.SeesAsync($"Recover volume {Role}/disk: completed");
 
         var owner = await lab.OnlineAsync(Role);

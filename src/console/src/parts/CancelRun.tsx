@@ -7,7 +7,9 @@ export function CancelRun({ job, inRow = false }: { job: JobInfo; inRow?: boolea
   const remains =
     job.kind === 'restore'
       ? 'Files that were already restored stay in the target. The log names any file that is left incomplete.'
-      : 'What it has already written is not undone.';
+      : job.kind === 'recover'
+        ? 'The recovery stays unfinished. A write to a volume continues, and stopped roles stay offline. To resume, open Disaster recovery and enter the same options.'
+        : 'What it has already written is not undone.';
   return (
     <Act
       {...(inRow && { size: 'compact-xs', label: title })}

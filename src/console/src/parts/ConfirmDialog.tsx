@@ -39,8 +39,9 @@ export function ConfirmDialog({ title, children, verb, typed, danger, secondPers
       setBusy(false);
     }
   };
+  // A request that was sent cannot be taken back, so nothing may look as if it cancelled it.
   return (
-    <Modal opened onClose={onClose} title={<Text fw={600}>{title}</Text>} size="lg">
+    <Modal opened onClose={busy ? () => undefined : onClose} withCloseButton={!busy} title={<Text fw={600}>{title}</Text>} size="lg">
       <form onSubmit={event => { event.preventDefault(); void confirm(); }}>
         <Stack gap="sm">
           {children}
@@ -55,7 +56,7 @@ export function ConfirmDialog({ title, children, verb, typed, danger, secondPers
           )}
           <ProblemNote error={error} />
           <Group justify="flex-end" gap="xs">
-            <Button variant="default" onClick={onClose}>Cancel</Button>
+            <Button variant="default" disabled={busy} onClick={onClose}>Cancel</Button>
             <Button type="submit" color={danger || typed !== undefined ? 'red.8' : undefined} disabled={!ready} loading={busy}>{secondPerson ? `Request approval: ${verb}` : verb}</Button>
           </Group>
         </Stack>
