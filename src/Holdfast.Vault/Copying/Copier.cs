@@ -20,7 +20,7 @@ public sealed class Copier(VaultRepository source, VaultRepository target, IProg
     /// <summary>Gets whether both cut files alike. If not, a copy works, but what is then backed up to the target shares nothing with it.</summary>
     public bool ShareCuts => source.Config.ChunkerPolynomial == target.Config.ChunkerPolynomial;
 
-    /// <summary>Gets what is told of each snapshot that is skipped because its data in the source is damaged. If null, the first one ends the copy.</summary>
+    /// <summary>Gets the callback for each snapshot that is skipped because its source data is damaged. If null, the copy throws instead.</summary>
     public Action<Snapshot, HoldfastException>? OnDamaged { get; init; }
 
     /// <summary>Copies, the oldest first; each outcome as soon as it is there.</summary>
@@ -50,7 +50,7 @@ public sealed class Copier(VaultRepository source, VaultRepository target, IProg
         }
         catch (HoldfastException error) when (OnDamaged is not null && error.Code is "vault.file-missing" or "vault.damaged" or "blob.missing" or "blob.damaged" or "tree.damaged")
         {
-            // It now names trees whose data was not copied. A later snapshot that shares one would be saved without that data.
+            // The set now lists trees whose data was not copied. A later snapshot that shares one would be saved without that data.
             _copiedTrees.Clear();
             await target.FlushAsync(cancellationToken); // Throws the error again if it was the target's.
             OnDamaged(snapshot, error);

@@ -149,7 +149,7 @@ internal sealed class NodeScenario : IRecoveryScenario
         foreach (var line in vault.MediaSetup)
             yield return $"   {line}";
         yield return "3. Run the node's command with the target disk, then reboot. For a virtual disk, use `--file FILE` on any machine instead.";
-        yield return "   A backup that warned of its disk layout can be restored only with `--file`.";
+        yield return "   If the plan reports that the backup has no usable disk layout, use `--file`.";
         yield return "";
         foreach (var node in manifest.Layout.Nodes)
         {
