@@ -1,6 +1,4 @@
 using Holdfast.Blocks.Tests.Support;
-using Holdfast.Linux.Native;
-using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Blocks.Tests.Hydration;
 
@@ -15,7 +13,7 @@ public sealed class PowerCutTests
     public async Task Power_cuts_during_hydration_lose_no_flushed_change()
     {
         using var lab = await InstantLab.BackedUpAsync([.. Enumerable.Repeat(2 << 20, Files)]);
-        await CreateDiskAsync(lab);
+        var disk = await CreateDiskAsync(lab);
         var model = lab.Workspace["model"];
         for (var seed = 0; seed < (Tier.IsLong ? 50 / CutsPerRestore : 1); seed++)
         {
@@ -29,7 +27,7 @@ public sealed class PowerCutTests
                 var writing = Task.Run(() => WriteUntilFailure(lab, model, choices, count, acknowledged));
                 Assert.Same(acknowledged.Task, await Task.WhenAny(acknowledged.Task, writing));
                 await Task.Delay(TimeSpan.FromMilliseconds(delay), TimeProvider.System);
-                await CutAsync(lab, server, writing);
+                await CutAsync(lab, disk, server, writing);
 
                 server = await lab.StartAsync(cut + 1 < CutsPerRestore ? "6M" : InstantLab.Unlimited);
                 Settle(lab, model, await writing, seed);
@@ -44,7 +42,7 @@ public sealed class PowerCutTests
     public async Task A_truncation_or_deletion_that_a_power_cut_undoes_leaves_no_zeroes()
     {
         using var lab = await InstantLab.BackedUpAsync(1 << 20, 1 << 20, 1 << 20, 100);
-        await CreateDiskAsync(lab);
+        var disk = await CreateDiskAsync(lab);
         var server = await lab.StartAsync(InstantLab.Paused);
         await lab.ShellAsync("""cd "$2"; touch f0 f1 f2; sync f0 f1 f2; : > f0; rm f1; cat f2 > /dev/null""");
 
@@ -53,43 +51,27 @@ public sealed class PowerCutTests
         var links = Directory.GetDirectories(lab.Workspace["view/target/.holdfast-instant"], "links-*").Single();
         await Wait.UntilAsync(() => Directory.GetFiles(links).Length == 1, "a checkpoint");
         await lab.ShellAsync("""umount "$1/../view" """);
-        await CutAsync(lab, server, Task.CompletedTask);
+        await CutAsync(lab, disk, server, Task.CompletedTask);
         await lab.FinishAsync(await lab.StartAsync(InstantLab.Unlimited));
 
         await lab.ShellAsync("""cd "$2"; for f in *; do [ ! -s $f ] || cmp $f "$1/$f"; done; cmp f2 "$1/f2" """);
     }
 
-    private static Task<string> CreateDiskAsync(InstantLab lab)
+    private static Task<CrashDisk> CreateDiskAsync(InstantLab lab)
     {
         lab.Target = lab.Workspace["disk/target"];
-        return lab.ShellAsync(
-            """
-            cd "$1/.."; mkdir disk; truncate -s 400M disk.img
-            mkfs.ext4 -q -b 4096 -E lazy_journal_init=1 disk.img; mount -o loop,noinit_itable,commit=600 disk.img disk
-            """
-        );
+        return CrashDisk.CreateAsync(lab.Workspace);
     }
 
-    private static async Task CutAsync(InstantLab lab, RunningProgram server, Task users)
+    private static async Task CutAsync(InstantLab lab, CrashDisk disk, RunningProgram server, Task users)
     {
-        ShutDown(lab.Workspace["disk"]);
+        disk.PowerOff();
         await server.KillAsync();
         await users;
-        await lab.ShellAsync(
-            """
-            umount --lazy --no-canonicalize "$2" || true # Nothing is mounted if hydration was complete at the start.
-            cd "$1/.."; umount disk
-            mount -o loop,noinit_itable,commit=600 disk.img disk
-            """
-        );
-    }
 
-    private static unsafe void ShutDown(string directory)
-    {
-        const uint Shutdown = 0x8004587D; // FS_IOC_SHUTDOWN
-        var withoutLogFlush = 2;
-        using var root = new SafeFileHandle(LibC.open(directory, LibC.Directory | LibC.CloseOnExec), ownsHandle: true);
-        Assert.Equal(0, LibC.ioctl(root, Shutdown, &withoutLogFlush));
+        // Nothing is mounted if hydration was complete at the start.
+        await lab.ShellAsync("""umount --lazy --no-canonicalize "$2" || true""");
+        await disk.PowerOnAsync();
     }
 
     /// <summary>Returns the operation that was not acknowledged.</summary>

@@ -14,8 +14,7 @@ public sealed class CrashTests
         using var workspace = await Workspace.CreateAsync();
         var source = ServedTarget.CreateImage(workspace, "source", Blocks * 512L, randomBytes: 8 << 20);
         await workspace.BackUpAsync("--image", source);
-        const string Mount = "mount -o loop,noinit_itable,commit=600 disk.img disk";
-        await ShellAsync(workspace, $"mkdir disk; truncate -s 400M disk.img; mkfs.ext4 -q disk.img; {Mount}");
+        var disk = await CrashDisk.CreateAsync(workspace);
         var (random, history) = (new Random(1), new WriteHistory(File.ReadAllBytes(source)));
         var target = await ServedTarget.StartAsync(workspace, "disk/state", "latest");
 
@@ -27,23 +26,19 @@ public sealed class CrashTests
             await Wait.UntilAsync(() => history.Flushes >= goal || writer.IsCompleted, "flushed writes");
             Assert.False(writer.IsCompleted, target.Program.Errors);
 
-            // Without -f, the file system stops without writing its log or any dirty page.
             var isPowerCut = round % 2 == 0;
             if (isPowerCut)
-                await ShellAsync(workspace, "xfs_io -x -c shutdown disk");
+                disk.PowerOff();
             await target.Program.KillAsync();
             await writer;
             if (isPowerCut)
-                await ShellAsync(workspace, $"until umount disk; do sleep 0.1; done; {Mount}");
+                await disk.PowerOnAsync();
 
             target = await ServedTarget.StartAsync(workspace, "disk/state", "latest");
             (await workspace.RunAsync("qemu-img", "convert", "-f", "raw", target.Url(), workspace["copy"])).Succeeded();
             history.Check(File.ReadAllBytes(workspace["copy"]), round);
         }
     }
-
-    private static async Task ShellAsync(Workspace workspace, string script) =>
-        (await workspace.RunAsync("sh", "-ec", $"cd \"$0\"; {script}", workspace.Root)).Succeeded();
 
     private static void WriteUntilFailure(TestInitiator initiator, WriteHistory history, Random random)
     {
