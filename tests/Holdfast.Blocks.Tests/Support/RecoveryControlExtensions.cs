@@ -36,8 +36,12 @@ internal static class RecoveryControlExtensions
                 var credentials = new byte[12];
                 socket.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
                 using var server = Process.GetProcessById(BitConverter.ToInt32(credentials));
-                if (server.Id > 0 && server.Id != Environment.ProcessId)
-                    server.Kill();
+                if (server.Id <= 0 || server.Id == Environment.ProcessId)
+                    continue;
+                server.Kill();
+
+                // Its socket closes when it has ended, even if nobody reaps it.
+                socket.Poll(Wait.Limit, SelectMode.SelectRead);
             }
             catch (Exception error) when (error is SocketException or ArgumentException)
             {

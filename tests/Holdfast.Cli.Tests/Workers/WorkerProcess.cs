@@ -59,6 +59,7 @@ internal sealed class WorkerProcess : IDisposable
     public void Dispose()
     {
         if (!_process.HasExited) _process.Kill();
+        _process.WaitForExit(Patience);
         _process.Dispose();
     }
 

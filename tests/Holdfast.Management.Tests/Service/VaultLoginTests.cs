@@ -38,6 +38,7 @@ public sealed class VaultLoginTests(DevService dev) : IAsyncLifetime
     {
         await _ending.CancelAsync();
         if (_server is { HasExited: false }) _server.Kill();
+        _server?.WaitForExit(TimeSpan.FromMinutes(1));
         _server?.Dispose();
         _ending.Dispose();
         Directory.Delete(_folder, recursive: true);

@@ -46,6 +46,7 @@ internal sealed partial class RunningProgram : IDisposable
     public void Dispose()
     {
         if (!_process.HasExited) _process.Kill();
+        _process.WaitForExit(TimeSpan.FromMinutes(1));
         _process.Dispose();
     }
 
