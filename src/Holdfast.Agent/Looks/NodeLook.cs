@@ -27,7 +27,8 @@ internal static class NodeLook
     internal static string[] ArgumentsOf(LookRequest request, string runDirectory)
     {
         if (request.Kind == LookKind.Volumes) return ["volumes", "--json", "--run-dir", runDirectory];
-        if (request.Kind == LookKind.RecoveryScenarios) return ["recover", "scenarios", "--json"];
+        if (request.Kind == LookKind.RecoveryScenarios) return ["recover", "scenarios", "--json", "--run-dir", runDirectory];
+        if (request.Kind == LookKind.UnfinishedRecoveries) return ["recover", "unfinished", "--json"];
         if (request.Kind == LookKind.Probe) return ["vault", "probe", "--json", "--give-up-after", "5s", "--vault", Given(request.Vault, "vault")];
         string[] vault = ["--json", "--vault", Given(request.Vault, "vault"), "--password-file", Given(request.PasswordFile, "passwordFile")];
         string[] inside = request.Inside ? ["--inside"] : [];

@@ -69,4 +69,16 @@ public static class DisasterRecoveryApi
         {
             Areas = [ApiArea.Vaults, ApiArea.Cluster],
         };
+
+    public static Contract<UnfinishedRecoveryList> ListUnfinished =>
+        new(Rest, "/disaster-recovery/unfinished", "Lists the running and interrupted disaster recoveries.", Admin)
+        {
+            Areas = [ApiArea.Vaults, ApiArea.Cluster],
+        };
+
+    public static Contract<CancelDisasterRecoveryRequest, DisasterRecoveryStarted> Cancel =>
+        new(Rest, "POST /disaster-recovery/cancel", Admin, [], "Gives up an interrupted disaster recovery as a job.")
+        {
+            Areas = [ApiArea.Vaults, ApiArea.Cluster],
+        };
 }

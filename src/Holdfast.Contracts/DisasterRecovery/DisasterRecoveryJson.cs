@@ -13,4 +13,7 @@ namespace Holdfast.Contracts.DisasterRecovery;
 [JsonSerializable(typeof(FindSnapshotRequest))]
 [JsonSerializable(typeof(PlannedRecovery))]
 [JsonSerializable(typeof(DisasterRecoveryStarted))]
+[JsonSerializable(typeof(IReadOnlyList<UnfinishedRecovery>))]
+[JsonSerializable(typeof(UnfinishedRecoveryList))]
+[JsonSerializable(typeof(CancelDisasterRecoveryRequest))]
 public sealed partial class DisasterRecoveryJson : JsonSerializerContext;

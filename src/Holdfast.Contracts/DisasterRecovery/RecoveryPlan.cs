@@ -56,7 +56,13 @@ public sealed record RecoveryPlan
         init => field = value ?? field;
     } = new Dictionary<string, string>();
 
-    /// <summary>Gets a digest of the plan's effects. It changes with the snapshots, targets and parameters.</summary>
+    /// <summary>Gets the ID of the unfinished recovery that it continues; null for a new recovery.</summary>
+    public string? Resumes { get; init; }
+
+    /// <summary>
+    /// Gets a digest of the plan's effects. It changes with the snapshots, targets and parameters, and with
+    /// <see cref="Resumes"/>, so that a confirmation to resume cannot start the recovery again after it has ended.
+    /// </summary>
     public string Fingerprint
     {
         get
@@ -65,6 +71,7 @@ public sealed record RecoveryPlan
             [
                 Scenario,
                 ClusterId,
+                Resumes ?? "",
                 .. Snapshots.Select(snapshot => snapshot.Id),
                 .. Overwrites,
                 .. Parameters.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(p => $"{p.Key}={p.Value}"),

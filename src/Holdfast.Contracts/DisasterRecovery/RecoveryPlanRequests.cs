@@ -21,5 +21,34 @@ public sealed record PlannedRecovery(RecoveryPlan Plan, string Node);
 /// <param name="Operation">The run's ID in the history.</param>
 public sealed record DisasterRecoveryStarted(string Operation, string Job, string Message);
 
+/// <summary>A recovery that a node has begun, and neither completed nor given up.</summary>
+/// <param name="Running">False if it was interrupted or has failed.</param>
+/// <param name="Error">The error that ended its last run.</param>
+/// <param name="Vault">The name of its vault, or the location if that is not registered.</param>
+/// <param name="Options">The options that resume it.</param>
+public sealed record UnfinishedRecovery(
+    string Id,
+    DateTimeOffset Started,
+    bool Running,
+    string? Error,
+    string Vault,
+    IReadOnlyDictionary<string, string> Options,
+    RecoveryPlan Plan
+)
+{
+    /// <summary>Gets the node that keeps its journal.</summary>
+    public string Node { get; init; } = "";
+}
+
+/// <param name="Warnings">One sentence for each node that could not be asked.</param>
+public sealed record UnfinishedRecoveryList(
+    IReadOnlyList<UnfinishedRecovery> Recoveries,
+    IReadOnlyList<string> Warnings
+);
+
+/// <param name="Node">The node that keeps the recovery's journal.</param>
+/// <param name="Id">The ID of the unfinished recovery.</param>
+public sealed record CancelDisasterRecoveryRequest(string Node, string Id);
+
 /// <summary>Asks whether a node can open a vault and find a snapshot in it.</summary>
 public sealed record FindSnapshotRequest(string Vault, string PasswordFile, string Snapshot);

@@ -9,7 +9,14 @@ public sealed record ScenarioInfo(
     string Situation,
     string Description,
     IReadOnlyList<ScenarioOption> Options
-);
+)
+{
+    /// <summary>Gets whether it runs only on an appliance.</summary>
+    public bool NeedsAppliance { get; init; }
+
+    /// <summary>Gets why it cannot run on the machine that was asked; null if it can.</summary>
+    public string? Unavailable { get; init; }
+}
 
 /// <param name="Name">The option's name without dashes.</param>
 /// <param name="Label">Its label in the console.</param>

@@ -49,6 +49,9 @@ public enum LookKind
 
     /// <summary>The plan of a disaster recovery.</summary>
     RecoveryPlan,
+
+    /// <summary>The node's unfinished disaster recoveries.</summary>
+    UnfinishedRecoveries,
 }
 
 /// <summary>

@@ -19,6 +19,7 @@ internal sealed class DisasterRecoveryService(
     VaultDesk vaults,
     JobDesk jobs,
     FormatGuard format,
+    JournalSurvey journals,
     TimeProvider time
 )
 {
@@ -30,6 +31,8 @@ internal sealed class DisasterRecoveryService(
             DisasterRecoveryApi.ListScenarios.HandledBy((http, _) => ListScenariosAsync(http.RequestAborted)),
             DisasterRecoveryApi.Plan.HandledBy((http, _, request) => PlanAsync(request, http.RequestAborted)),
             DisasterRecoveryApi.Start.HandledBy((http, by, request) => StartAsync(request, by, http.RequestAborted)),
+            DisasterRecoveryApi.ListUnfinished.HandledBy((http, _) => journals.ListAsync(http.RequestAborted)),
+            DisasterRecoveryApi.Cancel.HandledBy((http, by, request) => CancelAsync(request, by, http.RequestAborted)),
         ];
 
     private static T Parse<T>(byte[] json) => JsonSerializer.Deserialize(json, ContractJson.Of<T>())!;
@@ -100,7 +103,43 @@ internal sealed class DisasterRecoveryService(
         var (plan, node) = await PlanAsync(request, cancellationToken);
         plan.RequireUnblocked();
         plan.RequireFingerprint(request.Fingerprint);
-        var options = new RecoverJob(
+        var (operation, job) = await jobs.BeginAsync("recover", node, JobOf(request, plan), by, cancellationToken);
+        return new(operation, job, $"{plan.Title}: job {job} started on {node}.");
+    }
+
+    private async Task<DisasterRecoveryStarted> CancelAsync(
+        CancelDisasterRecoveryRequest request,
+        Person by,
+        CancellationToken cancellationToken
+    )
+    {
+        if (string.IsNullOrEmpty(request.Node) || string.IsNullOrEmpty(request.Id))
+            throw new HoldfastException(ErrorKind.Invalid, "request.invalid", "node and id: both are required.");
+        await format.RequireAsync("A disaster recovery", cancellationToken);
+        var node = NodeName.Normalize(request.Node);
+        var recovery = (await journals.ReadAsync(node, cancellationToken)).FirstOrDefault(one => one.Id == request.Id)
+            ?? throw new HoldfastException(
+                ErrorKind.NotFound,
+                "recover.none",
+                $"Node {node} has no unfinished recovery {request.Id}.",
+                "List them with GET /api/v1/disaster-recovery/unfinished."
+            );
+        if (recovery.Running)
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recover.running",
+                $"Recovery {request.Id} is running on {node}.",
+                "Cancel its job's run or interrupt its command first."
+            );
+
+        var resumption = new DisasterRecoveryRequest(recovery.Plan.Scenario, recovery.Vault, recovery.Options);
+        var options = JobOf(resumption, recovery.Plan) with { Cancel = true };
+        var (operation, job) = await jobs.BeginAsync("recover-cancel", node, options, by, cancellationToken);
+        return new(operation, job, $"{recovery.Plan.Title}: job {job} gives it up on {node}.");
+    }
+
+    private RecoverJob JobOf(DisasterRecoveryRequest request, RecoveryPlan plan) =>
+        new(
             vaults.Require(request.Vault).ToJobVault(),
             request.Scenario,
             request.Options ?? new Dictionary<string, string>(),
@@ -108,7 +147,4 @@ internal sealed class DisasterRecoveryService(
             plan.Fingerprint,
             time.GetUtcNow() + StartLimit
         );
-        var (operation, job) = await jobs.BeginAsync("recover", node, options, by, cancellationToken);
-        return new(operation, job, $"{plan.Title}: job {job} started on {node}.");
-    }
 }

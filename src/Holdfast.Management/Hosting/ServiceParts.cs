@@ -101,7 +101,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new MachineOperations(machines, _follower).All(),
             .. new VaultOperations(vaults, probes, new SnapshotDesk(agent, vaults, loggers.CreateLogger<SnapshotDesk>()), new RestoreDesk(agent, vaults, jobs, _follower, format)).All(),
             .. new RecoveryOperations(recoveries, vaults).All(),
-            .. new DisasterRecovery.DisasterRecoveryService(agent, vaults, jobs, format, time).Operations(),
+            .. new DisasterRecovery.DisasterRecoveryService(agent, vaults, jobs, format, new(agent, vaults, _follower, time), time).Operations(),
             .. new VaultWorkOperations(new KeyDesk(agent, vaults, format), _work).All(),
             .. new PolicyOperations(policies, new PolicyStatusService(agent, policies, probes), compliance).All(),
             .. new EditorOperations(agent, machines, format, time).All(),

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Holdfast.Cli.Appliances;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.DisasterRecovery;
 
@@ -9,12 +10,41 @@ internal static class ConsoleQueries
 {
     public static Verb Scenarios() =>
         new Verb("scenarios", "Describe the scenarios as JSON.", "holdfast recover scenarios") { Hidden = true }.Does(
+            async (run, stop) =>
+            {
+                var isAppliance = await Appliance.FindAsync(run.Agent, stop) is not null;
+                var scenarios = RecoveryScenarios.All.Select(one =>
+                    one.Info.NeedsAppliance && !isAppliance
+                        ? one.Info with
+                        {
+                            Unavailable = "Available only in the console of a recovery appliance.",
+                        }
+                        : one.Info
+                );
+                run.Report.JsonLine<IReadOnlyList<ScenarioInfo>>([.. scenarios]);
+            }
+        );
+
+    public static Verb Unfinished() =>
+        new Verb("unfinished", "List the unfinished recoveries as JSON.", "holdfast recover unfinished")
+        {
+            Hidden = true,
+        }.Does(
             (run, _) =>
             {
-                run.Report.JsonLine<IReadOnlyList<ScenarioInfo>>([.. RecoveryScenarios.All.Select(one => one.Info)]);
+                run.Report.JsonLine(ListUnfinished(JournalStore.In(null, run.Surroundings.Environment)));
                 return Task.CompletedTask;
             }
         );
+
+    public static IReadOnlyList<UnfinishedRecovery> ListUnfinished(JournalStore journals)
+    {
+        if (journals.ReadCurrent() is not { } journal)
+            return [];
+        var (isRunning, vault) = (journals.IsRunning(), journal.VaultName ?? journal.Vault);
+        var error = isRunning ? null : journal.Error;
+        return [new(journal.Id, journal.Started, isRunning, error, vault, journal.Options, journal.PlanToResume())];
+    }
 
     /// <summary>Unlike <c>--dry-run</c>, it succeeds when the plan has blockers.</summary>
     public static Verb Plan()

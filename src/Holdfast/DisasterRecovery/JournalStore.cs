@@ -1,6 +1,8 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
+using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Cli.DisasterRecovery;
 
@@ -48,7 +50,29 @@ internal sealed class JournalStore(string directory, bool holdsDrills = false)
             }
         });
 
+    /// <summary>
+    /// Makes <see cref="IsRunning"/> true until disposed. It is a second lock, because a probe of the first one could
+    /// keep a recovery from starting.
+    /// </summary>
+    public IDisposable? MarkRunning() => Access(() => TryLockDirectory(LibC.LockExclusiveWaiting));
+
+    public bool IsRunning()
+    {
+        using var probe = Access(() => TryLockDirectory(LibC.LockSharedWithoutWaiting));
+        return probe is null;
+    }
+
     public RecoveryJournal? ReadCurrent() => Read(CurrentFile);
+
+    /// <exception cref="HoldfastException">Code <c>recover.none</c>.</exception>
+    public RecoveryJournal RequireCurrent() =>
+        ReadCurrent()
+        ?? throw new HoldfastException(
+            ErrorKind.NotFound,
+            "recover.none",
+            "No recovery is unfinished on this machine.",
+            "It has ended, or another machine started it."
+        );
 
     public RecoveryJournal? ReadPast(string id) => Read(PastFile(id));
 
@@ -70,6 +94,18 @@ internal sealed class JournalStore(string directory, bool holdsDrills = false)
             DurableFolder.Sync(directory);
             return true;
         });
+    }
+
+    private SafeFileHandle? TryLockDirectory(int operation)
+    {
+        var descriptor = LibC.open(directory, LibC.Directory | LibC.CloseOnExec);
+        if (descriptor < 0)
+            throw new IOException(Marshal.GetLastPInvokeErrorMessage());
+        var handle = new SafeFileHandle(descriptor, ownsHandle: true);
+        if (LibC.flock(descriptor, operation) == 0)
+            return handle;
+        handle.Dispose();
+        return null;
     }
 
     private string PastFile(string id) => Path.Join(directory, $"{id}.json");

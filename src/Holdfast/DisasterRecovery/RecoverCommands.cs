@@ -28,6 +28,7 @@ internal static class RecoverCommands
         group.Add(Drills.DrillCommand.Create());
         group.Add(ConsoleQueries.Scenarios());
         group.Add(ConsoleQueries.Plan());
+        group.Add(ConsoleQueries.Unfinished());
         return group;
     }
 
@@ -40,8 +41,11 @@ internal static class RecoverCommands
         }.Does(
             (run, _) =>
             {
-                if (RecoverOptions.Journals(run, directory).ReadCurrent() is { } journal)
-                    run.Report.Result(journal, RecoverJson.Default.RecoveryJournal, _ => Write(run, journal));
+                var journals = RecoverOptions.Journals(run, directory);
+                if (journals.ReadCurrent() is { } journal)
+                    run.Report.Result(journal, RecoverJson.Default.RecoveryJournal, _ =>
+                        Write(run, journal, journals.IsRunning())
+                    );
                 else if (run.Json)
                     run.Report.JsonText("null");
                 else
@@ -51,14 +55,14 @@ internal static class RecoverCommands
         );
     }
 
-    private static void Write(Invocation run, RecoveryJournal journal)
+    private static void Write(Invocation run, RecoveryJournal journal, bool isRunning)
     {
         foreach (var line in PlanText.Lines(journal.Plan, run.Surroundings.Time.GetUtcNow()))
             run.Report.Line(line);
         run.Report.Line($"Started: {Phrases.Instant(journal.Started)}");
         if (journal.Error is { } error)
             run.Report.Line($"Last error: {error}");
-        run.Report.Line($"If it is not running, resume it: {PlanText.CommandOf(journal)}");
+        run.Report.Line(isRunning ? "It is running." : $"It is not running. Resume it: {PlanText.CommandOf(journal)}");
     }
 
     private static Verb Cancel()
@@ -80,13 +84,7 @@ internal static class RecoverCommands
                 {
                     var journals = RecoverOptions.Journals(run, directory);
                     using var exclusive = journals.Lock();
-                    var journal = journals.ReadCurrent()
-                        ?? throw new HoldfastException(
-                            ErrorKind.NotFound,
-                            "recover.none",
-                            "No recovery is unfinished on this machine.",
-                            "Run the command on the machine that started the recovery."
-                        );
+                    var journal = journals.RequireCurrent();
                     Confirmation.Ask(run, yes, $"{journal.Plan.Title}: give up this recovery?");
                     shared.DefaultToVaultOf(journal);
                     await shared.UseAsync(run, CancelAsync, stop);

@@ -29,6 +29,8 @@ internal sealed record RecoveryJournal(
 
     public bool IsComplete => Plan.Steps.All(step => step.Done);
 
+    public RecoveryPlan PlanToResume() => Plan with { Resumes = Id };
+
     public RecoveryJournal WithDone(string stepId) =>
         this with
         {

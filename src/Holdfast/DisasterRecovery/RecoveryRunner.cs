@@ -21,7 +21,7 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
     {
         ValidateOptions(scenario.Info, options);
         if (!options.ContainsKey(DrillOption) && journals.ReadCurrent() is { } journal)
-            return Resumes(journal, scenario, options) ? journal.Plan : throw Unfinished(journal);
+            return Resumes(journal, scenario, options) ? journal.PlanToResume() : throw Unfinished(journal);
 
         var plan = await scenario.PlanAsync(context, options, cancellationToken);
         var stored = (await context.SnapshotsAsync(cancellationToken)).ToLookup(one => one.LastingId, one => one.Id);
@@ -65,6 +65,7 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
             {
                 VaultName = context.VaultName,
             };
+        using var running = journals.MarkRunning();
         journals.Save(journal);
         try
         {
@@ -78,11 +79,15 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
         catch (HoldfastException error)
         {
             journals.Save(journals.ReadCurrent()! with { Error = error.Message });
+            var next =
+                error.Code == "recover.superseded"
+                    ? "It cannot be resumed. Give it up with 'holdfast recover cancel'."
+                    : "Run the same command again to resume, or 'holdfast recover cancel'.";
             throw new HoldfastException(
                 error.Kind,
                 error.Code,
                 error.Message,
-                $"{error.Hint} Run the same command again to resume, or 'holdfast recover cancel'.".TrimStart(),
+                $"{error.Hint} {next}".TrimStart(),
                 error
             );
         }

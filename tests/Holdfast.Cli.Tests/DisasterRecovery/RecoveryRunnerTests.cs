@@ -160,20 +160,92 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
     {
         var plan = await Runner.PlanAsync(_scenario, Options, default);
         var now = DateTimeOffset.UnixEpoch;
-        var job = new RecoverJob(new("/vault", "/key"), "test", Options, null, plan.Fingerprint, now);
+        var job = JobOf(plan, now);
 
-        RecoverWorker.RequireConfirmed(job, plan, now);
-        RecoverWorker.RequireConfirmed(job, plan with { Steps = [new("one", "One", Done: true)] }, now.AddDays(1));
+        RecoverWorker.RequireConfirmed(job, "id", plan, now);
+        RecoverWorker.RequireConfirmed(
+            job,
+            "id",
+            plan with
+            {
+                Steps = [new("one", "One", Done: true)],
+            },
+            now.AddDays(1)
+        );
         Assert.Equal(
             "recover.expired",
-            Assert.Throws<HoldfastException>(() => RecoverWorker.RequireConfirmed(job, plan, now.AddSeconds(1))).Code
+            Assert
+                .Throws<HoldfastException>(() => RecoverWorker.RequireConfirmed(job, "id", plan, now.AddSeconds(1)))
+                .Code
         );
         Assert.Equal(
             "recover.plan-changed",
             Assert
-                .Throws<HoldfastException>(() => RecoverWorker.RequireConfirmed(job, plan with { Snapshots = [] }, now))
+                .Throws<HoldfastException>(() =>
+                    RecoverWorker.RequireConfirmed(job, "id", plan with { Snapshots = [] }, now)
+                )
                 .Code
         );
+    }
+
+    [Fact]
+    public async Task A_job_that_resumed_a_recovery_cannot_start_it_again_after_it_has_ended()
+    {
+        var now = DateTimeOffset.UnixEpoch;
+        var first = JobOf(await Runner.PlanAsync(_scenario, Options, default), now);
+        await FailAtSecondStepAsync();
+        var unfinished = await Runner.PlanAsync(_scenario, Options, default);
+        var second = JobOf(unfinished, now);
+        RecoverWorker.RequireConfirmed(first, "id", unfinished, now);
+        RecoverWorker.RequireConfirmed(second, "second", unfinished, now);
+        await RunAsync(Options);
+
+        await RefusedAsync(
+            "recover.plan-changed",
+            Runner.RunAsync(
+                _scenario,
+                Options,
+                plan => RecoverWorker.RequireConfirmed(second, "second", plan, now),
+                "second",
+                default
+            )
+        );
+
+        Assert.Equal(["one:a", "two:a", "two:a"], _scenario.Ran);
+    }
+
+    [Fact]
+    public async Task A_job_gives_a_recovery_up_only_in_time()
+    {
+        await FailAtSecondStepAsync();
+        var (plan, now) = (Journals.RequireCurrent().PlanToResume(), DateTimeOffset.UnixEpoch);
+        var job = JobOf(plan, now) with { Cancel = true };
+
+        RecoverWorker.RequireConfirmed(job, "cancel", plan, now);
+        var error = Assert.Throws<HoldfastException>(() =>
+            RecoverWorker.RequireConfirmed(job, "cancel", plan, now.AddSeconds(1))
+        );
+
+        Assert.Equal("recover.expired", error.Code);
+    }
+
+    [Fact]
+    public async Task An_unfinished_recovery_is_listed_with_its_state_and_the_options_that_resume_it()
+    {
+        Assert.Empty(ConsoleQueries.ListUnfinished(Journals));
+        List<UnfinishedRecovery> duringSteps = [];
+        _scenario.OnStep = () => duringSteps.AddRange(ConsoleQueries.ListUnfinished(Journals));
+
+        await FailAtSecondStepAsync();
+
+        Assert.Equal([true, true], duringSteps.Select(one => one.Running));
+
+        // A process that another test is starting holds the lock's descriptor until it calls exec.
+        Assert.True(SpinWait.SpinUntil(() => !Journals.IsRunning(), TimeSpan.FromMinutes(1)));
+        var failed = Assert.Single(ConsoleQueries.ListUnfinished(Journals));
+        Assert.Equal(("id", "The disk is gone.", "office"), (failed.Id, failed.Error, failed.Vault));
+        var plan = await Runner.PlanAsync(_scenario, failed.Options, default);
+        Assert.Equal(failed.Plan.Fingerprint, plan.Fingerprint);
     }
 
     [Fact]
@@ -209,6 +281,9 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
         Assert.Equal(code, error.Code);
         return error;
     }
+
+    private static RecoverJob JobOf(RecoveryPlan plan, DateTimeOffset startBy) =>
+        new(new("/vault", "/key"), "test", Options, null, plan.Fingerprint, startBy);
 
     private Task<RecoveryJournal> RunAsync(Dictionary<string, string> options) =>
         Runner.RunAsync(_scenario, options, _ => { }, "id", default);
@@ -247,6 +322,8 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
         public int Outages { get; set; }
 
         public bool Fails { get; set; }
+
+        public Action? OnStep { get; set; }
 
         public List<string> Ran { get; } = [];
 
@@ -294,6 +371,7 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
         private RecoveryStep Step(string id, RecoveryPlan plan) => new(id, id, (_, _) =>
             {
                 Ran.Add($"{id}:{plan.Snapshots[0].Id[0]}");
+                OnStep?.Invoke();
                 if (Outages-- > 0)
                     throw new HoldfastException(ErrorKind.Unavailable, "recover.cluster-unavailable", "No quorum.");
                 return Fails && id == "two"

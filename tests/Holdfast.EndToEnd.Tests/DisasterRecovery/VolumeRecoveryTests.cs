@@ -1,3 +1,4 @@
+using Holdfast.Console.Tests;
 using Holdfast.EndToEnd.Tests.Labs;
 using Holdfast.EndToEnd.Tests.Volumes;
 using Holdfast.Lab.Clusters;
@@ -155,7 +156,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
     }
 
     [BrowserFact]
-    public async Task The_wizard_shows_the_plan_and_recovers_a_volume_with_a_job_that_never_repeats()
+    public async Task The_wizard_starts_resumes_and_gives_up_recoveries_with_jobs_that_never_repeat()
     {
         var a = lab["a"];
         var checksums = await CreateDiskRoleAsync();
@@ -170,6 +171,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         var page = window.Page;
 
         await window.GoAsync("/disaster-recovery", "Disaster recovery");
+        await Assertions.Expect(page.GetByLabel("The site is lost")).ToBeDisabledAsync();
         await page.GetByLabel("A shared volume is corrupted").CheckAsync();
         await window.PressAsync("Next");
         await FillAsync("Volume", $"{Role}/disk");
@@ -185,9 +187,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         await window.SeesAsync("with a new ext4 file system");
         await window.CheckLayoutAsync("disaster-recovery-plan");
         await window.PressAsync("Start recovery…");
-        await page.GetByRole(AriaRole.Dialog)
-            .GetByRole(AriaRole.Textbox)
-            .FillAsync((await Cluster.SeeAsync(a, "cluster")).Text("name"));
+        await TypeClusterNameAsync(page);
         var request = new TaskCompletionSource<IRoute>();
         await page.RouteAsync("**/disaster-recovery/start*", route => request.TrySetResult(route));
         await window.PressAsync("Start recovery");
@@ -198,12 +198,16 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
             .ToBeDisabledAsync();
         await sent.ContinueAsync();
         await window.SeesAsync($"Recover volume {Role}/disk: completed");
+        await page.UnrouteAllAsync();
 
         var owner = await lab.OnlineAsync(Role);
         Assert.Equal(checksums, await owner.ShellAsync(Checksums));
         await owner.ShellAsync($"echo newer >{Data}/newer");
         await Cluster.CommandAsync(a, "job", "run", (await JobsAsync("recover-")).Single(), "--wait");
         Assert.Equal("newer\n", await owner.ShellAsync($"cat {Data}/newer"));
+
+        await ResumeInterruptedRecoveryAsync(window, checksums);
+        await GiveUpInterruptedRecoveryAsync(window);
         Assert.Empty(window.Faults);
 
         async Task FillAsync(string label, string value)
@@ -226,6 +230,70 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         return await host.ShellAsync(Checksums);
     }
 
+    private async Task ResumeInterruptedRecoveryAsync(Window window, string checksums)
+    {
+        var earlier = await JobsAsync("recover-");
+        var stall = await InterruptRecoveryAsync(window);
+        lab.Spare.Send(stall.Id!.Value, Signal.Kill);
+        await window.CheckLayoutAsync("disaster-recovery-unfinished");
+
+        await window.PressAsync("Resume…");
+        await window.PressAsync("Resume recovery…");
+        await TypeClusterNameAsync(window.Page);
+        await window.PressAsync("Resume recovery");
+        await window.SeesAsync($"Recover volume {Role}/disk: completed");
+
+        var owner = await lab.OnlineAsync(Role);
+        Assert.Equal(checksums, await owner.ShellAsync(Checksums));
+        await owner.ShellAsync($"echo newer >{Data}/newer");
+        var job = (await JobsAsync("recover-")).Except(earlier).Single();
+        Assert.Contains("recover.plan-changed", await owner.ShellAsync($"! holdfast job run {job} --wait 2>&1"));
+        Assert.Equal("newer\n", await owner.ShellAsync($"cat {Data}/newer"));
+    }
+
+    private async Task GiveUpInterruptedRecoveryAsync(Window window)
+    {
+        var stall = await InterruptRecoveryAsync(window);
+
+        await window.PressAsync("Give up…");
+        await window.PressAsync("Give up");
+        await window.SeesAsync("given up. The disk is half-written");
+
+        lab.Spare.Send(stall.Id!.Value, Signal.Kill);
+        Assert.Contains("No recovery is unfinished", await lab["c"].ShellAsync("holdfast recover status"));
+        await window.GoAsync($"/roles/{Role}", Role);
+        await window.SeesAsync("An unfinished volume recovery");
+        await Assertions
+            .Expect(window.Page.GetByRole(AriaRole.Button, new() { Name = "Start", Exact = true }))
+            .ToHaveCountAsync(0);
+    }
+
+    /// <summary>Kills a command on c during its write-back, which stalls until the returned process is killed.</summary>
+    private async Task<HostProcess> InterruptRecoveryAsync(Window window)
+    {
+        var (c, stall) = (lab["c"], await StallRestoresAsync());
+        var command = c.Start(["holdfast", .. Recover, "--yes"]);
+        await lab.UntilAsync(() => Cluster.Hosts.Any(IsRestoring), "a node restores the files");
+        await ExpectListedAsync("Running");
+        c.Send(command.Id!.Value, Signal.Kill);
+        await command.WaitForExitAsync();
+        await ExpectListedAsync("Interrupted");
+        return stall;
+
+        async Task ExpectListedAsync(string state)
+        {
+            await window.GoAsync("/disaster-recovery", "Disaster recovery");
+            await Assertions
+                .Expect(window.Page.GetByRole(AriaRole.Row).Filter(new() { HasText = "Step 2 of 3" }))
+                .ToContainTextAsync(state);
+        }
+    }
+
+    private async Task TypeClusterNameAsync(IPage page) =>
+        await page.GetByRole(AriaRole.Dialog)
+            .GetByRole(AriaRole.Textbox)
+            .FillAsync((await Cluster.SeeAsync(lab["a"], "cluster")).Text("name"));
+
     private async Task<string> LargestPackAsync() =>
         (await lab.Spare.ShellAsync($"ls -S {_directory}/data/*/* | head -1")).Trim();
 
@@ -240,7 +308,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
             mkdir $ready;
             sleep;
             """;
-        var ready = $"{_directory}.stalled";
+        var ready = $"{_directory}.stalled-{Guid.NewGuid():n}";
         var stall = lab.Spare.Start(["perl", "-e", Script, await LargestPackAsync(), ready]);
         await lab.UntilAsync(
             async () => await lab.Spare.ShellAsync($"if test -d {ready}; then echo yes; fi") != "",

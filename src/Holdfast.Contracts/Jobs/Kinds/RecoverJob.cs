@@ -6,13 +6,15 @@ namespace Holdfast.Contracts.Jobs;
 /// <summary><c>run: recover</c> runs one confirmed plan of <c>holdfast recover</c>, at most once.</summary>
 /// <param name="Fingerprint">That of the confirmed plan.</param>
 /// <param name="StartBy">When the confirmation expires, unless the recovery has begun.</param>
+/// <param name="Cancel">Whether to give up the unfinished recovery instead of resuming it.</param>
 public sealed record RecoverJob(
     JobVault Vault,
     string Scenario,
     IReadOnlyDictionary<string, string> Options,
     string? Cluster,
     string Fingerprint,
-    DateTimeOffset StartBy
+    DateTimeOffset StartBy,
+    bool Cancel = false
 ) : VaultJob(Vault), IWritableJob
 {
     public static JobKind<RecoverJob> Kind { get; } =
@@ -31,6 +33,7 @@ public sealed record RecoverJob(
                     "start-by",
                     "The time after which the recovery is refused unless it has begun, such as 2026-05-01T12:00:00Z."
                 ),
+                Text("cancel", "Give up the unfinished recovery instead of resuming it: on or off (the default)."),
             ],
             Read
         )
@@ -46,6 +49,7 @@ public sealed record RecoverJob(
             .Add("options", Options)
             .Add("cluster", Cluster)
             .Add("fingerprint", Fingerprint)
+            .Add("cancel", Cancel)
             .Add("start-by", StartBy.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture));
 
     private static RecoverJob Read(JobOptionsReader reader)
@@ -67,7 +71,8 @@ public sealed record RecoverJob(
             reader.Map("options"),
             reader.Text("cluster"),
             reader.Required("fingerprint", "a recover job needs the fingerprint of its plan"),
-            startBy
+            startBy,
+            reader.Switch("cancel")
         );
     }
 }

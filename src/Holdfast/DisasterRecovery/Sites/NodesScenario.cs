@@ -13,7 +13,10 @@ internal sealed class NodesScenario : IRecoveryScenario
             "Too many nodes are lost, and the storage is intact",
             "Restore quorum, and run the lost nodes as virtual machines on this appliance, with their addresses.",
             GuestOptions.All
-        );
+        )
+        {
+            NeedsAppliance = true,
+        };
 
     public IReadOnlyList<string> Examples { get; } =
     [

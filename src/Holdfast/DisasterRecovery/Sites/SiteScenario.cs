@@ -30,7 +30,10 @@ internal sealed class SiteScenario : IRecoveryScenario
                 new("volumes", "Volumes", "The volumes to serve, separated by commas. Default: all.", "ROLE/RESOURCE"),
                 .. GuestOptions.All,
             ]
-        );
+        )
+        {
+            NeedsAppliance = true,
+        };
 
     public IReadOnlyList<string> Examples { get; } =
     ["holdfast recover site --vault office --dry-run", "holdfast recover site --vault office --drill --yes"];

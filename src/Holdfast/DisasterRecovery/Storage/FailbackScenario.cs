@@ -56,7 +56,10 @@ internal sealed class FailbackScenario : IRecoveryScenario
                 ),
                 new("overwrite", "Overwrite", "Erase the data on the disks, such as the volumes' old content.", null),
             ]
-        );
+        )
+        {
+            NeedsAppliance = true,
+        };
 
     public IReadOnlyList<string> Examples { get; } =
     [

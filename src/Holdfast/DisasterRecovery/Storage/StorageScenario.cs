@@ -22,7 +22,10 @@ internal sealed class StorageScenario : IRecoveryScenario
             "The storage server is lost",
             "Serve each volume's newest snapshot from this appliance over iSCSI, and switch the cluster's roles to it.",
             [new("volumes", "Volumes", "The lost volumes, separated by commas. Default: all.", "ROLE/RESOURCE")]
-        );
+        )
+        {
+            NeedsAppliance = true,
+        };
 
     public IReadOnlyList<string> Examples { get; } =
     [
@@ -88,7 +91,7 @@ internal sealed class StorageScenario : IRecoveryScenario
                 "",
                 $"1. {vault.ApplianceSetup}",
                 $"2. On the appliance, review the plan: `holdfast recover storage {vault.OnAppliance} --dry-run`",
-                $"   If only some volumes are lost, add `--volumes` with those of {string.Join(", ", manifest.Layout.Volumes.Select(volume => volume.Id))}.",
+                $"   If only some volumes are lost, list them in `--volumes`, separated by commas. The volumes are: {string.Join(", ", manifest.Layout.Volumes.Select(volume => volume.Id))}.",
                 "3. Run it without `--dry-run`. If it is interrupted, run it again.",
                 "4. Check the roles with `holdfast cluster status`, and copy the vault off site.",
             ];

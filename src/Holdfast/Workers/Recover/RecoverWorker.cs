@@ -15,14 +15,15 @@ internal sealed class RecoverWorker(TimeProvider time) : Worker<RecoverJob>(Reco
     protected override bool ConflictsArePermanent => true;
 
     /// <summary>Refuses a plan that the user has not confirmed, or confirmed too long ago.</summary>
-    internal static void RequireConfirmed(RecoverJob job, RecoveryPlan plan, DateTimeOffset now)
+    /// <param name="name">The job's name, which is also the ID of a recovery that it began.</param>
+    internal static void RequireConfirmed(RecoverJob job, string name, RecoveryPlan plan, DateTimeOffset now)
     {
-        plan.RequireFingerprint(job.Fingerprint);
-        if (now > job.StartBy && !plan.Steps.Any(step => step.Done))
+        (plan.Resumes == name ? plan with { Resumes = null } : plan).RequireFingerprint(job.Fingerprint);
+        if (now > job.StartBy && (job.Cancel || !plan.Steps.Any(step => step.Done)))
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 "recover.expired",
-                "The recovery did not begin before its confirmation expired. Nothing was changed.",
+                "The job did not begin before its confirmation expired. Nothing was changed.",
                 "Review the current plan and start again."
             );
     }
@@ -64,13 +65,18 @@ internal sealed class RecoverWorker(TimeProvider time) : Worker<RecoverJob>(Reco
             Say = Say,
             Warn = report.Warn,
         };
-        var journal = await new RecoveryRunner(context, journals).RunAsync(
-            RecoveryScenarios.Require(job.Scenario),
-            job.Options,
-            Confirm,
-            assignment.Job,
-            stop
-        );
+        var runner = new RecoveryRunner(context, journals);
+        if (job.Cancel)
+        {
+            using var exclusive = journals.Lock();
+            var current = journals.RequireCurrent();
+            RequireConfirmed(job, assignment.Job, current.PlanToResume(), time.GetUtcNow());
+            var state = await runner.CancelAsync(RecoveryScenarios.Require(current.Plan.Scenario), current, stop);
+            return report.Completed($"{current.Plan.Title}: given up. {state}");
+        }
+
+        var scenario = RecoveryScenarios.Require(job.Scenario);
+        var journal = await runner.RunAsync(scenario, job.Options, Confirm, assignment.Job, stop);
         return report.Completed(
             $"{journal.Plan.Title}: completed.",
             ("bytes", journal.Plan.Snapshots.Sum(s => s.Bytes))
@@ -87,7 +93,7 @@ internal sealed class RecoverWorker(TimeProvider time) : Worker<RecoverJob>(Reco
             foreach (var line in PlanText.Lines(plan, time.GetUtcNow()).Where(line => line.Length > 0))
                 talk.Log(line);
             plan.RequireUnblocked();
-            RequireConfirmed(job, plan, time.GetUtcNow());
+            RequireConfirmed(job, assignment.Job, plan, time.GetUtcNow());
         }
     }
 

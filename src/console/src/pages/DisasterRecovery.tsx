@@ -1,29 +1,34 @@
-import { Button, Group, Radio, Stack, Stepper } from '@mantine/core';
+import { Button, Group, Radio, Stack, Stepper, Text } from '@mantine/core';
 import { useState } from 'react';
-import type { ScenarioInfo } from '../../generated/api';
+import type { ScenarioInfo, UnfinishedRecovery } from '../../generated/api';
 import { executed, useSecondPerson } from '../api/acts';
 import { path } from '../api/client';
 import { useChange, useList } from '../api/hooks';
+import { Problem } from '../api/problem';
 import { ConfirmDialog } from '../parts/ConfirmDialog';
 import { PlanView } from '../parts/disaster/PlanView';
 import { emptyDraft, isComplete, requestOf } from '../parts/disaster/scenarioDraft';
 import { ScenarioFields } from '../parts/disaster/ScenarioFields';
+import { UnfinishedRecoveries } from '../parts/disaster/UnfinishedRecoveries';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
-import { go } from '../parts/router';
+import { go, Link } from '../parts/router';
 import { told } from '../parts/told';
+
+const isPlanChanged = (error: unknown) => error instanceof Problem && error.code === 'recover.plan-changed';
 
 /** The wizard for `holdfast recover`. The service describes the scenarios, so this page knows none of them. */
 export function DisasterRecovery() {
   const scenarios = useList('/disaster-recovery/scenarios');
-  const vaults = useList('/vaults').items.map(({ name }) => name);
+  const registered = useList('/vaults');
+  const vaults = registered.items.map(({ name }) => name);
   const [scenario, setScenario] = useState<ScenarioInfo>();
   const [edited, setDraft] = useState(emptyDraft);
   const [step, setStep] = useState(0);
   const [confirming, setConfirming] = useState(false);
   const planning = useChange('POST /disaster-recovery/plan');
-  const start = useChange('POST /disaster-recovery/start', ['/operations', '/jobs']);
+  const start = useChange('POST /disaster-recovery/start', ['/operations', '/jobs', '/disaster-recovery/unfinished']);
   const secondPerson = useSecondPerson()('POST /disaster-recovery/start');
   const draft = { ...edited, vault: edited.vault || (vaults.length === 1 ? (vaults[0] ?? '') : '') };
   const planned = planning.data;
@@ -33,20 +38,35 @@ export function DisasterRecovery() {
     setDraft({ ...edited, options: {} });
   };
   const plan = () => {
+    start.reset();
     if (scenario) planning.mutate({ body: requestOf(scenario, draft) }, { onSuccess: () => setStep(2) });
+  };
+  const resume = ({ vault, node, options, plan: { scenario: name } }: UnfinishedRecovery) => {
+    setScenario(scenarios.items.find((one) => one.name === name));
+    setDraft({ vault, node, options, cluster: '' });
+    setStep(1);
+    start.reset();
+    planning.mutate({ body: { scenario: name, vault, node, options } }, { onSuccess: () => setStep(2) });
   };
   const submit = async (reason: string) => {
     if (!scenario || !planned) return;
     const body = { ...requestOf(scenario, draft), node: planned.node, fingerprint: planned.plan.fingerprint };
-    const answer = await start.mutateAsync({ body, reason });
-    told(answer, 'Recovery started.');
-    const started = executed(answer);
-    go(started ? path`/operations/${started.operation}` : '/approvals');
+    try {
+      const answer = await start.mutateAsync({ body, reason });
+      told(answer, 'Recovery started.');
+      const started = executed(answer);
+      go(started ? path`/operations/${started.operation}` : '/approvals');
+    } catch (error) {
+      if (!isPlanChanged(error)) throw error;
+      setStep(1);
+    }
   };
-  const verb = planned?.plan.steps.some(({ done }) => done) ? 'Resume recovery' : 'Start recovery';
+  const verb = planned?.plan.resumes ? 'Resume recovery' : 'Start recovery';
+  const problem = step === 0 ? scenarios.error : isPlanChanged(start.error) ? start.error : planning.error;
 
   return (
     <PageFrame title="Disaster recovery" lead="Recover from a vault. Nothing is changed before you confirm the plan.">
+      <UnfinishedRecoveries onResume={scenarios.pending ? undefined : resume} />
       <Panel title="Recovery wizard">
         <Stepper active={step} size="xs" mb="md" allowNextStepsSelect={false} onStepClick={setStep}>
           <Stepper.Step label="Scenario" />
@@ -54,11 +74,22 @@ export function DisasterRecovery() {
           <Stepper.Step label="Plan" />
         </Stepper>
         <Stack gap="sm">
+          {!registered.pending && !registered.error && vaults.length === 0 && (
+            <Text size="sm">
+              No vault is registered. Add the one with your backups under <Link to="/vaults">Vaults</Link>.
+            </Text>
+          )}
           {step === 0 && (
             <Radio.Group label="What happened?" value={scenario?.name ?? null} onChange={choose}>
               <Stack gap={6} mt={6}>
-                {scenarios.items.map(({ name, situation, description }) => (
-                  <Radio key={name} value={name} label={situation} description={description} />
+                {scenarios.items.map(({ name, situation, description, unavailable }) => (
+                  <Radio
+                    key={name}
+                    value={name}
+                    label={situation}
+                    description={unavailable ?? description}
+                    disabled={Boolean(unavailable)}
+                  />
                 ))}
               </Stack>
             </Radio.Group>
@@ -67,7 +98,7 @@ export function DisasterRecovery() {
             <ScenarioFields scenario={scenario} vaults={vaults} draft={draft} onChange={setDraft} />
           )}
           {step === 2 && planned && <PlanView plan={planned.plan} node={planned.node} />}
-          <ProblemNote error={step === 0 ? scenarios.error : planning.error} />
+          <ProblemNote error={problem} />
           <Group justify="flex-end" gap="xs">
             {step > 0 && (
               <Button variant="default" onClick={() => setStep(step - 1)}>

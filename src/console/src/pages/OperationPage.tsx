@@ -1,4 +1,6 @@
+import { Skeleton } from '@mantine/core';
 import { useGet } from '../api/hooks';
+import { Problem } from '../api/problem';
 import { State } from '../parts/Badge';
 import { BootResult } from '../parts/BootResult';
 import { JobLink, NodeLink } from '../parts/ConsoleLink';
@@ -14,10 +16,12 @@ import { termFor } from '../parts/terms';
 
 /** One run. */
 export function OperationPage({ id }: { id: string }) {
-  const { data, error } = useGet('/operations/{id}', { id }, 2_000);
+  const { data, error, errorUpdateCount } = useGet('/operations/{id}', { id }, 2_000);
   const job = useGet(data && !data.ended ? '/jobs/{job}' : null, { job: data?.job ?? '' }, 2_000).data?.job;
   const trail = [{ to: '/jobs?tab=runs', text: 'Runs' }];
-  if (!data) return <PageFrame title="Run" trail={trail}><ProblemNote error={error} /></PageFrame>;
+  // A run that was just started reaches the history a moment later.
+  const isAwaited = !error || (error instanceof Problem && error.code === 'operation.not-found' && errorUpdateCount < 2);
+  if (!data) return <PageFrame title="Run" trail={trail}>{isAwaited ? <Skeleton height={120} /> : <ProblemNote error={error} />}</PageFrame>;
   return (
     <PageFrame title={`${data.job}, ${moment(data.due)}`} trail={trail} badge={<State of={data.status} />} lead={data.reason} actions={!data.ended && job?.name === data.job && job.present?.id === data.run && <CancelRun job={job} />}>
       <Panel title="Run">

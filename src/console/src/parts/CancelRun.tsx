@@ -8,7 +8,7 @@ export function CancelRun({ job, inRow = false }: { job: JobInfo; inRow?: boolea
     job.kind === 'restore'
       ? 'Files that were already restored stay in the target. The log names any file that is left incomplete.'
       : job.kind === 'recover'
-        ? 'The recovery stays unfinished. A write to a volume continues, and stopped roles stay offline. To resume, open Disaster recovery and enter the same options.'
+        ? 'The recovery stays unfinished. A write to a volume continues, and stopped roles stay offline. Resume it or give it up under Disaster recovery.'
         : 'What it has already written is not undone.';
   return (
     <Act

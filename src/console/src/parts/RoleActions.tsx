@@ -22,7 +22,7 @@ export function RoleActions({ role }: { role: RoleSummary }) {
   return (
     <>
       {single && role.owner && elsewhere && can('POST /roles/{role}/move') && <Button onClick={() => setDialog('move')}>Move…</Button>}
-      {(role.desired === 'offline' || role.phase === 'failed') && <Act needs="POST /roles/{role}/start" params={{ role: role.name }} touches={touches}>Start</Act>}
+      {(role.desired === 'offline' || role.phase === 'failed') && !role.writeBack && <Act needs="POST /roles/{role}/start" params={{ role: role.name }} touches={touches}>Start</Act>}
       {role.desired === 'online' && role.name !== 'management' && (
         <Act needs="POST /roles/{role}/stop" params={{ role: role.name }} touches={touches}
           confirm={{ title: `Stop ${role.name}?`, verb: 'Stop', danger: true, children: <Text size="sm">All resources of the role stay offline until you start it again.</Text> }}>Stop</Act>

@@ -46,7 +46,7 @@ export function ScenarioFields({ scenario, vaults, draft, onChange }: Props) {
       )}
       <Select
         label="Run on"
-        description="The node that keeps the recovery's journal. To resume a recovery, choose the same one."
+        description="The node that keeps the recovery's journal."
         placeholder="Automatic"
         allowDeselect
         data={nodes.map(({ name }) => name)}
