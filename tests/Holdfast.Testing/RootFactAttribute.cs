@@ -1,7 +1,7 @@
 namespace Holdfast.Testing;
 
 /// <summary>A test that is skipped without root, for example because it mounts or creates namespaces.</summary>
-internal sealed class RootFactAttribute : Xunit.FactAttribute
+public sealed class RootFactAttribute : Xunit.FactAttribute
 {
     public RootFactAttribute() => Skip = Problem;
 

@@ -1,7 +1,7 @@
 namespace Holdfast.Testing;
 
 /// <summary>Separates <c>./test</c> from <c>./test --long</c>.</summary>
-internal static class Tier
+public static class Tier
 {
     public const string Name = "Tier";
 

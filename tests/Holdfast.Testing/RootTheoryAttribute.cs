@@ -1,6 +1,6 @@
 namespace Holdfast.Testing;
 
-internal sealed class RootTheoryAttribute : Xunit.TheoryAttribute
+public sealed class RootTheoryAttribute : Xunit.TheoryAttribute
 {
     public RootTheoryAttribute() => Skip = RootFactAttribute.Problem;
 }
