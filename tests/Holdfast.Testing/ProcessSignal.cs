@@ -1,0 +1,12 @@
+namespace Holdfast.Testing;
+
+/// <summary>Linux signal numbers.</summary>
+public enum ProcessSignal
+{
+    Hangup = 1,
+    Interrupt = 2,
+    Kill = 9,
+    Terminate = 15,
+    Continue = 18,
+    Stop = 19,
+}

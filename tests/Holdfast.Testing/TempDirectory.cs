@@ -1,0 +1,45 @@
+namespace Holdfast.Testing;
+
+/// <summary>A temporary directory. Disposal detaches what is mounted in it, and never deletes across a mount.</summary>
+public sealed class TempDirectory(string prefix = "holdfast-") : IDisposable
+{
+    private const nuint RecursivelyPrivate = 0x4000 | 0x40000; // MS_REC | MS_PRIVATE
+    private const int Detach = 2; // MNT_DETACH
+
+    public string Path { get; } = Directory.CreateTempSubdirectory(prefix).FullName;
+
+    public string this[string name] => System.IO.Path.Join(Path, name);
+
+    public override string ToString() => Path;
+
+    public void Dispose()
+    {
+        if (!Directory.Exists(Path))
+            return;
+
+        // The mount table has no symbolic links, and the temporary directory's path may.
+        DetachMounts(NativeMethods.RealPath(Path));
+        try
+        {
+            Directory.Delete(Path, recursive: true);
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            // Read-only directories, names that are not UTF-8, and paths longer than PATH_MAX.
+            TestProcess.Run("sh", "-c", "chmod -R u+rwX \"$0\"; rm -rf --one-file-system \"$0\"", Path).Succeeded();
+        }
+    }
+
+    private static void DetachMounts(string directory)
+    {
+        foreach (var mount in MountPoints.Under(directory, Environment.ProcessId))
+        {
+            // Otherwise the unmount of a recursive bind mount would propagate to its source.
+            _ = NativeMethods.Mount(null, mount, null, RecursivelyPrivate, 0);
+            _ = NativeMethods.Unmount(mount, Detach);
+        }
+
+        if (MountPoints.Under(directory, Environment.ProcessId) is [var remaining, ..])
+            throw new IOException($"{directory} was not deleted, because {remaining} cannot be unmounted.");
+    }
+}
