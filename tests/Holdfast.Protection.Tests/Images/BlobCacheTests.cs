@@ -4,6 +4,7 @@ using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Repository;
+using Holdfast.Vault.Tests.Backends;
 
 namespace Holdfast.Protection.Tests.Images;
 

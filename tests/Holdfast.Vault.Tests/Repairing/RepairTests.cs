@@ -5,6 +5,7 @@ using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repairing;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Tests.Backends;
 using Holdfast.Vault.Tests.Snapshots;
 using Holdfast.Vault.Tests.Vaults;
 

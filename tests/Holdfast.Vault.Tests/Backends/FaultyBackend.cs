@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Vault.Backends;
 
-namespace Holdfast.Vault.Backends;
+namespace Holdfast.Vault.Tests.Backends;
 
 /// <summary>What goes wrong with one call to a vault.</summary>
 public enum Fault
