@@ -5,9 +5,9 @@ namespace Holdfast.Cli.Tests;
 
 public sealed class DeclarationTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-cli-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-cli-");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("/usr/sbin/nginx -g \"daemon off;\"", new[] { "/usr/sbin/nginx", "-g", "daemon off;" })]
@@ -69,7 +69,7 @@ public sealed class DeclarationTests : IDisposable
     [Fact]
     public async Task Checking_a_file_names_each_mistake_with_its_place()
     {
-        var file = Path.Combine(_folder, "roles.yaml");
+        var file = Path.Combine(_folder.Path, "roles.yaml");
         await File.WriteAllTextAsync(file, "roles:\n  web:\n    resorces: {}\n    weight: many\n");
 
         var ran = await CommandLineRun.OfAsync(["config", "check", file]);
@@ -83,7 +83,7 @@ public sealed class DeclarationTests : IDisposable
     [Fact]
     public async Task A_file_that_is_well_lists_its_roles()
     {
-        var file = Path.Combine(_folder, "roles.yaml");
+        var file = Path.Combine(_folder.Path, "roles.yaml");
         await File.WriteAllTextAsync(file, "roles:\n  web: {}\n  orders: {}\n");
 
         var ran = await CommandLineRun.OfAsync(["config", "check", file]);
@@ -107,7 +107,7 @@ public sealed class DeclarationTests : IDisposable
     {
         await using var agent = await FakeAgent.StartAsync();
         agent.On("DELETE /v1/roles/web", """{"message":"web is deleted."}""").On("DELETE /v1/roles/orders", """{"message":"orders is deleted."}""");
-        var file = Path.Combine(_folder, "roles.yaml");
+        var file = Path.Combine(_folder.Path, "roles.yaml");
         await File.WriteAllTextAsync(file, "roles:\n  web: {}\n  orders: {}\n");
 
         var ran = await agent.RunAsync("delete", "-f", file);

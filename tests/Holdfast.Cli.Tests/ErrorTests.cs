@@ -33,11 +33,10 @@ public sealed class ErrorTests
     [Fact]
     public async Task Without_an_agent_the_error_says_how_to_start_one()
     {
-        var folder = Directory.CreateTempSubdirectory("holdfast-cli-").FullName;
+        using var folder = new TempDirectory("holdfast-cli-");
 
-        var ran = await CommandLineRun.OfAsync(["role", "list", "--run-dir", folder]);
+        var ran = await CommandLineRun.OfAsync(["role", "list", "--run-dir", folder.Path]);
 
-        Directory.Delete(folder);
         Assert.Equal(5, ran.Exit);
         Assert.Equal($"error: No Holdfast agent is listening on {folder}/agent.sock. Start it: systemctl start holdfast (or 'holdfast dev' to try it out). [agent.not-running]\n", ran.Error);
     }

@@ -5,9 +5,9 @@ public sealed class PolicyTests : IDisposable
     private const string Service = "/v1/management/service/api/v1";
     private const string Mixed = "roles: { web: {} }\n---\nkind: Policy\nname: gold\nthings: [{ tree: /srv }]\nvaults: office\nschedule: every 1h\n";
     private const string Gold = """{"name":"gold","suspended":false,"things":[{"kind":"tree","name":"/srv"}],"vaults":["office"],"schedule":{"when":"every 1h","notOn":["sat"]},"rpoSeconds":7200}""";
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-cli-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-cli-");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_file_with_a_policy_goes_to_the_management_service_whole()
@@ -88,7 +88,7 @@ public sealed class PolicyTests : IDisposable
 
     private async Task<string> FileAsync(string text)
     {
-        var file = Path.Combine(_folder, $"{Guid.NewGuid():n}.yaml");
+        var file = Path.Combine(_folder.Path, $"{Guid.NewGuid():n}.yaml");
         await File.WriteAllTextAsync(file, text);
         return file;
     }

@@ -8,7 +8,7 @@ public sealed class S3VaultTests(SwiftServer server) : IClassFixture<SwiftServer
 {
     private const string Password = "secret";
 
-    private readonly Scratch _scratch = new();
+    private readonly TempDirectory _scratch = new();
 
     public void Dispose() => _scratch.Dispose();
 
@@ -56,12 +56,8 @@ public sealed class S3VaultTests(SwiftServer server) : IClassFixture<SwiftServer
 
     private void Restic(string vault, params string[] arguments)
     {
-        var start = new ProcessStartInfo("/usr/bin/restic", ["--no-cache", "-r", vault, .. arguments]) { RedirectStandardError = true, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("/usr/bin/restic", ["--no-cache", "-r", vault, .. arguments]);
         foreach (var (name, value) in new[] { ("RESTIC_PASSWORD", Password), ("AWS_ACCESS_KEY_ID", SwiftServer.KeyId), ("AWS_SECRET_ACCESS_KEY", SwiftServer.Secret), ("TMPDIR", _scratch.Path) }) start.Environment[name] = value;
-        using var process = Process.Start(start)!;
-        var error = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        Assert.True(process.ExitCode == 0, $"restic {string.Join(' ', arguments)}: {process.ExitCode}\n{output}\n{error.Result}");
+        TestProcess.Run(start).Succeeded();
     }
 }

@@ -59,14 +59,11 @@ public sealed class ScratchVault : IDisposable
 
     public string Run(string program, string[] arguments, string timeZone)
     {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardError = true, RedirectStandardOutput = true, WorkingDirectory = Folder };
+        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = Folder };
         foreach (var (name, value) in new[] { ("RESTIC_PASSWORD", Password), ("HOLDFAST_PASSWORD", Password), ("HOLDFAST_VAULT", Vault), ("TMPDIR", Folder), ("TZ", timeZone) }) start.Environment[name] = value;
-        using var process = Process.Start(start)!;
-        var error = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', arguments)}: {process.ExitCode}\n{output}\n{error.Result}");
-        return output;
+        var result = TestProcess.Run(start);
+        Assert.True(result.ExitCode == 0, $"{program} {string.Join(' ', arguments)}: {result.ExitCode}\n{result.Output}\n{result.Errors}");
+        return result.Output;
     }
 
     public void Dispose() => Directory.Delete(Folder, recursive: true);

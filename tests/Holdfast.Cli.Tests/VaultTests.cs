@@ -4,11 +4,11 @@ namespace Holdfast.Cli.Tests;
 
 public sealed class VaultTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-cli-vault-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-cli-vault-");
 
-    private string Vault => Path.Combine(_folder, "vault");
+    private string Vault => Path.Combine(_folder.Path, "vault");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_vault_is_made_and_its_password_changed()
@@ -70,7 +70,7 @@ public sealed class VaultTests : IDisposable
 
     private string PasswordFile(string password)
     {
-        var path = Path.Combine(_folder, password);
+        var path = Path.Combine(_folder.Path, password);
         File.WriteAllText(path, password + "\n");
         return path;
     }

@@ -13,11 +13,11 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
     private const int MaxSteps = 20;
     private const string VaultName = "the vault's place";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("hfc-first").FullName;
+    private readonly TempDirectory _folder = new("hfc-first");
     private IPage _page = null!;
     private int _steps;
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [ConsoleFact]
     public async Task A_file_is_restored_within_twenty_steps_and_the_sheet_alone_opens_the_vault()
@@ -34,7 +34,7 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
             _page = window.Page;
             await window.LoadAsync("/");
 
-            await SignInAsync(await service.OneTimePassword);
+            await SignInAsync(service.OneTimePassword);
             sheet = await CreateVaultAsync(window);
             await BackUpAndRestoreAsync(window);
 
@@ -172,17 +172,10 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
     {
         var commands = sheet.Split($"With {program}:\n")[1].Split("\n\n")[0];
         var directory = Directory.CreateDirectory(In(program)).FullName;
-        var start = new ProcessStartInfo("sh", ["-ec", commands])
-        {
-            WorkingDirectory = directory,
-            RedirectStandardOutput = true,
-        };
+        var start = new ProcessStartInfo("sh", ["-ec", commands]) { WorkingDirectory = directory };
         start.Environment["PATH"] = $"{Path.Join(DevService.Root(), "dist")}:/usr/bin:/bin";
         start.Environment["XDG_CACHE_HOME"] = directory;
-        using var shell = Process.Start(start)!;
-        var output = await shell.StandardOutput.ReadToEndAsync();
-        await shell.WaitForExitAsync();
-        Assert.True(shell.ExitCode == 0, output);
+        (await TestProcess.RunAsync(start)).Succeeded();
         return Path.Join(directory, "restored");
     }
 
@@ -202,5 +195,5 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
 
     private ILocator Field(string name) => _page.GetByRole(AriaRole.Textbox, new() { Name = name, Exact = true });
 
-    private string In(string name) => Path.Join(_folder, name);
+    private string In(string name) => Path.Join(_folder.Path, name);
 }

@@ -11,13 +11,10 @@ public sealed class ScriptTests
     [InlineData("test")]
     public async Task Its_types_and_its_own_tests_hold(string script)
     {
-        var start = new ProcessStartInfo("npm", ["run", "--silent", script]) { WorkingDirectory = Path.Combine(DevService.Root(), "src", "console"), RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo("npm", ["run", "--silent", script]) { WorkingDirectory = Path.Combine(DevService.Root(), "src", "console") };
         start.Environment["npm_config_update_notifier"] = "false";
         start.Environment["NO_COLOR"] = "1";
-        using var process = Process.Start(start)!;
-        var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
 
-        Assert.True(process.ExitCode == 0, $"{await output}\n{await error}");
+        (await TestProcess.RunAsync(start, TimeSpan.FromMinutes(10))).Succeeded();
     }
 }

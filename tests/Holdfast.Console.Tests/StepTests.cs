@@ -346,8 +346,7 @@ public sealed class StepTests(Browser browser)
         foreach (var content in (string[])["flour", "flour and sugar"])
         {
             await File.WriteAllTextAsync(Path.Combine(state, "list.txt"), content);
-            using var backup = System.Diagnostics.Process.Start(Path.Combine(DevService.Root(), "dist", "holdfast"), ["backup", Path.Combine(state, "list.txt"), "--vault", Path.Combine(state, "pantry"), "--password-file", Path.Combine(state, "pantry.key")]);
-            await backup.WaitForExitAsync();
+            (await TestProcess.RunAsync(Path.Combine(DevService.Root(), "dist", "holdfast"), ["backup", Path.Combine(state, "list.txt"), "--vault", Path.Combine(state, "pantry"), "--password-file", Path.Combine(state, "pantry.key")])).Succeeded();
         }
 
         await window.GoAsync("/vaults/pantry", "pantry");

@@ -6,6 +6,18 @@ namespace Holdfast.Testing;
 /// </summary>
 public static class Safety
 {
+    public static void Check(Action check)
+    {
+        try
+        {
+            check();
+        }
+        catch (Exception failure) when (failure is not SafetyViolationException)
+        {
+            throw new SafetyViolationException(failure.Message, failure);
+        }
+    }
+
     public static async Task CheckAsync(Func<Task> check)
     {
         try

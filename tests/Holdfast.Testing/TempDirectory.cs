@@ -10,6 +10,8 @@ public sealed class TempDirectory(string prefix = "holdfast-") : IDisposable
 
     public string this[string name] => System.IO.Path.Join(Path, name);
 
+    public DirectoryInfo CreateSubdirectory(string name) => Directory.CreateDirectory(this[name]);
+
     public override string ToString() => Path;
 
     public void Dispose()
@@ -36,7 +38,10 @@ public sealed class TempDirectory(string prefix = "holdfast-") : IDisposable
         {
             // Otherwise the unmount of a recursive bind mount would propagate to its source.
             _ = NativeMethods.Mount(null, mount, null, RecursivelyPrivate, 0);
-            _ = NativeMethods.Unmount(mount, Detach);
+
+            // Without root, the setuid program can still detach this user's FUSE mounts.
+            if (NativeMethods.Unmount(mount, Detach) != 0)
+                TestProcess.Run("umount", "--lazy", "--no-canonicalize", mount);
         }
 
         if (MountPoints.Under(directory, Environment.ProcessId) is [var remaining, ..])

@@ -31,6 +31,8 @@ public sealed class TestProcess : IDisposable
 
     public bool HasExited => _process.HasExited;
 
+    public int ExitCode => _process.ExitCode;
+
     /// <summary>Gets standard input. It is closed unless <c>RedirectStandardInput</c> was set.</summary>
     public StreamWriter Input => _process.StandardInput;
 
@@ -38,7 +40,7 @@ public sealed class TestProcess : IDisposable
 
     public string Errors => _errors.ToString();
 
-    private ProcessResult Result => new(_process.ExitCode, Output, Errors);
+    private ProcessResult Result => new(ExitCode, Output, Errors);
 
     public static TestProcess Start(ProcessStartInfo start) => new(start);
 

@@ -1,4 +1,3 @@
-using Holdfast.Linux.Processes;
 using static Holdfast.Volumes.Tests.Support.PosixFile;
 
 namespace Holdfast.Volumes.Tests;
@@ -17,7 +16,7 @@ public sealed class AvailabilityTests
         Assert.Equal(Errno.InputOutput, ErrorOf(() => file.Write("fail")));
         lab.StartServer();
 
-        await Wait.UntilAsync(() => ErrorOf(file.Sync) == 0, "the new server");
+        await Wait.ForDataAsync(() => ErrorOf(file.Sync) == 0, "the new server");
         Assert.Equal("kept", file.Text);
     }
 
@@ -72,19 +71,17 @@ public sealed class AvailabilityTests
         await lab.RunAsync("touch a/f");
         await lab.StopServerAsync(Fault.Move);
         const string Script = """exec perl -e '$SIG{TERM} = sub {}; stat("a/f") or die $!'""";
-        using var killed = ChildProcess.Start(Shell.Of(lab.Disk.Workspace, Script));
-        using var signalled = ChildProcess.Start(Shell.Of(lab.Disk.Workspace, Script));
+        using var killed = TestProcess.Start(Shell.Of(lab.Disk.Workspace, Script));
+        using var signalled = TestProcess.Start(Shell.Of(lab.Disk.Workspace, Script));
         await Wait.UntilAsync(() => IsWaiting(killed) && IsWaiting(signalled), "the programs to wait");
 
-        signalled.Terminate();
-        killed.Kill();
-        await killed.WaitForExitAsync(default).WaitAsync(Wait.Limit);
+        signalled.Signal(ProcessSignal.Terminate);
+        await killed.KillAsync();
         lab.StartServer();
 
-        await signalled.WaitForExitAsync(default).WaitAsync(Wait.Limit);
-        Assert.Equal(0, signalled.ExitCode);
+        (await signalled.WaitForExitAsync()).Succeeded();
 
-        static bool IsWaiting(ChildProcess program) =>
+        static bool IsWaiting(TestProcess program) =>
             File.ReadAllText($"/proc/{program.Id}/wchan") == "request_wait_answer";
     }
 

@@ -11,13 +11,13 @@ public sealed class PostgresNodeCheckTests : IDisposable
 {
     private const UnixFileMode Open = (UnixFileMode)0b111_101_101;
 
-    private readonly string _root = Directory.CreateTempSubdirectory("hf-pgcheck").FullName;
+    private readonly TempDirectory _root = new("hf-pgcheck");
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
 
     public PostgresNodeCheckTests()
     {
-        File.SetUnixFileMode(_root, Open);
-        File.SetUnixFileMode(Directory.CreateDirectory($"{_root}/data").FullName, Open);
+        File.SetUnixFileMode(_root.Path, Open);
+        File.SetUnixFileMode(Directory.CreateDirectory($"{_root.Path}/data").FullName, Open);
         Write("postgres", "#!/bin/sh\necho 'postgres (PostgreSQL) 15.8'");
         foreach (var program in (string[])["initdb", "pg_basebackup", "pg_rewind", "pg_controldata"])
             Write(program);
@@ -26,7 +26,7 @@ public sealed class PostgresNodeCheckTests : IDisposable
     public void Dispose()
     {
         _listener.Dispose();
-        Directory.Delete(_root, recursive: true);
+        _root.Dispose();
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class PostgresNodeCheckTests : IDisposable
     [Fact]
     public async Task Old_or_incomplete_programs_are_refused()
     {
-        File.Delete($"{_root}/pg_rewind");
+        File.Delete($"{_root.Path}/pg_rewind");
         Assert.Equal(["bin"], await RefusedKeysAsync());
         Write("pg_rewind");
         Write("postgres", "#!/bin/sh\necho 'postgres (PostgreSQL) 12.20'");
@@ -88,7 +88,7 @@ public sealed class PostgresNodeCheckTests : IDisposable
         bool isRefused
     )
     {
-        Write("pg_config", $"#!/bin/sh\necho {_root}");
+        Write("pg_config", $"#!/bin/sh\necho {_root.Path}");
         Write("present.so");
 
         Assert.Equal(isRefused ? 1 : 0, (await RefusedKeysAsync($"parameters: {{ {parameters} }}")).Length);
@@ -103,14 +103,14 @@ public sealed class PostgresNodeCheckTests : IDisposable
 
     private void Write(string path, string text = "")
     {
-        File.WriteAllText($"{_root}/{path}", text);
-        File.SetUnixFileMode($"{_root}/{path}", Open);
+        File.WriteAllText($"{_root.Path}/{path}", text);
+        File.SetUnixFileMode($"{_root.Path}/{path}", Open);
     }
 
     private async Task<string[]> RefusedKeysAsync(string properties = "", bool exists = false)
     {
         var role = DatabaseDeclarationTests.Role(
-            $"port: 1024, user: {RunAs.DefaultUser}, bin: {_root}, data: {_root}/data, {properties}"
+            $"port: 1024, user: {RunAs.DefaultUser}, bin: {_root.Path}, data: {_root.Path}/data, {properties}"
         );
         var check = new PostgresNodeCheck(
             role,

@@ -14,7 +14,7 @@ public sealed class EtcdSupervisorTests : IDisposable
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
-    private readonly string _state = Directory.CreateTempSubdirectory("holdfast-etcd-").FullName;
+    private readonly TempDirectory _state = new("holdfast-etcd-");
     private readonly FakeLeash _leash = new();
     private readonly SemaphoreSlim _turn = new(1, 1);
 
@@ -23,7 +23,7 @@ public sealed class EtcdSupervisorTests : IDisposable
     public void Dispose()
     {
         _turn.Dispose();
-        Directory.Delete(_state, recursive: true);
+        _state.Dispose();
     }
 
     [Fact]
@@ -65,10 +65,10 @@ public sealed class EtcdSupervisorTests : IDisposable
             ClusterId = "id", ClusterName = "office", Node = "a", Address = "10.0.0.5", Store = StoreKind.Etcd, Voter = true, Voters = ["10.0.0.5"], Profile = "lan",
             EtcdInitialCluster = "a=https://10.0.0.5:2380", EtcdInitialState = "new",
         };
-        var trust = Directory.CreateDirectory(Path.Combine(_state, "trust")).FullName;
+        var trust = Directory.CreateDirectory(Path.Combine(_state.Path, "trust")).FullName;
         var keys = new NodeKeys(trust);
         File.WriteAllText(keys.AuthorityFile, ClusterAuthority.Create("office", simulation.Time.GetUtcNow()).Certificate.ExportCertificatePem());
         var journal = new EventJournal(null, NodeClock.Instance, simulation.Time, NullLogger<EventJournal>.Instance);
-        return (new EtcdSupervisor(identity, keys, _state, TimingProfile.Lan, _leash, simulation.Time, journal), journal);
+        return (new EtcdSupervisor(identity, keys, _state.Path, TimingProfile.Lan, _leash, simulation.Time, journal), journal);
     }
 }

@@ -8,11 +8,11 @@ namespace Holdfast.Agent.Tests.Events;
 public sealed class EventJournalTests : IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
-    private readonly string _directory = Directory.CreateTempSubdirectory("holdfast-journal-").FullName;
+    private readonly TempDirectory _directory = new("holdfast-journal-");
 
-    private string PathOfFile => Path.Combine(_directory, "events.log");
+    private string PathOfFile => Path.Combine(_directory.Path, "events.log");
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    public void Dispose() => _directory.Dispose();
 
     [Fact]
     public async Task What_was_recorded_is_there_after_a_restart_with_all_its_fields()
@@ -91,7 +91,7 @@ public sealed class EventJournalTests : IDisposable
     [Fact]
     public async Task A_folder_that_is_gone_stops_nobody_from_recording()
     {
-        await using var journal = new EventJournal(Path.Combine(_directory, "missing", "events.log"), NodeClock.Instance, TimeProvider.System, NullLogger<EventJournal>.Instance);
+        await using var journal = new EventJournal(Path.Combine(_directory.Path, "missing", "events.log"), NodeClock.Instance, TimeProvider.System, NullLogger<EventJournal>.Instance);
 
         journal.Add("one", "1");
 
@@ -127,10 +127,10 @@ public sealed class EventJournalTests : IDisposable
         {
             journal.Add("tick", "1");
             await journal.FlushAsync(default);
-            Directory.Move(_directory, _directory + "-away");
+            Directory.Move(_directory.Path, _directory.Path + "-away");
             journal.Add("tick", "2");
             await journal.FlushAsync(default);
-            Directory.Move(_directory + "-away", _directory);
+            Directory.Move(_directory.Path + "-away", _directory.Path);
             journal.Add("tick", "3");
         }
 

@@ -5,11 +5,11 @@ namespace Holdfast.Agent.Tests.Events;
 
 public sealed class JournalFileTests : IDisposable
 {
-    private readonly string _directory = Directory.CreateTempSubdirectory("holdfast-journal-").FullName;
+    private readonly TempDirectory _directory = new("holdfast-journal-");
 
-    private string PathOfFile => Path.Combine(_directory, "events.jsonl");
+    private string PathOfFile => Path.Combine(_directory.Path, "events.jsonl");
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    public void Dispose() => _directory.Dispose();
 
     [Fact]
     public void Whatever_number_is_asked_for_what_follows_is_found_across_files_and_beside_lines_that_are_none()
@@ -35,7 +35,7 @@ public sealed class JournalFileTests : IDisposable
 
         for (var i = 1; i <= 100; i++) Append(file, i);
 
-        Assert.Equal(JournalFile.Segments, Directory.GetFiles(_directory).Length);
+        Assert.Equal(JournalFile.Segments, Directory.GetFiles(_directory.Path).Length);
         var left = file.ReadAfter(0, 1000);
         Assert.True(left[0].Id!.Number > 1);
         Assert.Equal(Enumerable.Range((int)left[0].Id!.Number, left.Count), left.Select(entry => (int)entry.Id!.Number));

@@ -13,16 +13,16 @@ public sealed class LegacyFenceSecretsTests : IDisposable
     private const string Stored = "power fence_test token=sesame plug=1";
     private const string Masked = "power fence_test token=*** plug=1";
     private static readonly DateTimeOffset At = DateTimeOffset.UnixEpoch;
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("holdfast-secrets-");
+    private readonly TempDirectory _directory = new("holdfast-secrets-");
 
-    public void Dispose() => _directory.Delete(recursive: true);
+    public void Dispose() => _directory.Dispose();
 
     [Theory]
     [InlineData("node.set")]
     [InlineData("audit")]
     public void Old_journal_entries_are_masked_when_read(string kind)
     {
-        var journal = new JournalFile(Path.Combine(_directory.FullName, "events.jsonl"));
+        var journal = new JournalFile(Path.Combine(_directory.Path, "events.jsonl"));
         var entry = new ClusterEvent(At, 0, "a", kind, null, null, null, Stored, null)
         {
             Id = journal.Open() with { Number = 1 },

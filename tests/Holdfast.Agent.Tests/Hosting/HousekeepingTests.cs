@@ -8,9 +8,9 @@ namespace Holdfast.Agent.Tests.Hosting;
 
 public sealed class HousekeepingTests : IDisposable
 {
-    private readonly string _state = Directory.CreateTempSubdirectory("holdfast-house-").FullName;
+    private readonly TempDirectory _state = new("holdfast-house-");
 
-    public void Dispose() => Directory.Delete(_state, recursive: true);
+    public void Dispose() => _state.Dispose();
 
     [Fact]
     public void A_loop_that_breaks_begins_anew_and_is_told_of_once() => SimulationRun.Play(1, async simulation =>
@@ -36,15 +36,15 @@ public sealed class HousekeepingTests : IDisposable
     [Fact]
     public async Task What_could_not_be_written_of_an_identity_is_not_taken_for_known()
     {
-        var options = new AgentOptions { StateDirectory = _state, RunDirectory = _state };
+        var options = new AgentOptions { StateDirectory = _state.Path, RunDirectory = _state.Path };
         await using var follower = new LocalNode(new NodeIdentity { ClusterId = "id", ClusterName = "office", Node = "a", Address = "", Store = StoreKind.Embedded, Voter = true, Voters = [], Profile = "lan" }, options);
-        var obstacle = Directory.CreateDirectory(NodeIdentity.PathIn(_state) + ".new");
+        var obstacle = Directory.CreateDirectory(NodeIdentity.PathIn(_state.Path) + ".new");
 
         Assert.ThrowsAny<Exception>(() => follower.Keep(known => known with { Generation = 7 }));
         Assert.Equal(0, follower.Identity.Generation);
 
         obstacle.Delete();
         follower.Keep(known => known with { Generation = 7 });
-        Assert.Equal((7, 7), (follower.Identity.Generation, NodeIdentity.Load(_state)!.Generation));
+        Assert.Equal((7, 7), (follower.Identity.Generation, NodeIdentity.Load(_state.Path)!.Generation));
     }
 }

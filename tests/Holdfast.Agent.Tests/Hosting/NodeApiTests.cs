@@ -17,7 +17,7 @@ namespace Holdfast.Agent.Tests.Hosting;
 /// <summary>The real features behind a real socket, on an empty embedded store and without their loops.</summary>
 public sealed class NodeApiTests : IAsyncLifetime, IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-api-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-api-");
     private readonly EventJournal _journal;
     private readonly NodeRuntime _runtime;
     private readonly WebApplication _app;
@@ -26,7 +26,7 @@ public sealed class NodeApiTests : IAsyncLifetime, IDisposable
 
     public NodeApiTests()
     {
-        var options = new AgentOptions { StateDirectory = _folder, RunDirectory = _folder };
+        var options = new AgentOptions { StateDirectory = _folder.Path, RunDirectory = _folder.Path };
         var identity = new NodeIdentity
         {
             ClusterId = "1",
@@ -39,7 +39,7 @@ public sealed class NodeApiTests : IAsyncLifetime, IDisposable
             Profile = "standard",
         };
         _journal = new(
-            Path.Combine(_folder, "events.jsonl"),
+            Path.Combine(_folder.Path, "events.jsonl"),
             NodeClock.Instance,
             TimeProvider.System,
             NullLogger<EventJournal>.Instance
@@ -73,7 +73,7 @@ public sealed class NodeApiTests : IAsyncLifetime, IDisposable
         await _app.DisposeAsync();
         await _runtime.DisposeAsync();
         await _journal.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     public void Dispose() => _http.Dispose();

@@ -11,36 +11,36 @@ public sealed class NodeIdentityTests : IDisposable
         EtcdInitialCluster = "a=https://10.0.0.5:2380", EtcdInitialState = "new", Voters = ["10.0.0.5", "10.0.0.6"], Profile = "lan",
     };
 
-    private readonly string _directory = Directory.CreateTempSubdirectory("holdfast-identity-").FullName;
+    private readonly TempDirectory _directory = new("holdfast-identity-");
 
-    private string PathOfFile => Path.Combine(_directory, "node.json");
+    private string PathOfFile => Path.Combine(_directory.Path, "node.json");
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public void A_machine_without_the_file_belongs_to_no_cluster() => Assert.Null(NodeIdentity.Load(_directory));
+    public void A_machine_without_the_file_belongs_to_no_cluster() => Assert.Null(NodeIdentity.Load(_directory.Path));
 
     [Fact]
     public void What_was_saved_is_loaded_and_nothing_else_is_left_behind()
     {
-        Identity.Save(_directory);
+        Identity.Save(_directory.Path);
 
-        var loaded = NodeIdentity.Load(_directory)!;
+        var loaded = NodeIdentity.Load(_directory.Path)!;
 
         Assert.Equal(Identity.Voters, loaded.Voters);
         Assert.Equal(Identity, loaded with { Voters = Identity.Voters });
-        Assert.Equal([PathOfFile], Directory.GetFiles(_directory));
+        Assert.Equal([PathOfFile], Directory.GetFiles(_directory.Path));
     }
 
     [Fact]
     public void A_crash_while_saving_leaves_the_old_identity()
     {
-        Identity.Save(_directory);
+        Identity.Save(_directory.Path);
         File.WriteAllText(PathOfFile + ".new", "{ \"clust");
 
-        Assert.Equal("a", NodeIdentity.Load(_directory)!.Node);
-        (Identity with { Profile = "wan" }).Save(_directory);
-        Assert.Equal("wan", NodeIdentity.Load(_directory)!.Profile);
+        Assert.Equal("a", NodeIdentity.Load(_directory.Path)!.Node);
+        (Identity with { Profile = "wan" }).Save(_directory.Path);
+        Assert.Equal("wan", NodeIdentity.Load(_directory.Path)!.Profile);
     }
 
     [Theory]
@@ -54,6 +54,6 @@ public sealed class NodeIdentityTests : IDisposable
     {
         File.WriteAllText(PathOfFile, content);
 
-        Assert.Equal("state.damaged", Assert.Throws<HoldfastException>(() => NodeIdentity.Load(_directory)).Code);
+        Assert.Equal("state.damaged", Assert.Throws<HoldfastException>(() => NodeIdentity.Load(_directory.Path)).Code);
     }
 }

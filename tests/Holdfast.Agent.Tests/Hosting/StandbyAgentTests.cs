@@ -12,34 +12,34 @@ public sealed class StandbyAgentTests : IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly byte[] Welcome = [9, 0, 0, 0, 64, 1, 0, 0, 0, 1, 0, 0, 0];
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-standby-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-standby-");
     private readonly Socket _leash = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
     private readonly TaskCompletionSource _rehearsed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public StandbyAgentTests()
     {
-        _leash.Bind(new UnixDomainSocketEndPoint(Path.Combine(_folder, "leash.sock")));
+        _leash.Bind(new UnixDomainSocketEndPoint(Path.Combine(_folder.Path, "leash.sock")));
         _leash.Listen();
     }
 
-    private AgentOptions Options => new() { StateDirectory = _folder, RunDirectory = _folder };
+    private AgentOptions Options => new() { StateDirectory = _folder.Path, RunDirectory = _folder.Path };
 
     public void Dispose()
     {
         _leash.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
     public async Task A_standby_of_an_embedded_store_leaves_it_alone()
     {
-        Identity(StoreKind.Embedded).Save(_folder);
+        Identity(StoreKind.Embedded).Save(_folder.Path);
         var waiting = Standby().WaitForControlAsync(default);
         using var connection = await _leash.AcceptAsync();
         await _rehearsed.Task.WaitAsync(Limit);
 
         Assert.False(waiting.IsCompleted);
-        Assert.Equal(["leash.sock", "node.json"], Directory.GetFiles(_folder).Select(Path.GetFileName).Order());
+        Assert.Equal(["leash.sock", "node.json"], Directory.GetFiles(_folder.Path).Select(Path.GetFileName).Order());
         await connection.SendAsync(Welcome);
 
         var (leash, follower) = await waiting.WaitAsync(Limit);
@@ -68,8 +68,8 @@ public sealed class StandbyAgentTests : IDisposable
         Join();
         var waiting = Standby().WaitForControlAsync(default);
         using var connection = await _leash.AcceptAsync();
-        (Identity(StoreKind.Etcd) with { Voters = ["127.0.0.3"] }).Save(_folder);
-        File.SetLastWriteTimeUtc(NodeIdentity.PathIn(_folder), DateTime.UnixEpoch); // Certainly another time than before.
+        (Identity(StoreKind.Etcd) with { Voters = ["127.0.0.3"] }).Save(_folder.Path);
+        File.SetLastWriteTimeUtc(NodeIdentity.PathIn(_folder.Path), DateTime.UnixEpoch); // Certainly another time than before.
         await connection.SendAsync(Welcome);
 
         var (leash, follower) = await waiting.WaitAsync(Limit);
@@ -84,7 +84,7 @@ public sealed class StandbyAgentTests : IDisposable
         Join();
         var keys = new NodeKeys(LocalNode.TrustFolder(Options));
         keys.InstallStoreAddress("postgres://holdfast:old@127.0.0.1:1/shop");
-        Identity(StoreKind.Postgres).Save(_folder);
+        Identity(StoreKind.Postgres).Save(_folder.Path);
         var waiting = Standby().WaitForControlAsync(default);
         using var connection = await _leash.AcceptAsync();
         keys.InstallStoreAddress("postgres://holdfast:new@127.0.0.1:2/shop");
@@ -113,6 +113,6 @@ public sealed class StandbyAgentTests : IDisposable
         var authority = ClusterAuthority.Create("shop", now);
         using var certificate = authority.Sign(keys.Request(new NodeName("a")), new NodeName("a"), "127.0.0.1", now);
         keys.Install(authority.Certificate.ExportCertificatePem(), certificate.ExportCertificatePem(), new byte[32], authority.Revoke(null, [], now).List);
-        Identity(StoreKind.Etcd).Save(_folder);
+        Identity(StoreKind.Etcd).Save(_folder.Path);
     }
 }

@@ -175,7 +175,7 @@ public sealed class JobDeskTests : IAsyncLifetime
         await _world.LedgerAsync(ledger => ledger.Open is { State: JobState.Running });
 
         _world.Restart();
-        while (JobWorld.IsOpen(start.Command[3])) await Task.Yield(); // The agent is gone only now, and nobody else has the pipe.
+        await Wait.UntilAsync(() => !JobWorld.IsOpen(start.Command[3])); // The agent is gone only now, and nobody else has the pipe.
         await _world.TakeUpAsync(1, new HeldUnit("nightly/job", UnitKind.Process, "nightly", new RoleEpoch(1, 1), start.Tag, 4711));
 
         var told = WorkerJson.ReadAssignment(await _world.ReadAsync(start))!;

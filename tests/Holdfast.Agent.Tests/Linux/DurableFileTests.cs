@@ -6,9 +6,9 @@ public sealed class DurableFileTests : IDisposable
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-durable-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-durable-");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void A_write_replaces_the_file_and_leaves_no_other()
@@ -18,7 +18,7 @@ public sealed class DurableFileTests : IDisposable
         DurableFile.Write(path, "new"u8, OwnerOnly);
 
         Assert.Equal(("new", OwnerOnly), (File.ReadAllText(path), File.GetUnixFileMode(path)));
-        Assert.Equal([path], Directory.GetFiles(_folder));
+        Assert.Equal([path], Directory.GetFiles(_folder.Path));
     }
 
     [Fact]
@@ -37,12 +37,12 @@ public sealed class DurableFileTests : IDisposable
     {
         Assert.Throws<IOException>(() => DurableFolder.Sync("/proc"));
         DurableFolder.Sync("/proc", ifSupported: true);
-        Assert.Throws<IOException>(() => DurableFolder.Sync(Path.Combine(_folder, "missing"), ifSupported: true));
+        Assert.Throws<IOException>(() => DurableFolder.Sync(Path.Combine(_folder.Path, "missing"), ifSupported: true));
     }
 
     private string Create(string name, string content)
     {
-        var path = Path.Combine(_folder, name);
+        var path = Path.Combine(_folder.Path, name);
         File.WriteAllText(path, content);
         return path;
     }

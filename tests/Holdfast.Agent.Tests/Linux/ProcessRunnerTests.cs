@@ -13,7 +13,7 @@ public sealed class ProcessRunnerTests
 
         var result = await ProcessRunner.RunAsync(Shell("cat; echo problem >&2; exit 3"), options, default);
 
-        Assert.Equal(new ProcessResult(3, "päss\n", "problem\n"), result);
+        Assert.Equal(new Holdfast.Linux.Processes.ProcessResult(3, "päss\n", "problem\n"), result);
     }
 
     [Fact]

@@ -5,20 +5,20 @@ namespace Holdfast.Agent.Tests.Looks;
 
 public sealed class MachineContentsTests : IDisposable
 {
-    private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("hf-contents");
+    private readonly TempDirectory _root = new("hf-contents");
 
-    public void Dispose() => _root.Delete(recursive: true);
+    public void Dispose() => _root.Dispose();
 
     [Fact]
     public async Task Only_directories_are_listed_and_only_up_to_the_limit()
     {
         _root.CreateSubdirectory("two\nlines");
         var many = _root.CreateSubdirectory("-many");
-        await File.WriteAllTextAsync(Path.Join(_root.FullName, "file"), "");
+        await File.WriteAllTextAsync(Path.Join(_root.Path, "file"), "");
         for (var number = 0; number <= DirectoryListing.Limit; number++)
             many.CreateSubdirectory($"d{number}");
 
-        var (few, capped) = (await ListAsync(_root.FullName), await ListAsync(many.FullName));
+        var (few, capped) = (await ListAsync(_root.Path), await ListAsync(many.FullName));
 
         Assert.Equal(["-many", "two\nlines"], few.Directories);
         Assert.Equal(
@@ -31,10 +31,10 @@ public sealed class MachineContentsTests : IDisposable
     public async Task A_relative_path_a_missing_directory_and_another_accounts_directory_are_refused()
     {
         Assert.Equal("directory.invalid", await RefusalAsync("-delete"));
-        Assert.Equal("directory.unreadable", await RefusalAsync(Path.Join(_root.FullName, "missing")));
+        Assert.Equal("directory.unreadable", await RefusalAsync(Path.Join(_root.Path, "missing")));
         Assert.Equal(
             Environment.IsPrivilegedProcess ? "directory.unreadable" : "directory.invalid",
-            await RefusalAsync(_root.FullName, "nobody")
+            await RefusalAsync(_root.Path, "nobody")
         );
     }
 
@@ -51,7 +51,7 @@ public sealed class MachineContentsTests : IDisposable
 
         Assert.Equal(
             [new RunningDatabase("mariadb", "/var/lib/mysql"), new("postgresql", "/var/lib/postgresql/15/main")],
-            RunningDatabases.Find(_root.FullName)
+            RunningDatabases.Find(_root.Path)
         );
     }
 

@@ -71,8 +71,7 @@ public sealed class DiskFreezesTests : IAsyncLifetime
 
         await WriteAsync(PlacementPhase.Releasing);
 
-        for (var limit = TimeProvider.System.GetTimestamp(); _leash.Frozen.Count > 0; await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, None))
-            Assert.True(TimeProvider.System.GetElapsedTime(limit) < TimeSpan.FromSeconds(20), "it is still held");
+        await Wait.UntilAsync(() => _leash.Frozen.Count == 0, "the thaw", TimeSpan.FromSeconds(20));
         Assert.False((await _freezes.ThawAsync(Orders)).Held);
     }
 

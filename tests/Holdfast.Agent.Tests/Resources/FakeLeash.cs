@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Threading.Channels;
 using Holdfast.Leash.Protocol;
 
@@ -132,11 +131,8 @@ internal sealed class FakeLeash : ILeash
 
     public static async Task<RunResult> ExecuteAsync(params string[] command)
     {
-        using var process = Process.Start(new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        var errors = process.StandardError.ReadToEndAsync();
-        var output = await process.StandardOutput.ReadToEndAsync() + await errors;
-        await process.WaitForExitAsync();
-        return new RunResult(process.ExitCode, false, output);
+        var result = await TestProcess.RunAsync(command[0], command[1..]);
+        return new RunResult(result.ExitCode, false, result.Output + result.Errors);
     }
 
     private Task NoteAsync(object call)

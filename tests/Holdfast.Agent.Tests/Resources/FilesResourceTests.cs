@@ -6,22 +6,22 @@ namespace Holdfast.Agent.Tests.Resources;
 
 public sealed class FilesResourceTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-files-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-files-");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Files_are_written_whole_with_their_mode_and_listed_for_removal_before()
     {
         await using var leash = new FakeLeash { IsReal = true };
-        var path = Path.Combine(_folder, "app.conf");
+        var path = Path.Combine(_folder.Path, "app.conf");
         var role = TestRole.Of($"{{ type: files, owner: {Environment.UserName}, mode: '0640', files: {{ {path}: \"a 'quoted' $line\\nand $(another)\\n\" }} }}");
 
         await TestRole.Create(TestRole.Context(role, leash)).OnlineAsync(CancellationToken.None);
 
         Assert.Equal("a 'quoted' $line\nand $(another)\n", await File.ReadAllTextAsync(path));
         Assert.Equal((UnixFileMode)0b110_100_000, File.GetUnixFileMode(path));
-        Assert.Equal([path], Directory.EnumerateFileSystemEntries(_folder));
+        Assert.Equal([path], Directory.EnumerateFileSystemEntries(_folder.Path));
         Assert.All(leash.Runs, run => Assert.Equal([Revocations.File(path), Revocations.File(path + ".holdfast-new")], run.Revocations));
         Assert.NotEqual("", leash.Held.Single().Tag);
     }
@@ -30,27 +30,27 @@ public sealed class FilesResourceTests : IDisposable
     public async Task A_file_that_cannot_be_written_fails_the_start_and_leaves_none()
     {
         await using var leash = new FakeLeash { IsReal = true };
-        var role = TestRole.Of($"{{ type: files, owner: {Environment.UserName}, files: {{ {_folder}/nowhere/app.conf: x }} }}");
+        var role = TestRole.Of($"{{ type: files, owner: {Environment.UserName}, files: {{ {_folder.Path}/nowhere/app.conf: x }} }}");
 
         var failure = await Assert.ThrowsAsync<HoldfastException>(() => TestRole.Create(TestRole.Context(role, leash)).OnlineAsync(CancellationToken.None));
 
         Assert.Equal("resource.files-failed", failure.Code);
-        Assert.Contains($"{_folder}/nowhere/app.conf could not be written on node a", failure.Message, StringComparison.Ordinal);
+        Assert.Contains($"{_folder.Path}/nowhere/app.conf could not be written on node a", failure.Message, StringComparison.Ordinal);
         Assert.Empty(leash.Held);
     }
 
     [Fact]
     public async Task What_exists_and_is_nobodys_is_refused_but_not_what_the_role_had_before()
     {
-        var path = Path.Combine(_folder, "app.conf");
-        var role = TestRole.Of($"{{ type: files, files: {{ {path}: x, {_folder}/none/b.conf: y }} }}");
+        var path = Path.Combine(_folder.Path, "app.conf");
+        var role = TestRole.Of($"{{ type: files, files: {{ {path}: x, {_folder.Path}/none/b.conf: y }} }}");
         await File.WriteAllTextAsync(path, "an administrator's");
 
         var problems = await TestRole.CheckOnNodeAsync(role);
         var known = await TestRole.CheckOnNodeAsync(role, present: role);
 
         Assert.Contains(problems, problem => problem.Message.Contains("exists on node a and is not managed by a role", StringComparison.Ordinal));
-        Assert.Contains(problems, problem => problem.Message.Contains($"node a has no directory {_folder}/none", StringComparison.Ordinal));
+        Assert.Contains(problems, problem => problem.Message.Contains($"node a has no directory {_folder.Path}/none", StringComparison.Ordinal));
         Assert.DoesNotContain(known, problem => problem.Message.Contains("exists on node a", StringComparison.Ordinal));
     }
 

@@ -4,14 +4,14 @@ namespace Holdfast.Agent.Tests.Resources;
 
 public sealed class HostsFileTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-hosts-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-hosts-");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task It_is_replaced_whole_and_nothing_is_left_beside_it()
     {
-        var path = Path.Combine(_folder, "hosts");
+        var path = Path.Combine(_folder.Path, "hosts");
         await File.WriteAllTextAsync(path, "127.0.0.1 localhost\n10.0.0.1 a-name-that-is-longer-than-all-that-follows\n");
         using var before = File.OpenRead(path); // Who reads it meanwhile reads the old one to its end.
 
@@ -19,6 +19,6 @@ public sealed class HostsFileTests : IDisposable
 
         Assert.Equal("127.0.0.1 localhost\n", await File.ReadAllTextAsync(path));
         Assert.EndsWith("that-follows\n", await new StreamReader(before).ReadToEndAsync(), StringComparison.Ordinal);
-        Assert.Equal([path], Directory.GetFiles(_folder));
+        Assert.Equal([path], Directory.GetFiles(_folder.Path));
     }
 }

@@ -31,9 +31,7 @@ internal sealed partial class NetworkPair : IAsyncDisposable
         }
 
         // The kernel tells a new carrier a moment later.
-        var waiting = System.Diagnostics.Stopwatch.StartNew();
-        while (!await InsideAsync(pair.Here, () => InterfaceTable.Read().Any(nic => nic is { Name: "cable0", IsUp: true })))
-            Assert.True(waiting.Elapsed < TimeSpan.FromSeconds(30), "the cable never came up");
+        await Wait.UntilAsync(() => InsideAsync(pair.Here, () => InterfaceTable.Read().Any(nic => nic is { Name: "cable0", IsUp: true })), "the cable to come up");
         return pair;
     }
 

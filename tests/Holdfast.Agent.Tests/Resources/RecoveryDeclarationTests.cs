@@ -14,9 +14,9 @@ public sealed class RecoveryDeclarationTests : IDisposable
     private const string Served = $"{Iscsi}, images: /d/a.img, depends-on: [disk, address]";
     private const string Vm = $"type: snapshot-vm, {Vault}, snapshot: latest, state: /d/s, depends-on: [disk]";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-recovery-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-recovery-");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData(
@@ -145,7 +145,7 @@ public sealed class RecoveryDeclarationTests : IDisposable
         var problems = await TestRole.CheckOnNodeAsync(role);
 
         Assert.Contains(problems, one =>
-            one.Message.StartsWith($"there is no file {_folder}", StringComparison.Ordinal)
+            one.Message.StartsWith($"there is no file {_folder.Path}", StringComparison.Ordinal)
         );
         Assert.Contains(problems, one => one.Message == "there is no bridge absent0 on node a.");
     }
@@ -155,7 +155,7 @@ public sealed class RecoveryDeclarationTests : IDisposable
     [InlineData("instant-restore", "target", "restored-file")]
     public async Task The_snapshot_of_existing_data_cannot_change(string type, string key, string file)
     {
-        var data = Directory.CreateDirectory(Path.Join(_folder, "data")).FullName;
+        var data = Directory.CreateDirectory(Path.Join(_folder.Path, "data")).FullName;
         var present = Role("aa11", data);
         Assert.False(await IsRefusedAsync(Role("bb22", data)));
 
@@ -193,7 +193,7 @@ public sealed class RecoveryDeclarationTests : IDisposable
 
     private RoleSpec OnOneNode(string properties)
     {
-        var resource = $"{{ {properties}, vault: /v, password-file: {_folder}/key }}";
+        var resource = $"{{ {properties}, vault: /v, password-file: {_folder.Path}/key }}";
         var result = DeclarationReader.Read(
             $"roles: {{ orders: {{ possible-owners: [a], resources: {{ it: {resource} }} }} }}",
             "test.yaml",

@@ -19,20 +19,20 @@ public sealed class RecoveryResourceTests : IAsyncLifetime
 {
     private const string Vault = "rest:http://vault/a/";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-recovery-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-recovery-");
     private readonly FakeLeash _leash = new();
     private readonly Channel<string> _waiting = Channel.CreateUnbounded<string>();
 
     private static CancellationToken Limit => new CancellationTokenSource(TimeSpan.FromMinutes(1)).Token;
 
-    private string Log => Path.Join(_folder, "orders.it.log");
+    private string Log => Path.Join(_folder.Path, "orders.it.log");
 
     public Task InitializeAsync() => File.WriteAllTextAsync(Log, "error: Of an earlier start. [vault.unreachable]\n");
 
     public async Task DisposeAsync()
     {
         await _leash.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -114,14 +114,14 @@ public sealed class RecoveryResourceTests : IAsyncLifetime
     [Fact]
     public void A_foreign_mount_is_refused_even_through_a_symbolic_link()
     {
-        var link = Directory.CreateSymbolicLink(Path.Join(_folder, "link"), "real").FullName;
-        var mounts = MountTable.Parse($"1 1 0:9 / {_folder}/real/x rw - fuse.holdfast holdfast rw");
+        var link = Directory.CreateSymbolicLink(Path.Join(_folder.Path, "link"), "real").FullName;
+        var mounts = MountTable.Parse($"1 1 0:9 / {_folder.Path}/real/x rw - fuse.holdfast holdfast rw");
 
         var error = Assert.Throws<HoldfastException>(() => RecoveryMounts.RevocationsFor([$"{link}/x"], mounts));
 
         Assert.Equal("resource.already-mounted", error.Code);
         Assert.Equal(
-            [Revocations.FuseMounts($"{_folder}/real/y")],
+            [Revocations.FuseMounts($"{_folder.Path}/real/y")],
             RecoveryMounts.RevocationsFor([$"{link}/y"], mounts)
         );
     }
@@ -143,8 +143,8 @@ public sealed class RecoveryResourceTests : IAsyncLifetime
         );
         return TestRole.Context(role, _leash) with
         {
-            LogDirectory = _folder,
-            RunDirectory = _folder,
+            LogDirectory = _folder.Path,
+            RunDirectory = _folder.Path,
             ReportWaiting = reason => _waiting.Writer.TryWrite(reason),
         };
     }
@@ -157,7 +157,7 @@ public sealed class RecoveryResourceTests : IAsyncLifetime
 
     private async Task AnswerAsync(string name, int times)
     {
-        var control = RecoveryControl.In(_folder);
+        var control = RecoveryControl.In(_folder.Path);
         Directory.CreateDirectory(control.SocketDirectory);
         using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         listener.Bind(new UnixDomainSocketEndPoint(control.SocketOf("ab")));

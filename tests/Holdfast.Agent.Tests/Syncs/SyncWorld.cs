@@ -20,7 +20,7 @@ internal sealed class SyncWorld : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-sync-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-sync-");
     private readonly Channel<StartRequest> _starts = Channel.CreateUnbounded<StartRequest>();
     private readonly List<Worker> _workers = [];
     private readonly MemoryClusterStore _store = new();
@@ -44,9 +44,9 @@ internal sealed class SyncWorld : IAsyncDisposable
             feed,
             Leash,
             () => new(1, default(ClockReading), "held"),
-            new(_folder, _folder),
+            new(_folder.Path, _folder.Path),
             new(),
-            _folder,
+            _folder.Path,
             journal,
             time
         );
@@ -102,7 +102,7 @@ internal sealed class SyncWorld : IAsyncDisposable
         await _following;
         await _store.DisposeAsync();
         _over.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     private async Task StopAgentAsync()

@@ -17,7 +17,7 @@ public sealed class AuthorityReplacedTests : IDisposable
 {
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
     private static readonly NodeName Node = new("a");
-    private readonly string _directory = Directory.CreateTempSubdirectory("holdfast-authority-").FullName;
+    private readonly TempDirectory _directory = new("holdfast-authority-");
     private readonly ClusterAuthority _old = ClusterAuthority.Create("shop", Now);
     private readonly ClusterAuthority _new = ClusterAuthority.Create("shop", Now); // Of the same name, as it is in a cluster.
     private readonly byte[] _clusterKey = RandomNumberGenerator.GetBytes(32);
@@ -25,14 +25,14 @@ public sealed class AuthorityReplacedTests : IDisposable
 
     public AuthorityReplacedTests()
     {
-        _keys = new NodeKeys(_directory);
+        _keys = new NodeKeys(_directory.Path);
         using var certificate = Sign(_old);
         _keys.Install(_old.Certificate.ExportCertificatePem(), certificate.ExportCertificatePem(), _clusterKey, null);
     }
 
     private AuthorityRecord Begun => new() { Present = _old.Described, Next = _new.Described };
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    public void Dispose() => _directory.Dispose();
 
     [Fact]
     public void A_node_trusts_both_for_a_while_and_then_the_new_one_alone()

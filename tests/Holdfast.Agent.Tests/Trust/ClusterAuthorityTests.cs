@@ -11,10 +11,10 @@ namespace Holdfast.Agent.Tests.Trust;
 public sealed class ClusterAuthorityTests : IDisposable
 {
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
-    private readonly string _directory = Directory.CreateTempSubdirectory("holdfast-trust-").FullName;
+    private readonly TempDirectory _directory = new("holdfast-trust-");
     private readonly ClusterAuthority _authority = ClusterAuthority.Create("shop", Now);
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    public void Dispose() => _directory.Dispose();
 
     [Fact]
     public void A_signed_certificate_is_trusted_by_the_cluster_and_by_no_other()
@@ -117,7 +117,7 @@ public sealed class ClusterAuthorityTests : IDisposable
         static byte[] KeyOf(byte[] request) => CertificateRequest.LoadSigningRequest(request, HashAlgorithmName.SHA256).PublicKey.EncodedKeyValue.RawData;
     }
 
-    private NodeKeys Keys(string node) => new(Path.Combine(_directory, node));
+    private NodeKeys Keys(string node) => new(Path.Combine(_directory.Path, node));
 
     private static bool IsTrusted(X509Certificate2 certificate, params ClusterAuthority[] by) => AuthorityTrust.IsGood(certificate, [.. by.Select(authority => authority.Certificate)]);
 }

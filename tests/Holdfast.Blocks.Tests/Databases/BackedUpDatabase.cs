@@ -26,7 +26,7 @@ public sealed class BackedUpDatabase : IAsyncLifetime
         (await Workspace.RunAsync("install", "-d", "-m700", "-opostgres", "-gpostgres", data, spool, fast)).Succeeded();
         var source = new Postgres(Workspace, data);
         var initdb = source.Run("initdb", "-D", data, "-N", "-A", "trust", "--no-locale", "--wal-segsize=1");
-        (await initdb.EndedAsync()).Succeeded();
+        (await initdb.WaitForExitAsync()).Succeeded();
         await File.AppendAllTextAsync(
             Path.Join(data, "postgresql.conf"),
             $"archive_mode = on\narchive_command = 'cp -p %p {spool}/'\n"

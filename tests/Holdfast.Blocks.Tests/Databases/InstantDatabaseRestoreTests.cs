@@ -33,7 +33,7 @@ public sealed class InstantDatabaseRestoreTests(BackedUpDatabase backup) : IClas
         await restore.KillAsync();
         await Workspace.RunAsync("umount", "--lazy", "--no-canonicalize", target, tablespace);
 
-        var refusal = await server.Launch().EndedAsync();
+        var refusal = await server.Launch().WaitForExitAsync();
         Assert.NotEqual(0, refusal.ExitCode);
         Assert.Contains(target, refusal.Errors);
 
@@ -43,7 +43,7 @@ public sealed class InstantDatabaseRestoreTests(BackedUpDatabase backup) : IClas
         Assert.Equal(settings, await SettingsAsync(target));
         Assert.Equal("1,2,3,4\n19999", await server.QueryAsync(Notes, IntactOrders));
 
-        await Wait.UntilAsync(async () => await PinOfAsync(status) is null, "the end of hydration");
+        await Wait.ForDataAsync(async () => await PinOfAsync(status) is null, "the end of hydration");
         await server.StopAsync();
         (await restore.StopAsync()).Succeeded();
         await server.StartAsync();
@@ -133,10 +133,10 @@ public sealed class InstantDatabaseRestoreTests(BackedUpDatabase backup) : IClas
     private static string[] Command(string target) =>
         ["database", "restore", "orders", "--target", target, "--instant", "--foreground", "--json"];
 
-    private async Task<(RunningProgram Program, JsonElement Status)> RestoreAsync(string target, string[] options)
+    private async Task<(TestProcess Program, JsonElement Status)> RestoreAsync(string target, string[] options)
     {
         var program = Workspace.StartHoldfast([.. Command(target), .. options]);
-        await program.PrintedAsync("}\n");
+        await program.WaitForOutputAsync("}\n");
         return (program, JsonSerializer.Deserialize<JsonElement>(program.Output));
     }
 

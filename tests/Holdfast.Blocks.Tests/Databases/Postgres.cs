@@ -8,12 +8,12 @@ internal sealed class Postgres(Workspace workspace, string data)
     private static readonly string Programs =
         Directory.EnumerateDirectories("/usr/lib/postgresql").Order(StringComparer.Ordinal).Last() + "/bin";
 
-    private RunningProgram? _server;
+    private TestProcess? _server;
 
     private string[] Connection => ["-h", data, "-U", "postgres", "-d", "postgres"];
 
     /// <summary>Starts one of PostgreSQL's programs as its account.</summary>
-    public RunningProgram Run(string program, params string[] arguments) =>
+    public TestProcess Run(string program, params string[] arguments) =>
         workspace.Start(
             "setpriv",
             [
@@ -23,14 +23,14 @@ internal sealed class Postgres(Workspace workspace, string data)
             ]
         );
 
-    public RunningProgram Launch(params string[] settings) =>
+    public TestProcess Launch(params string[] settings) =>
         Run("postgres", ["-D", data, "-k", data, "-h", "", .. settings.Select(setting => $"--{setting}")]);
 
     /// <summary>Starts it, and waits until it has left recovery.</summary>
     public async Task StartAsync(params string[] settings)
     {
         _server = Launch(settings);
-        await _server.PrintedAsync("ready to accept connections");
+        await _server.WaitForOutputAsync("ready to accept connections");
     }
 
     public async Task StopAsync() => (await _server!.StopAsync()).Succeeded();
@@ -39,16 +39,18 @@ internal sealed class Postgres(Workspace workspace, string data)
     public async Task KillAsync()
     {
         _server!.Dispose();
-        await _server.EndedAsync();
+        await _server.WaitForExitAsync();
     }
 
     public async Task<string> QueryAsync(params string[] statements)
     {
         string[] commands = [.. statements.SelectMany(statement => new[] { "-c", statement })];
         var psql = Run("psql", ["-XAtq", "-v", "ON_ERROR_STOP=1", .. Connection, .. commands]);
-        return (await psql.EndedAsync()).Succeeded().Trim();
+        return (await psql.WaitForExitAsync()).Succeeded().Trim();
     }
 
     public async Task CheckAsync() =>
-        (await Run("pg_amcheck", [.. Connection, "--install-missing", "--heapallindexed"]).EndedAsync()).Succeeded();
+        (
+            await Run("pg_amcheck", [.. Connection, "--install-missing", "--heapallindexed"]).WaitForExitAsync()
+        ).Succeeded();
 }

@@ -52,7 +52,7 @@ public sealed class DiskCommandTests
 
         world.AssertContent(await File.ReadAllBytesAsync(space["target"]));
 
-        async Task<RunningProgram> ServeAsync()
+        async Task<TestProcess> ServeAsync()
         {
             var program = space.StartHoldfast(
                 "iscsi",
@@ -67,7 +67,7 @@ public sealed class DiskCommandTests
                 "--name",
                 "lab"
             );
-            await program.PrintedAsync(Iqn);
+            await program.WaitForOutputAsync(Iqn);
             return program;
         }
 

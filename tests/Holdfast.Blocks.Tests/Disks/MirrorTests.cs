@@ -170,5 +170,8 @@ public sealed class MirrorTests
     }
 
     private static Task ReadyAsync(OverlayDisk disk) =>
-        Wait.UntilAsync(() => (disk.Mirror ?? throw new InvalidOperationException("No mirror.")).IsReady, "the mirror");
+        Wait.ForDataAsync(
+            () => (disk.Mirror ?? throw new InvalidOperationException("No mirror.")).IsReady,
+            "the mirror"
+        );
 }

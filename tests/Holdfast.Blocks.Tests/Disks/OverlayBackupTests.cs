@@ -56,7 +56,7 @@ public sealed class OverlayBackupTests
         await using var disk = await world.OpenAsync();
         await disk.StartMirrorAsync(world.Space["target"], overwrite: false, default);
         await FailsAsync("overlay.busy", () => BackUpAsync(world, disk));
-        await Wait.UntilAsync(() => disk.Mirror!.IsReady, "the mirror");
+        await Wait.ForDataAsync(() => disk.Mirror!.IsReady, "the mirror");
         await disk.FinishMirrorAsync(default);
         await world.WriteAsync(disk, 6 * MiB, 10, 2);
 

@@ -85,7 +85,7 @@ public sealed class FuseMountTests
         _files.Release();
 
         Assert.True(busy.IsBusy, busy.Message);
-        Assert.Equal("late", (await reader.EndedAsync()).Succeeded());
+        Assert.Equal("late", (await reader.WaitForExitAsync()).Succeeded());
         await mount.UnmountAsync();
         Assert.Empty(workspace.Mounts());
     }
@@ -110,7 +110,7 @@ public sealed class FuseMountTests
 
         await mount.DisposeAsync();
 
-        Assert.Equal(1, (await reader.EndedAsync()).ExitCode);
+        Assert.Equal(1, (await reader.WaitForExitAsync()).ExitCode);
         Assert.Empty(workspace.Mounts());
     }
 
@@ -128,7 +128,7 @@ public sealed class FuseMountTests
     private Task<FuseMount> MountAsync(Workspace workspace, FuseOptions options) =>
         FuseMount.MountAsync(Directory.CreateDirectory(workspace["mnt"]).FullName, _files, options);
 
-    private async Task<RunningProgram> StartSlowReadAsync(Workspace workspace)
+    private async Task<TestProcess> StartSlowReadAsync(Workspace workspace)
     {
         var reader = workspace.Start("dd", $"if={workspace["mnt/slow"]}", "status=none");
         await Wait.UntilAsync(() => _files.Calls.Contains($"waiting {reader.Id}"), "the read");

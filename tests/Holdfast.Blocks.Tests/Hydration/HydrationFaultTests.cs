@@ -17,7 +17,10 @@ public sealed class HydrationFaultTests
         var server = await lab.StartAsync(InstantLab.Unlimited);
 
         await lab.ProblemAsync("restore.file-unavailable");
-        await Wait.UntilAsync(async () => (await lab.StatusAsync()).Progress!.DoneBytes == 100_000, "the intact file");
+        await Wait.ForDataAsync(
+            async () => (await lab.StatusAsync()).Progress!.DoneBytes == 100_000,
+            "the intact file"
+        );
         var read = Assert.Throws<IOException>(() => File.ReadAllBytes($"{lab.Target}/f0"));
         var write = Assert.Throws<IOException>(() =>
             new FileOperation(default, "f0", "", 9, [1]).Apply(lab.Target, false)
@@ -39,7 +42,7 @@ public sealed class HydrationFaultTests
         lab.Target = lab.Workspace["disk/target"];
         var server = await lab.StartAsync(InstantLab.Unlimited);
 
-        await server.PrintedAsync("needs up to 12.0 MiB");
+        await server.WaitForOutputAsync("needs up to 12.0 MiB");
         await lab.ProblemAsync("restore.disk-full");
         Assert.Equal(Errno.NoSpace, Assert.Throws<IOException>(() => File.ReadAllBytes($"{lab.Target}/f0")).HResult);
 
@@ -102,7 +105,7 @@ public sealed class HydrationFaultTests
         await vault.KillAsync();
         const string Script = "trap : TERM; exec 3<>$0/f0; echo opened; echo x >&3";
         var writer = workspace.Start("sh", "-c", Script, lab.Target);
-        await writer.PrintedAsync("opened");
+        await writer.WaitForOutputAsync("opened");
 
         await lab.ShellAsync($"sleep 0.2; kill -TERM {writer.Id}; sleep 0.3");
         Assert.False(writer.HasExited);

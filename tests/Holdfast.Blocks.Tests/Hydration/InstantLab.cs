@@ -46,23 +46,23 @@ internal sealed class InstantLab(Workspace workspace) : IDisposable
     public static string[] Names(string directory) =>
         [.. new DirectoryInfo(directory).EnumerateFileSystemInfos().Select(entry => entry.Name).Order()];
 
-    public async Task<RunningProgram> StartAsync(string rate, params string[] more)
+    public async Task<TestProcess> StartAsync(string rate, params string[] more)
     {
         var server = workspace.StartHoldfast([.. Command, "--foreground", "--hydration-rate", rate, .. more]);
-        await server.PrintedAsync("is ready");
+        await server.WaitForOutputAsync("is ready");
         return server;
     }
 
     public async Task<RecoveryStatus> StatusAsync() => Assert.Single(await workspace.Control.ListAsync(default));
 
     public Task HydratedAsync() =>
-        Wait.UntilAsync(async () => (await StatusAsync()).Progress!.IsComplete, "the end of hydration");
+        Wait.ForDataAsync(async () => (await StatusAsync()).Progress!.IsComplete, "the end of hydration");
 
     public Task ProblemAsync(string code) =>
         Wait.UntilAsync(async () => (await StatusAsync()).Problems.Any(problem => problem.Code == code), code);
 
     /// <summary>Waits for the end of hydration and stops the server, which moves the files into place.</summary>
-    public async Task FinishAsync(RunningProgram server)
+    public async Task FinishAsync(TestProcess server)
     {
         await HydratedAsync();
         Assert.Empty((await StatusAsync()).Problems);

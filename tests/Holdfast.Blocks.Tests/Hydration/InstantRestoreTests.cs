@@ -130,7 +130,7 @@ public sealed class InstantRestoreTests
     {
         using var lab = await InstantLab.BackedUpAsync(2 << 20);
         var server = await lab.StartAsync(InstantLab.Paused);
-        Task<ProgramResult> stop;
+        Task<ProcessResult> stop;
         await using (var file = File.OpenRead($"{lab.Target}/f0"))
         {
             File.Delete(file.Name);

@@ -63,7 +63,7 @@ public sealed class PowerCutTests
         return CrashDisk.CreateAsync(lab.Workspace);
     }
 
-    private static async Task CutAsync(InstantLab lab, CrashDisk disk, RunningProgram server, Task users)
+    private static async Task CutAsync(InstantLab lab, CrashDisk disk, TestProcess server, Task users)
     {
         disk.PowerOff();
         await server.KillAsync();

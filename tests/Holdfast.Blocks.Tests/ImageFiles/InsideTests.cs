@@ -63,7 +63,7 @@ public sealed class InsideTests
         var mount = await workspace.MountAsync("--snapshot", "latest", "--inside", "--state", workspace["state"]);
 
         Assert.Equal("p1\np2\njournal\njournal", await workspace.ShellAsync("ls mnt; cat mnt/*/file"));
-        await mount.PrintedAsync("Partition p3 is left out: it holds an LVM physical volume");
+        await mount.WaitForOutputAsync("Partition p3 is left out: it holds an LVM physical volume");
         (await workspace.TryShellAsync("cat mnt/p1/host/passwd")).FailedWith("Too many levels of symbolic links");
         (await workspace.TryShellAsync("touch mnt/p2/file")).FailedWith("Read-only file system");
         (await workspace.TryShellAsync("setpriv --reuid 65534 ls mnt")).FailedWith("Permission denied");
@@ -86,14 +86,14 @@ public sealed class InsideTests
         await workspace.ShellAsync($"helper=$(pgrep -P {first.Id}); kill -STOP {first.Id}; kill -KILL $helper");
         await first.KillAsync();
         var second = await workspace.MountAsync(options);
-        await second.PrintedAsync("Removed the dead mount");
+        await second.WaitForOutputAsync("Removed the dead mount");
         var loops = workspace.Mounts().Select(line => line.Split(' ')[0]).Where(device => device.StartsWith('/'));
         var files = loops.Select(loop => $"/sys/block/{Path.GetFileName(loop)}/diskseq").ToList();
         var before = files.Select(File.ReadAllText).ToList();
         await second.KillAsync();
 
         // The helper shares its parent's standard error, so this also waits for its exit.
-        await second.EndedAsync();
+        await second.WaitForExitAsync();
         Assert.Empty(workspace.Mounts());
         Assert.Equal(2, files.Count);
         await Wait.UntilAsync(() => !files.Select(File.ReadAllText).Intersect(before).Any(), "free loop devices");

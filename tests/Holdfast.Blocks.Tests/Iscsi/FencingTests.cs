@@ -18,7 +18,7 @@ public sealed class FencingTests
         var gate = await HoldWriteAsync(target, lost);
 
         next.Send(next.ReserveOut(PreemptAndAbort, 2, 1));
-        await Wait.UntilAsync(() => lost.Run([0]).Sense == Sense.RegistrationsPreempted, "the preemption");
+        await Wait.ForDataAsync(() => lost.Run([0]).Sense == Sense.RegistrationsPreempted, "the preemption");
 
         Assert.Equal(ScsiStatus.ReservationConflict, lost.Exchange(lost.Write(1, 9)).Status);
         next.Ping();

@@ -118,6 +118,6 @@ public sealed class ServeCommandTests
         var read = initiator.Command(TestInitiator.Cdb10(0x28, 0, 8192), expected: 4 << 20);
 
         Assert.Equal(Sense.UnrecoveredReadError, initiator.Exchange(read).Sense);
-        await target.Program.PrintedAsync("recovery.data-damaged");
+        await target.Program.WaitForOutputAsync("recovery.data-damaged");
     }
 }

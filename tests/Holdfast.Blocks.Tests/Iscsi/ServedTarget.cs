@@ -4,7 +4,7 @@ using Holdfast.Blocks.Tests.Support;
 namespace Holdfast.Blocks.Tests.Iscsi;
 
 /// <summary>A running <c>holdfast iscsi serve</c> on a free loopback port.</summary>
-internal sealed record ServedTarget(RunningProgram Program, IPEndPoint Portal)
+internal sealed record ServedTarget(TestProcess Program, IPEndPoint Portal)
 {
     public static string[] Arguments(string state, params string[] more) =>
         ["iscsi", "serve", "--listen", "127.0.0.1:0", "--iqn", TestTarget.Name, "--state", state, .. more];
@@ -12,7 +12,7 @@ internal sealed record ServedTarget(RunningProgram Program, IPEndPoint Portal)
     public static async Task<ServedTarget> StartAsync(Workspace workspace, string state, params string[] more)
     {
         var program = workspace.StartHoldfast(Arguments(workspace[state], more));
-        await program.PrintedAsync(TestTarget.Name);
+        await program.WaitForOutputAsync(TestTarget.Name);
         return new(program, IPEndPoint.Parse(program.Output.Split('/')[2]));
     }
 

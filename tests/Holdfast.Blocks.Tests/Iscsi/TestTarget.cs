@@ -13,6 +13,7 @@ internal sealed class TestTarget : IAsyncDisposable
 
     public static readonly IscsiOptions Defaults = new(Name, [new(IPAddress.Loopback, 0)]);
 
+    private readonly TempDirectory _directory = new("holdfast-iscsi-");
     private readonly IscsiOptions _options;
     private readonly bool _writeThrough;
     private IscsiServer _server;
@@ -25,7 +26,7 @@ internal sealed class TestTarget : IAsyncDisposable
 
     public MemoryDisk Disk { get; } = new();
 
-    public string StatePath { get; } = Directory.CreateTempSubdirectory("holdfast-iscsi-").FullName;
+    public string StatePath => _directory.Path;
 
     public ProblemLog Problems { get; } = new(TimeProvider.System, _ => { });
 
@@ -44,7 +45,7 @@ internal sealed class TestTarget : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _server.DisposeAsync();
-        Directory.Delete(StatePath, recursive: true);
+        _directory.Dispose();
     }
 
     private IscsiServer Start()

@@ -116,7 +116,7 @@ public sealed class MachineBackupTests
         (await RecoverAsync("b", "twin.raw")).FailedWith("Node b is running");
         Assert.False(File.Exists(machine.Space["twin.raw"]));
 
-        Task<ProgramResult> RecoverAsync(string node, string file) =>
+        Task<ProcessResult> RecoverAsync(string node, string file) =>
             machine.Space.HoldfastAsync(
                 "recover",
                 "node",
@@ -256,7 +256,7 @@ public sealed class MachineBackupTests
             (await File.ReadAllBytesAsync(space["target"])).AsSpan().SequenceEqual([.. data, .. new byte[1 << 20]])
         );
 
-        Task<ProgramResult> CopyAsync(string target, params string[] options) =>
+        Task<ProcessResult> CopyAsync(string target, params string[] options) =>
             space.HoldfastAsync(["recover", "copy-disk", space["source"], space[target], .. options]);
     }
 }

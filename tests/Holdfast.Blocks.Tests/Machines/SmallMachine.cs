@@ -75,7 +75,7 @@ internal sealed class SmallMachine(Workspace space) : IDisposable
             $"mkdir -p disk; mount -o ro,noload,offset=2097152 {disk} disk; trap 'cd \"$0\"; umount disk' EXIT; cd disk\n{script}"
         );
 
-    public Task<ProgramResult> TryBackUpAsync(params string[] options) =>
+    public Task<ProcessResult> TryBackUpAsync(params string[] options) =>
         space.RunAsync(
             "chroot",
             [

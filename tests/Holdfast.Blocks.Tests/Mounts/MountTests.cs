@@ -41,7 +41,7 @@ public sealed class MountTests
         (await workspace.TryShellAsync($"{Nobody} ls mnt")).FailedWith("Permission denied");
         (await workspace.HoldfastAsync("vault", "prune")).FailedWith("lock.held");
         await workspace.ShellAsync("echo newer > data/new; $1 backup data");
-        await Wait.UntilAsync(
+        await Wait.ForDataAsync(
             async () => (await workspace.TryShellAsync("cat mnt/snapshots/latest/data/new")).Output == "newer\n",
             "the new snapshot"
         );
@@ -68,7 +68,7 @@ public sealed class MountTests
             workspace["restic"]
         );
         await workspace.MountAsync();
-        await restic.PrintedAsync("Now serving");
+        await restic.WaitForOutputAsync("Now serving");
 
         await workspace.ShellAsync(
             """
@@ -111,7 +111,7 @@ public sealed class MountTests
 
         read.FailedWith("Input/output error");
         Assert.Equal("good\n", read.Output);
-        await mount.PrintedAsync("recovery.data-damaged");
+        await mount.WaitForOutputAsync("recovery.data-damaged");
     }
 
     [RootFact]
@@ -123,7 +123,7 @@ public sealed class MountTests
 
         var mount = await workspace.MountAsync("--snapshot", "latest", "--allow-other");
 
-        await mount.PrintedAsync("Removed the dead mount");
+        await mount.WaitForOutputAsync("Removed the dead mount");
         Assert.Single(await PinsAsync(workspace));
         var read = await workspace.TryShellAsync($"{Nobody} cat mnt/data/a mnt/data/b");
         read.FailedWith("Permission denied");
@@ -132,7 +132,7 @@ public sealed class MountTests
 
         await workspace
             .Start("sh", "-c", "cd $0 && echo inside && exec sleep 600", workspace["mnt"])
-            .PrintedAsync("inside");
+            .WaitForOutputAsync("inside");
         var stopped = await mount.StopAsync();
         stopped.Succeeded();
         Assert.Contains("still in use", stopped.Errors);
@@ -165,7 +165,7 @@ public sealed class MountTests
         );
         var program = workspace["program/holdfast"];
         var mount = workspace.Start("setpriv", [.. Nobody.Split(' ')[1..], program, "mount", workspace["mnt"]]);
-        await mount.PrintedAsync("Mounted ");
+        await mount.WaitForOutputAsync("Mounted ");
 
         Assert.Equal("a", await workspace.ShellAsync($"{Nobody} cat mnt/snapshots/latest/data/a"));
         (await mount.StopAsync()).Succeeded();

@@ -5,7 +5,7 @@ namespace Holdfast.Blocks.Tests.Mounts;
 internal static class MountWorkspace
 {
     /// <summary>Runs a script in the workspace. Any failing command fails it.</summary>
-    public static Task<ProgramResult> TryShellAsync(this Workspace workspace, string script) =>
+    public static Task<ProcessResult> TryShellAsync(this Workspace workspace, string script) =>
         workspace.RunAsync(
             "bash",
             "-euo",
@@ -20,12 +20,12 @@ internal static class MountWorkspace
         (await workspace.TryShellAsync(script)).Succeeded().TrimEnd();
 
     /// <summary>Runs <c>holdfast mount</c> on the directory <c>mnt</c> until it is ready.</summary>
-    public static async Task<RunningProgram> MountAsync(this Workspace workspace, params string[] options)
+    public static async Task<TestProcess> MountAsync(this Workspace workspace, params string[] options)
     {
         if (workspace.Mounts().Count == 0)
             Directory.CreateDirectory(workspace["mnt"]);
         var program = workspace.StartHoldfast(["mount", workspace["mnt"], .. options]);
-        await program.PrintedAsync("Mounted ");
+        await program.WaitForOutputAsync("Mounted ");
         return program;
     }
 

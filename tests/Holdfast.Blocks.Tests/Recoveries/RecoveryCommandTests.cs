@@ -22,7 +22,7 @@ public sealed class RecoveryCommandTests
             state,
             snapshot,
         ]);
-        await target.PrintedAsync("\"location\"");
+        await target.WaitForOutputAsync("\"location\"");
         var portal = Assert.Single(await workspace.Control.ListAsync(default)).Location;
         (await workspace.RunAsync("qemu-io", "-f", "raw", "-c", "write -P 7 0 64k", $"{portal}/0")).Succeeded();
         await Wait.UntilAsync(async () => (await workspace.Control.ListAsync(default))[0].ChangedBytes > 0, "changes");
@@ -66,7 +66,7 @@ public sealed class RecoveryCommandTests
             target,
             $"{snapshot}:{source}",
         ]);
-        await restore.PrintedAsync("\"location\"");
+        await restore.WaitForOutputAsync("\"location\"");
         workspace.Variables["HOLDFAST_PASSWORD"] = "";
 
         var waited = await workspace.HoldfastAsync("recovery", "show", "files", "--wait", "--timeout", "1ms");
@@ -78,7 +78,7 @@ public sealed class RecoveryCommandTests
         foreign.FailedWith("recovery.other-owner");
         unconfirmed.FailedWith("recovery.has-changes");
         Assert.Contains("Deleted the partly restored files", discarded.Succeeded());
-        (await restore.EndedAsync()).Succeeded();
+        (await restore.WaitForExitAsync()).Succeeded();
         Assert.Empty(Directory.GetFileSystemEntries(target));
         Assert.Empty(await PinsAsync(workspace));
     }

@@ -28,7 +28,7 @@ public sealed class RecoveryGuardTests
         var output = (await space.HoldfastAsync("recovery", "discard", "files")).Succeeded();
 
         Assert.Equal("Stopped files. Its restored files are kept.", output.Trim());
-        (await server.EndedAsync()).Succeeded();
+        (await server.WaitForExitAsync()).Succeeded();
         await lab.AssertSameContentAsync();
     }
 
@@ -76,16 +76,16 @@ public sealed class RecoveryGuardTests
         await using var world = await DiskWorld.CreateAsync();
         var space = world.Space;
         var server = space.StartHoldfast("vault-server", "--data", space.Root, "--listen", "127.0.0.1:0");
-        await server.PrintedAsync("/\n");
+        await server.WaitForOutputAsync("/\n");
         space.Variables["HOLDFAST_VAULT"] = server.Output.Trim().Split(' ')[^1] + "vault/";
         var mount = space.StartHoldfast("mount", Directory.CreateDirectory(space["mnt"]).FullName);
         var target = await ServedTarget.StartAsync(space, "state", "latest");
-        await mount.PrintedAsync("Mounted");
+        await mount.WaitForOutputAsync("Mounted");
 
         await server.KillAsync();
         space.Start("qemu-io", "-f", "raw", "-c", "read 0 64k", target.Url());
 
-        await target.Program.PrintedAsync("recovery.vault-unavailable");
+        await target.Program.WaitForOutputAsync("recovery.vault-unavailable");
         Assert.All(await Task.WhenAll(target.Program.StopAsync(), mount.StopAsync()), result => result.Succeeded());
         Assert.Contains("holdfast vault unlock", mount.Errors);
     }

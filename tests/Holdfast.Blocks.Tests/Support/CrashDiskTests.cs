@@ -9,7 +9,9 @@ public sealed class CrashDiskTests
         var disk = await CrashDisk.CreateAsync(workspace);
         await File.WriteAllTextAsync(workspace["disk/synced"], "kept");
         (await workspace.RunAsync("sync", "--file-system", workspace["disk"])).Succeeded();
-        await workspace.Start("unshare", "--mount", "sh", "-c", "echo ready; exec sleep 600").PrintedAsync("ready");
+        await workspace
+            .Start("unshare", "--mount", "sh", "-c", "echo ready; exec sleep 600")
+            .WaitForOutputAsync("ready");
 
         disk.PowerOff();
         await disk.PowerOnAsync();

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Vault.Backends;
@@ -14,7 +15,8 @@ internal sealed class Workspace : IDisposable
 
     private static readonly string DotnetRoot = Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory());
 
-    private readonly List<RunningProgram> _programs = [];
+    private readonly TempDirectory _directory = new("holdfast-blocks-");
+    private readonly List<TestProcess> _programs = [];
 
     private Workspace()
     {
@@ -39,7 +41,7 @@ internal sealed class Workspace : IDisposable
             ? path
             : Path.Join(AppContext.BaseDirectory, "holdfast");
 
-    public string Root { get; } = Directory.CreateTempSubdirectory("holdfast-blocks-").FullName;
+    public string Root => _directory.Path;
 
     public string Vault => this["vault"];
 
@@ -67,19 +69,23 @@ internal sealed class Workspace : IDisposable
         return vault;
     }
 
-    public RunningProgram Start(string file, params string[] arguments)
+    public TestProcess Start(string file, params string[] arguments)
     {
-        var program = new RunningProgram(file, arguments, Variables);
+        var start = new ProcessStartInfo(file, arguments);
+        foreach (var (name, value) in Variables)
+            start.Environment[name] = value;
+        var program = TestProcess.Start(start);
         lock (_programs)
             _programs.Add(program);
         return program;
     }
 
-    public RunningProgram StartHoldfast(params string[] arguments) => Start(Program, arguments);
+    public TestProcess StartHoldfast(params string[] arguments) => Start(Program, arguments);
 
-    public Task<ProgramResult> RunAsync(string file, params string[] arguments) => Start(file, arguments).EndedAsync();
+    public Task<ProcessResult> RunAsync(string file, params string[] arguments) =>
+        Start(file, arguments).WaitForExitAsync();
 
-    public Task<ProgramResult> HoldfastAsync(params string[] arguments) => RunAsync(Program, arguments);
+    public Task<ProcessResult> HoldfastAsync(params string[] arguments) => RunAsync(Program, arguments);
 
     /// <summary>Runs <c>holdfast backup</c> and returns the new snapshot's ID.</summary>
     public async Task<string> BackUpAsync(params string[] arguments)
@@ -99,10 +105,7 @@ internal sealed class Workspace : IDisposable
         foreach (var program in Enumerable.Reverse(_programs))
             program.Dispose();
         Control.KillAll();
-        var mounts = File.ReadLines("/proc/self/mounts").Select(line => line.Split(' ')[1]);
-        foreach (var mount in mounts.Where(path => path.StartsWith(Root + "/", StringComparison.Ordinal)).Reverse())
-            RunAsync("umount", "--lazy", "--no-canonicalize", mount).GetAwaiter().GetResult();
-        RunAsync("rm", "-rf", "--one-file-system", Root).GetAwaiter().GetResult().Succeeded();
+        _directory.Dispose();
     }
 
     private IVaultBackend Backend() => VaultBackends.Open(VaultUrl.Parse(Vault), new());

@@ -36,7 +36,7 @@ public sealed class VmStartTests : IAsyncLifetime
         var refused = await Assert.ThrowsAsync<HoldfastException>(() => SendKeysAsync(id, "x", "no-such-key"));
         await Record.ExceptionAsync(() => SendKeysAsync(id, Text, "enter", "ctrl-c")); // The guest may end first.
 
-        Assert.Contains("The guest has powered off.", (await vm.EndedAsync()).Succeeded());
+        Assert.Contains("The guest has powered off.", (await vm.WaitForExitAsync()).Succeeded());
         Assert.Equal("vm.bad-keys", refused.Code);
         Assert.Equal("PNG", Encoding.ASCII.GetString(screen.Png!, 1, 3));
     }
@@ -50,7 +50,7 @@ public sealed class VmStartTests : IAsyncLifetime
         Assert.Contains("its power was cut", (await first.StopAsync()).Errors);
         Assert.True(new UncleanShutdownMarker(State).IsSet);
 
-        var resumed = await Start("--state", State).EndedAsync();
+        var resumed = await Start("--state", State).WaitForExitAsync();
         Assert.Contains("The guest has powered off.", resumed.Succeeded());
         Assert.False(new UncleanShutdownMarker(State).IsSet);
 
@@ -59,7 +59,7 @@ public sealed class VmStartTests : IAsyncLifetime
         var children = ChildrenOf(killed);
         await killed.KillAsync();
         Assert.NotEmpty(children);
-        await Wait.UntilAsync(() => children.All(HasEnded), "qemu to end");
+        await Wait.ForDataAsync(() => children.All(HasEnded), "qemu to end");
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class VmStartTests : IAsyncLifetime
         var vm = StartWithPrivateVarLib("--json");
 
         var status = JsonSerializer.Deserialize(
-            (await vm.EndedAsync()).Succeeded(),
+            (await vm.WaitForExitAsync()).Succeeded(),
             RecoveryJson.Default.RecoveryStatus
         );
 
@@ -102,14 +102,14 @@ public sealed class VmStartTests : IAsyncLifetime
         await _workspace.BackUpUefiGuestAsync();
         var variables = Path.Join(State, "recovery-data/uefi-variables.fd");
         var first = Start("--state", State, "--shutdown-timeout", "0s");
-        await first.PrintedAsync($"{Ready}UEFI");
+        await first.WaitForOutputAsync($"{Ready}UEFI");
         await Wait.UntilAsync(
             () => File.ReadAllBytes(variables).AsSpan().IndexOf(Encoding.Unicode.GetBytes(UefiVariable)) >= 0,
             "the guest's variable"
         );
         (await first.StopAsync()).Succeeded();
 
-        var second = await Start("--state", State).EndedAsync();
+        var second = await Start("--state", State).WaitForExitAsync();
 
         Assert.Contains("The guest has powered off.", second.Succeeded());
     }
@@ -130,7 +130,7 @@ public sealed class VmStartTests : IAsyncLifetime
             "--network",
             "user"
         );
-        await vm.PrintedAsync($"vnc://{address}");
+        await vm.WaitForOutputAsync($"vnc://{address}");
 
         using var client = new TcpClient();
         await client.ConnectAsync(address);
@@ -170,7 +170,7 @@ public sealed class VmStartTests : IAsyncLifetime
         (await _workspace.RunAsync("unshare", [.. command, "bridge:lo"])).FailedWith("vm.bridge-failed");
         Assert.False(Directory.Exists(State));
         var vm = _workspace.Start("unshare", [.. command, "bridge:br7"]);
-        await vm.PrintedAsync(Ready);
+        await vm.WaitForOutputAsync(Ready);
 
         var ports = await _workspace.RunAsync(
             "nsenter",
@@ -193,13 +193,13 @@ public sealed class VmStartTests : IAsyncLifetime
     [InlineData("usage.vm-disks", "b", "c", "d", "e", "f", "0")]
     public async Task Invalid_options_are_refused(string code, params string[] options)
     {
-        var result = await Start([.. options, "--state", State, "--vault", _workspace["missing"]]).EndedAsync();
+        var result = await Start([.. options, "--state", State, "--vault", _workspace["missing"]]).WaitForExitAsync();
 
         result.FailedWith(code);
         Assert.False(Directory.Exists(State));
     }
 
-    private static List<string> ChildrenOf(RunningProgram program) =>
+    private static List<string> ChildrenOf(TestProcess program) =>
         [
             .. Directory
                 .GetDirectories("/proc")
@@ -228,7 +228,7 @@ public sealed class VmStartTests : IAsyncLifetime
         return (IPEndPoint)listener.LocalEndpoint;
     }
 
-    private RunningProgram Start(params string[] options) =>
+    private TestProcess Start(params string[] options) =>
         _workspace.StartHoldfast([
             "vm",
             "start",
@@ -237,7 +237,7 @@ public sealed class VmStartTests : IAsyncLifetime
         ]);
 
     /// <summary>Root's default state is below /var/lib, which a test must not change.</summary>
-    private RunningProgram StartWithPrivateVarLib(params string[] options) =>
+    private TestProcess StartWithPrivateVarLib(params string[] options) =>
         Environment.IsPrivilegedProcess
             ? _workspace.Start(
                 "unshare",
@@ -259,9 +259,9 @@ public sealed class VmStartTests : IAsyncLifetime
             : Start(options);
 
     /// <summary>Waits until the guest has written to its disk, and returns the recovery's ID.</summary>
-    private async Task<string> WrittenAsync(RunningProgram vm)
+    private async Task<string> WrittenAsync(TestProcess vm)
     {
-        await vm.PrintedAsync(Ready);
+        await vm.WaitForOutputAsync(Ready);
         var id = Assert.Single(await _workspace.Control.ListAsync(default)).Id;
         await Wait.UntilAsync(
             async () => (await _workspace.Control.ListAsync(default)).Any(status => status.ChangedBytes > 0),

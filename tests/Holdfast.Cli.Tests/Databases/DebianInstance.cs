@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Holdfast.Protection.Tests.Databases;
 
 namespace Holdfast.Cli.Tests.Databases;
@@ -29,11 +28,9 @@ internal sealed record DebianInstance(string Data, string Socket)
 
     public int Timeline() => Convert.ToInt32(Sql("select left(pg_walfile_name(pg_current_wal_lsn()), 8)"), 16);
 
-    public void WaitUntil(string condition)
-    {
-        for (var waited = Stopwatch.StartNew(); Sql("select " + condition) != "t"; )
-            Assert.True(waited.Elapsed < TimeSpan.FromMinutes(2), $"Never true: {condition}");
-    }
+    public void WaitUntil(string condition) => Wait.Until(() => Sql("select " + condition) == "t", condition);
+
+    public void WaitForRow(int row) => Safety.Check(() => WaitUntil($"exists (select from t where n = {row})"));
 
     /// <summary>Switches the WAL segment and waits until everything is in the spool.</summary>
     public void Archive()

@@ -9,11 +9,11 @@ namespace Holdfast.Cli.Tests.Databases;
 
 public sealed class InstantRestoreUsageTests : IDisposable
 {
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("holdfast-instant-");
+    private readonly TempDirectory _directory = new("holdfast-instant-");
 
-    private string Target => Path.Join(_directory.FullName, "target");
+    private string Target => Path.Join(_directory.Path, "target");
 
-    public void Dispose() => _directory.Delete(recursive: true);
+    public void Dispose() => _directory.Dispose();
 
     [Theory]
     [InlineData("--role db", "usage.option-alone")]
@@ -37,7 +37,7 @@ public sealed class InstantRestoreUsageTests : IDisposable
     [RootFact]
     public async Task MariaDB_is_refused_and_nothing_is_written()
     {
-        var location = Path.Join(_directory.FullName, "vault");
+        var location = Path.Join(_directory.Path, "vault");
         await SaveMariaDbSnapshotAsync(location);
 
         var ran = await CommandLineRun.OfAsync(

@@ -155,8 +155,11 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
         }
     }
 
-    private static void WaitForRow(int row, params DebianInstance[] standbys) =>
-        Assert.All(standbys, standby => standby.WaitUntil($"exists (select from t where n = {row})"));
+    private static void WaitForRow(int row, params DebianInstance[] standbys)
+    {
+        foreach (var standby in standbys)
+            standby.WaitForRow(row);
+    }
 
     private async Task<IReadOnlyDictionary<string, long>> CompleteAsync(
         DebianInstance member,

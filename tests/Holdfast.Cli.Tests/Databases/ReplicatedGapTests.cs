@@ -29,7 +29,7 @@ public sealed class ReplicatedGapTests(WorkerFolder vault) : IClassFixture<Worke
         Assert.True(run.Completed, run.Reason);
         Assert.EndsWith($"the vault lacks WAL segment {lost}", run.Reason, StringComparison.Ordinal);
 
-        b.WaitUntil("exists (select from t where n = 3)");
+        b.WaitForRow(3);
         var limit = new SpoolLimit(
             run.Figures![DatabaseJob.TimelineFigure],
             run.Figures[DatabaseJob.SegmentFigure],

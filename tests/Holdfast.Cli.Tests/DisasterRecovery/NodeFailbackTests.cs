@@ -14,10 +14,10 @@ public sealed class NodeFailbackTests : IDisposable
         StablePath = "/dev/disk/by-id/wwn-0x1",
     };
 
-    private readonly DirectoryInfo _state = Directory.CreateTempSubdirectory("holdfast-failback-");
+    private readonly TempDirectory _state = new("holdfast-failback-");
 
     private NodeFailback Failback =>
-        new("b", "/d", new FailbackTarget("node-b", "Node b", Disk.Path, _state.FullName), 100, Overwrite: true);
+        new("b", "/d", new FailbackTarget("node-b", "Node b", Disk.Path, _state.Path), 100, Overwrite: true);
 
     [Theory]
     [InlineData("/dev/sdx", null, null)]
@@ -48,13 +48,13 @@ public sealed class NodeFailbackTests : IDisposable
     {
         var steps = new NodeFailbackSteps(Failback);
         _state.CreateSubdirectory("recovery-data");
-        new UncleanShutdownMarker(_state.FullName).Set();
+        new UncleanShutdownMarker(_state.Path).Set();
 
         Assert.Equal("recover.unclean-shutdown", Assert.Throws<HoldfastException>(steps.RequireCleanShutdown).Code);
         Assert.Null(Record.Exception(steps.RequireCleanShutdown));
     }
 
-    public void Dispose() => _state.Delete(recursive: true);
+    public void Dispose() => _state.Dispose();
 
     private IReadOnlyList<string> BlockersBeside(string device, string? wwid, string? uuid)
     {

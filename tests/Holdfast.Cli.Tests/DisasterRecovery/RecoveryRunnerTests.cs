@@ -241,7 +241,7 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
         Assert.Equal([true, true], duringSteps.Select(one => one.Running));
 
         // A process that another test is starting holds the lock's descriptor until it calls exec.
-        Assert.True(SpinWait.SpinUntil(() => !Journals.IsRunning(), TimeSpan.FromMinutes(1)));
+        await Wait.UntilAsync(() => !Journals.IsRunning());
         var failed = Assert.Single(ConsoleQueries.ListUnfinished(Journals));
         Assert.Equal(("id", "The disk is gone.", "office"), (failed.Id, failed.Error, failed.Vault));
         var plan = await Runner.PlanAsync(_scenario, failed.Options, default);

@@ -12,38 +12,36 @@ internal static class ProductShell
     /// <remarks>Background jobs of the script are stopped when it ends.</remarks>
     public static async Task<string> RunAsync(string script, string? directory = null, TimeSpan? limit = null)
     {
-        var home = Directory.CreateTempSubdirectory("hf-sh-").FullName;
+        using var home = new TempDirectory("hf-sh-");
+        await File.WriteAllTextAsync(
+            home["script"],
+            $"""
+            exec </dev/null >"$HOME/log" 2>&1
+            trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT
+            set -ex -o pipefail
+            {script}
+            """
+        );
+        var start = new ProcessStartInfo("/bin/bash", [home["script"]])
+        {
+            WorkingDirectory = directory ?? Directory.CreateDirectory(home["work"]).FullName,
+        };
+        await SetEnvironmentAsync(start, home.Path);
+
+        using var shell = TestProcess.Start(start);
         try
         {
-            var (file, log) = (Path.Combine(home, "script"), Path.Combine(home, "log"));
-            await File.WriteAllTextAsync(
-                file,
-                $"""
-                exec </dev/null >"$HOME/log" 2>&1
-                trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT
-                set -ex -o pipefail
-                {script}
-                """
-            );
-            var start = new ProcessStartInfo("/bin/bash", [file])
-            {
-                WorkingDirectory = directory ?? Directory.CreateDirectory(Path.Combine(home, "work")).FullName,
-            };
-            await SetEnvironmentAsync(start, home);
-
-            using var shell = Process.Start(start)!;
-            using var timeout = new CancellationTokenSource(limit ?? Limit);
-            await using (timeout.Token.Register(() => shell.Kill(entireProcessTree: true)))
-                await shell.WaitForExitAsync(CancellationToken.None);
-
-            var output = await File.ReadAllTextAsync(log);
-            Assert.True(shell.ExitCode == 0, $"The script exited with {shell.ExitCode}:\n{output}");
-            return output;
+            await shell.WaitForExitAsync(limit ?? Limit);
         }
-        finally
+        catch (TimeoutException)
         {
-            Directory.Delete(home, recursive: true);
+            // The script may have been waiting for data, so this must not be a timeout that allows a rerun.
+            Assert.Fail($"The script did not end:\n{await File.ReadAllTextAsync(home["log"])}");
         }
+
+        var output = await File.ReadAllTextAsync(home["log"]);
+        Assert.True(shell.ExitCode == 0, $"The script exited with {shell.ExitCode}:\n{output}");
+        return output;
     }
 
     private static async Task SetEnvironmentAsync(ProcessStartInfo start, string home)

@@ -5,15 +5,15 @@ namespace Holdfast.Cli.Tests.Syncs;
 
 public sealed class SyncRunTests : IDisposable
 {
-    private readonly string _work = Directory.CreateTempSubdirectory("hf-sync-").FullName;
+    private readonly TempDirectory _work = new("hf-sync-");
 
     public SyncRunTests() => Directory.CreateDirectory(A);
 
-    private string A => Path.Join(_work, "a");
+    private string A => Path.Join(_work.Path, "a");
 
-    private string B => Path.Join(_work, "b");
+    private string B => Path.Join(_work.Path, "b");
 
-    public void Dispose() => ProductShell.RunAsync($"rm -rf '{_work}'").GetAwaiter().GetResult();
+    public void Dispose() => _work.Dispose();
 
     [Theory]
     [InlineData("run A B --two-way --delete", 2, "usage.conflicting-options")]
@@ -43,7 +43,7 @@ public sealed class SyncRunTests : IDisposable
         Assert.Equal(exit, ran.Exit);
         Assert.Equal(
             [A, Path.Join(A, "file")],
-            Directory.GetFileSystemEntries(_work, "*", SearchOption.AllDirectories)
+            Directory.GetFileSystemEntries(_work.Path, "*", SearchOption.AllDirectories)
         );
     }
 
@@ -187,7 +187,7 @@ public sealed class SyncRunTests : IDisposable
             """
         );
 
-    private Task<string> ShellAsync(string script) => ProductShell.RunAsync(script, _work);
+    private Task<string> ShellAsync(string script) => ProductShell.RunAsync(script, _work.Path);
 
     private Task<Ran> SyncAsync(string line) =>
         CommandLineRun.OfAsync([

@@ -4,17 +4,17 @@ namespace Holdfast.Cli.Tests.Syncs;
 
 public sealed class SyncUndoTests : IDisposable
 {
-    private readonly string _work = Directory.CreateTempSubdirectory("hf-sync-").FullName;
+    private readonly TempDirectory _work = new("hf-sync-");
 
     public SyncUndoTests() => Directory.CreateDirectory(A);
 
-    private string A => Path.Join(_work, "a");
+    private string A => Path.Join(_work.Path, "a");
 
-    private string B => Path.Join(_work, "b");
+    private string B => Path.Join(_work.Path, "b");
 
     private string Copy => File.ReadAllText(Path.Join(B, "file"));
 
-    public void Dispose() => Directory.Delete(_work, recursive: true);
+    public void Dispose() => _work.Dispose();
 
     [Fact]
     public async Task The_last_run_is_the_last_that_changed_the_folder_even_if_it_kept_nothing()
@@ -97,7 +97,7 @@ public sealed class SyncUndoTests : IDisposable
             grep 'Directory gone: Cannot set the owner.*sync.metadata-lost' errors
             test -e b/gone/file
             """,
-            _work
+            _work.Path
         );
 
     private async Task SendAsync(params string[] texts)

@@ -12,7 +12,7 @@ namespace Holdfast.Cli.Tests.Syncs;
 /// <summary>Scheduled runs of a mirror between real workers, over TLS on loopback.</summary>
 public sealed class SyncWorkerTests : IAsyncLifetime
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("hf-sync-").FullName;
+    private readonly TempDirectory _root = new("hf-sync-");
     private readonly List<SyncWorkerUnderTest> _workers = [];
     private readonly Dictionary<string, SyncWorkerUnderTest> _endpoints = [];
     private NeededDisk[] _disksOfCopy = [];
@@ -41,7 +41,7 @@ public sealed class SyncWorkerTests : IAsyncLifetime
     {
         foreach (var worker in _workers)
             await worker.DisposeAsync();
-        Directory.Delete(_root, recursive: true);
+        _root.Dispose();
     }
 
     [Fact]
@@ -174,7 +174,7 @@ public sealed class SyncWorkerTests : IAsyncLifetime
     [Fact]
     public async Task A_run_that_only_waits_for_an_endpoint_fails_so_that_later_runs_can_start()
     {
-        await using var session = new SyncWorkerUnderTest(SyncSpec.JobKind, _root, new FastClock());
+        await using var session = new SyncWorkerUnderTest(SyncSpec.JobKind, _root.Path, new FastClock());
         SessionPeer[] peers = [new("source", "a", null, "node a is down"), new("copy", "b", null, "node b is down")];
 
         await session.ConfigureAsync(new SessionConfig("docs", Spec, "127.0.0.1", Epoch: 1, peers));
@@ -201,11 +201,11 @@ public sealed class SyncWorkerTests : IAsyncLifetime
         Assert.Contains("2 paths not synced. copy: a/b: Permission denied", result.Reason, StringComparison.Ordinal);
     }
 
-    private string In(string path) => Path.Join(_root, path);
+    private string In(string path) => Path.Join(_root.Path, path);
 
     private SyncWorkerUnderTest Start(string kind)
     {
-        _workers.Add(new(kind, _root));
+        _workers.Add(new(kind, _root.Path));
         return _workers[^1];
     }
 

@@ -35,7 +35,7 @@ public sealed class BackupResumeTests(WorkerFolder folder, ITestOutputHelper out
             await RecordAsync(worker);
             checkpoint = await RecordAsync(worker);
             if (!recorded) await UntilItWaitsAsync(worker);
-            await worker.FreezeAsync();
+            worker.Freeze();
             readFirst = worker.KernelReadBytes;
             await worker.KillAsync();
         }

@@ -8,7 +8,9 @@ namespace Holdfast.Cli.Tests.Workers;
 /// <summary>A vault and what a test needs beside it, all below one folder that goes with it.</summary>
 public sealed class WorkerFolder : IAsyncLifetime
 {
-    public string Path { get; } = Directory.CreateTempSubdirectory("holdfast-worker-").FullName;
+    private readonly TempDirectory _directory = new("holdfast-worker-");
+
+    public string Path => _directory.Path;
 
     public string Vault => In("vault");
 
@@ -24,7 +26,7 @@ public sealed class WorkerFolder : IAsyncLifetime
 
     public Task DisposeAsync()
     {
-        Directory.Delete(Path, recursive: true);
+        _directory.Dispose();
         return Task.CompletedTask;
     }
 
@@ -43,12 +45,8 @@ public sealed class WorkerFolder : IAsyncLifetime
     /// <summary>Runs restic on the vault.</summary>
     public async Task<string> ResticAsync(params string[] arguments)
     {
-        var start = new ProcessStartInfo("restic", ["--no-cache", "-r", Vault, .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo("restic", ["--no-cache", "-r", Vault, .. arguments]);
         start.Environment["RESTIC_PASSWORD_FILE"] = PasswordFile;
-        using var restic = Process.Start(start)!;
-        var (output, errors) = (restic.StandardOutput.ReadToEndAsync(), restic.StandardError.ReadToEndAsync());
-        await restic.WaitForExitAsync();
-        Assert.True(restic.ExitCode == 0, $"restic {arguments[0]}: {await output}{await errors}");
-        return await output;
+        return (await TestProcess.RunAsync(start)).Succeeded();
     }
 }

@@ -9,14 +9,13 @@ namespace Holdfast.Cli.Tests.Workers;
 /// <summary>A real <c>holdfast worker</c>, to which the test is the agent.</summary>
 internal sealed class WorkerProcess : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private readonly Process _process;
+    private readonly TestProcess _process;
 
-    private WorkerProcess(Process process) => _process = process;
+    private WorkerProcess(TestProcess process) => _process = process;
 
     public static WorkerProcess Start(string kind, WorkerAssignment assignment)
     {
-        var process = Process.Start(new ProcessStartInfo(ProductProgram.FileName, ProductProgram.Arguments("worker", kind)) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        var process = TestProcess.Start(new ProcessStartInfo(ProductProgram.FileName, ProductProgram.Arguments("worker", kind)) { RedirectStandardInput = true });
         var worker = new WorkerProcess(process);
         worker.Write(JsonSerializer.Serialize(assignment, WorkerJson.Default.WorkerAssignment));
         return worker;
@@ -32,9 +31,10 @@ internal sealed class WorkerProcess : IDisposable
     public async Task<T> NextAsync<T>()
         where T : WorkerMessage
     {
-        using var limit = new CancellationTokenSource(Patience);
-        while (await _process.StandardOutput.ReadLineAsync(limit.Token) is { } line)
+        var waited = Stopwatch.StartNew();
+        while (await _process.ReadLineAsync() is { } line)
         {
+            if (waited.Elapsed > Wait.Limit) throw new TimeoutException($"The worker sent no {typeof(T).Name}. Last message: {line}");
             switch (WorkerJson.Read(System.Text.Encoding.UTF8.GetBytes(line)))
             {
                 case T wanted: return wanted;
@@ -42,37 +42,27 @@ internal sealed class WorkerProcess : IDisposable
             }
         }
 
-        throw new InvalidOperationException("It ended without a word.");
+        throw new InvalidOperationException($"It ended without a word.\n{_process.Errors}");
     }
 
     /// <summary>Holds it still, so that what is counted is all there will be.</summary>
-    public Task FreezeAsync() => SignalAsync("STOP");
+    public void Freeze() => Signal(ProcessSignal.Stop);
 
     public async Task KillAsync()
     {
-        await SignalAsync("KILL");
+        Signal(ProcessSignal.Kill);
         await EndedAsync();
     }
 
-    public Task EndedAsync() => _process.WaitForExitAsync().WaitAsync(Patience);
+    public Task EndedAsync() => Wait.UntilAsync(() => _process.HasExited, "the worker's exit");
 
-    public void Dispose()
+    public void Dispose() => _process.Dispose();
+
+    private void Signal(ProcessSignal signal)
     {
-        if (!_process.HasExited) _process.Kill();
-        _process.WaitForExit(Patience);
-        _process.Dispose();
+        Assert.False(_process.HasExited, _process.Errors);
+        _process.Signal(signal);
     }
 
-    private async Task SignalAsync(string signal)
-    {
-        using var kill = Process.Start("kill", ["-" + signal, _process.Id.ToString(CultureInfo.InvariantCulture)]);
-        await kill.WaitForExitAsync();
-        Assert.Equal(0, kill.ExitCode);
-    }
-
-    private void Write(string line)
-    {
-        _process.StandardInput.WriteLine(line);
-        _process.StandardInput.Flush();
-    }
+    private void Write(string line) => _process.Input.WriteLine(line);
 }

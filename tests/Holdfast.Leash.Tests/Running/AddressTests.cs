@@ -14,8 +14,7 @@ public sealed class AddressTests
         foreach (var address in new[] { "10.77.0.5/24", "fd77::5/64" })
         {
             await Add(leash, address);
-            var added = System.Diagnostics.Stopwatch.StartNew();
-            await RunningLeash.EventuallyAsync(() => added.Elapsed > TimeSpan.FromSeconds(3.5)); // Longer than the kernel would keep it.
+            await Task.Delay(TimeSpan.FromSeconds(3.5), TimeProvider.System); // Longer than the kernel would keep it.
             Assert.Contains(address, await Show(leash));
 
             await leash.Client.AnnounceAsync(default);
@@ -41,14 +40,13 @@ public sealed class AddressTests
               if ($type == 0x86dd && length $p >= 86 && unpack("x54C", $p) == 136 && unpack("x21C", $p) == 255 && (unpack("x58C", $p) & 0x20)) { $seen{na} = 1; } }
             print join(" ", sort keys %seen), "\n";
             """;
-        var start = new System.Diagnostics.ProcessStartInfo("nsenter", [$"--target={leash.Holder}", "--net", "--", "perl", "-e", Listener]) { RedirectStandardOutput = true };
-        using var listener = System.Diagnostics.Process.Start(start)!;
-        Assert.Equal("listening", await listener.StandardOutput.ReadLineAsync());
+        using var listener = TestProcess.Start("nsenter", $"--target={leash.Holder}", "--net", "--", "perl", "-e", Listener);
+        Assert.Equal("listening", await listener.ReadLineAsync());
 
         await Add(leash, "10.77.0.5/24");
         await Add(leash, "fd77::5/64", "orders/ip6");
 
-        Assert.Equal("arp1 arp2 na", await listener.StandardOutput.ReadLineAsync());
+        Assert.Equal("arp1 arp2 na", await listener.ReadLineAsync());
         await listener.WaitForExitAsync();
     }
 
@@ -74,7 +72,7 @@ public sealed class AddressTests
 
         leash.Signal(SigStop);
 
-        await RunningLeash.EventuallyAsync(() => Show(leash).Result is var text && !text.Contains("10.77.0.5", StringComparison.Ordinal) && !text.Contains("fd77::5", StringComparison.Ordinal));
+        await RunningLeash.EnforcedAsync(() => Show(leash).Result is var text && !text.Contains("10.77.0.5", StringComparison.Ordinal) && !text.Contains("fd77::5", StringComparison.Ordinal));
         leash.Signal(SigContinue);
     }
 

@@ -19,8 +19,8 @@ public sealed class CrashTests
 
         await leash.KillAsync();
 
-        await RunningLeash.EventuallyAsync(() => !RunningLeash.IsAlive(daemon) && !RunningLeash.IsAlive(asNobody) && !RunningLeash.IsAlive(etcd));
-        await RunningLeash.EventuallyAsync(() => leash.Marked().Length == 0);
+        await RunningLeash.EnforcedAsync(() => !RunningLeash.IsAlive(daemon) && !RunningLeash.IsAlive(asNobody) && !RunningLeash.IsAlive(etcd));
+        await RunningLeash.EnforcedAsync(() => leash.Marked().Length == 0);
     }
 
     [RootFact]
@@ -38,7 +38,7 @@ public sealed class CrashTests
 
             await leash.KillAsync();
 
-            await RunningLeash.EventuallyAsync(() => leash.Marked().Length == 0 && RunningLeash.FindByArgument(token) == 0);
+            await RunningLeash.EnforcedAsync(() => leash.Marked().Length == 0 && RunningLeash.FindByArgument(token) == 0);
             await Record.ExceptionAsync(() => start);
         }
     }
@@ -94,17 +94,17 @@ public sealed class CrashTests
     {
         await using var leash = await RunningLeash.StartAsync();
 
-        var second = Process.Start(new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "holdfast-leash.dll"), "--run", leash.MakeFile("other-run"), "--state", leash.StateDirectory]) { RedirectStandardError = true })!;
+        var second = await TestProcess.RunAsync("dotnet", Path.Combine(AppContext.BaseDirectory, "holdfast-leash.dll"), "--run", leash.MakeFile("other-run"), "--state", leash.StateDirectory);
 
-        Assert.Contains("Another leash has locked", await second.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
-        await second.WaitForExitAsync();
+        Assert.Contains("Another leash has locked", second.Errors, StringComparison.Ordinal);
         Assert.Equal(1, second.ExitCode);
     }
 
     [RootFact]
     public async Task The_agent_is_started_again_and_roles_do_not_notice()
     {
-        var agents = Path.Combine(Directory.CreateTempSubdirectory("holdfast-leash-agent-").FullName, "pids");
+        using var directory = new TempDirectory("holdfast-leash-agent-");
+        var agents = directory["pids"];
         await using var leash = await RunningLeash.StartAsync("--", "sh", "-c", $"echo $$ >> {agents}; trap 'exit 0' TERM; while :; do sleep 0.05; done");
         await RunningLeash.EventuallyAsync(() => File.Exists(agents) && File.ReadAllLines(agents).Length == 1);
         await leash.ArmedAsync();
@@ -119,7 +119,6 @@ public sealed class CrashTests
         Assert.Equal(0, await leash.TerminateAsync());
         Assert.False(RunningLeash.IsAlive(pid));
         Assert.False(RunningLeash.IsAlive(int.Parse(File.ReadAllLines(agents)[1])));
-        Directory.Delete(Path.GetDirectoryName(agents)!, recursive: true);
     }
 
     [RootFact]
@@ -133,7 +132,7 @@ public sealed class CrashTests
         var left = LeashBackstop.Sweep(leash.RunDirectory, TimeSpan.FromSeconds(20));
 
         Assert.Empty(left);
-        await RunningLeash.EventuallyAsync(() => !RunningLeash.IsAlive(daemon)); // It has no memory any more and can do nothing; its entry in the table goes a moment later.
+        await RunningLeash.EnforcedAsync(() => !RunningLeash.IsAlive(daemon)); // It has no memory any more and can do nothing; its entry in the table goes a moment later.
         Assert.True(RunningLeash.IsAlive(etcd));
         leash.Signal(SigContinue);
     }

@@ -15,10 +15,10 @@ public sealed class DeadlineTests
         var other = await leash.StartShellAsync("files/server", "trap '' TERM INT HUP; while :; do sleep 1; done");
         await leash.Client.DisposeAsync();
 
-        await RunningLeash.EventuallyAsync(() => !RunningLeash.IsAlive(daemon) && !RunningLeash.IsAlive(other));
+        await RunningLeash.EnforcedAsync(() => !RunningLeash.IsAlive(daemon) && !RunningLeash.IsAlive(other));
 
         await using var agent = await LeashClient.ConnectAsync(leash.RunDirectory);
-        await RunningLeash.EventuallyAsync(() => agent.GetStateAsync(default).Result is { Expired: true, Clean: true });
+        await RunningLeash.EnforcedAsync(() => agent.GetStateAsync(default).Result is { Expired: true, Clean: true });
         var state = await agent.GetStateAsync(default);
         Assert.Equal("@etcd", Assert.Single(state.Units).Unit);
         Assert.True(state.WorstSweep > TimeSpan.Zero);
@@ -40,7 +40,7 @@ public sealed class DeadlineTests
         Assert.Equal((leash.Incarnation, "condemned"), (expired.Incarnation, expired.Reason));
         Assert.Equal(leash.Incarnation, clean.Incarnation);
         Assert.Equal(leash.Incarnation + 1, await leash.Client.MintAsync(0, default));
-        await RunningLeash.EventuallyAsync(() => leash.Marked().Length == 0); // The outer programs, which only waited, follow at their leisure.
+        await RunningLeash.EnforcedAsync(() => leash.Marked().Length == 0); // The outer programs, which only waited, follow at their leisure.
     }
 
     [RootFact]

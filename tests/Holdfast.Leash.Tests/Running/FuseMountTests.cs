@@ -83,7 +83,7 @@ public sealed class FuseMountTests
         var writer = await leash.StartShellAsync("orders/writer", "exec sleep 1000");
 
         // The writer's namespace cannot end until this process reaps the child that it has there.
-        using var parent = Process.Start(
+        using var parent = TestProcess.Start(
             new ProcessStartInfo(
                 "nsenter",
                 [
@@ -97,19 +97,18 @@ public sealed class FuseMountTests
             )
             {
                 RedirectStandardInput = true,
-                RedirectStandardOutput = true,
             }
-        )!;
+        );
         try
         {
-            Assert.Equal("forked", await parent.StandardOutput.ReadLineAsync());
+            Assert.Equal("forked", await parent.ReadLineAsync());
             await leash.Client.ExpireAsync(leash.Incarnation, "another node took over", default);
             await leash.SaysAsync("slow-exit");
             Assert.True(IsMounted(leash.ProcessId, target));
         }
         finally
         {
-            parent.StandardInput.Close();
+            parent.Input.Close();
             await parent.WaitForExitAsync();
         }
 

@@ -23,8 +23,8 @@ public sealed class HangingDiskTests
         try
         {
             await leash.Client.CapAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMilliseconds(20)), default).WaitAsync(Patience);
-            await RunningLeash.EventuallyAsync(() => !RunningLeash.IsAlive(server));
-            await RunningLeash.EventuallyAsync(() => !leash.ToolAsync("ip", "-o", "address", "show").Result.Contains("10.9.8.1", StringComparison.Ordinal));
+            await RunningLeash.EnforcedAsync(() => !RunningLeash.IsAlive(server));
+            await RunningLeash.EnforcedAsync(() => !leash.ToolAsync("ip", "-o", "address", "show").Result.Contains("10.9.8.1", StringComparison.Ordinal));
             await leash.SaysAsync("stuck: not clean");
             Assert.False((await leash.Client.GetStateAsync(default).WaitAsync(Patience)).Clean);
         }
@@ -52,7 +52,7 @@ public sealed class HangingDiskTests
         var sweep = leash.SweepAsync();
         try
         {
-            await RunningLeash.EventuallyAsync(() => !leash.ToolAsync("cat", "/proc/mounts").Result.Contains(sound.Target, StringComparison.Ordinal));
+            await RunningLeash.EnforcedAsync(() => !leash.ToolAsync("cat", "/proc/mounts").Result.Contains(sound.Target, StringComparison.Ordinal));
             Assert.False(sweep.IsCompleted);
         }
         finally

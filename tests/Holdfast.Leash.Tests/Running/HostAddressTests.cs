@@ -64,5 +64,5 @@ public sealed class HostAddressTests
     private static Task<string> ShellAsync(RunningLeash leash, string script) => leash.ToolAsync("sh", "-ec", script);
 
     private static Task UntilAsync(RunningLeash leash, string script, Func<string, bool> condition) =>
-        RunningLeash.EventuallyAsync(() => condition(ShellAsync(leash, script).Result));
+        RunningLeash.EnforcedAsync(() => condition(ShellAsync(leash, script).Result));
 }

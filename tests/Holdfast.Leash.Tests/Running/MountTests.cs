@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Leash.Tests.Running;
@@ -70,8 +69,8 @@ public sealed class MountTests
         await leash.Client.SetKillTimeAsync(TimeSpan.FromMilliseconds(50), default); // As the node's timing profile says.
         await using var disk = await LoopDisk.CreateAsync(leash);
         await disk.MountAsync();
-        using var stranger = Process.Start(new ProcessStartInfo("nsenter", [$"--target={leash.Holder}", "--mount", "--", "sh", "-c", $"cd \"{disk.Target}\" && echo in && exec sleep 600"]) { RedirectStandardOutput = true })!;
-        await stranger.StandardOutput.ReadLineAsync();
+        using var stranger = TestProcess.Start("nsenter", $"--target={leash.Holder}", "--mount", "--", "sh", "-c", $"cd \"{disk.Target}\" && echo in && exec sleep 600");
+        await stranger.ReadLineAsync();
 
         try
         {
@@ -82,7 +81,7 @@ public sealed class MountTests
         }
         finally
         {
-            stranger.Kill();
+            await stranger.KillAsync();
         }
 
         await leash.NextAsync<LeashEvent.Clean>();

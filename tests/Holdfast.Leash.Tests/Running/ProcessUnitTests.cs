@@ -123,7 +123,7 @@ public sealed class ProcessUnitTests
         var loud = await Run(leash, "seq 1 200000");
 
         Assert.True(hung.TimedOut);
-        await RunningLeash.EventuallyAsync(() => RunningLeash.FindByArgument("72111") == 0);
+        await RunningLeash.EnforcedAsync(() => RunningLeash.FindByArgument("72111") == 0);
         Assert.Equal(4096, loud.Output.Length);
         Assert.EndsWith("\n199999\n200000\n", loud.Output);
     }

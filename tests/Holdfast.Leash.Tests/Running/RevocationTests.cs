@@ -122,8 +122,8 @@ public sealed class RevocationTests
 
         foreach (var id in leash.Marked()) Native.Libc.kill(id, Native.Libc.SIGKILL);
 
-        await RunningLeash.EventuallyAsync(() => !AddressesAsync(leash).Result.Contains("10.9.8.7", StringComparison.Ordinal));
-        await RunningLeash.EventuallyAsync(() => leash.Client.GetStateAsync(default).Result.Units.Length == 0);
+        await RunningLeash.EnforcedAsync(() => !AddressesAsync(leash).Result.Contains("10.9.8.7", StringComparison.Ordinal));
+        await RunningLeash.EnforcedAsync(() => leash.Client.GetStateAsync(default).Result.Units.Length == 0);
     }
 
     [RootFact]
@@ -153,7 +153,7 @@ public sealed class RevocationTests
         await leash.NextAsync<LeashEvent.Clean>();
 
         Assert.NotEqual(0, (await running).ExitCode);
-        await RunningLeash.EventuallyAsync(() => RunningLeash.FindByArgument(token) == 0);
+        await RunningLeash.EnforcedAsync(() => RunningLeash.FindByArgument(token) == 0);
     }
 
     [RootFact]

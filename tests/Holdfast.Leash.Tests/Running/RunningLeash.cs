@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Holdfast.Leash.Native;
 using Holdfast.Leash.Protocol;
 using Holdfast.Leash.Serving;
@@ -14,25 +14,26 @@ public sealed class RunningLeash : IAsyncDisposable
     /// <summary>How much longer than here everything may take: tests in a machine that is emulated.</summary>
     internal static int Slowness { get; set; } = 1;
 
-    private readonly string _home = Directory.CreateTempSubdirectory("holdfast-leash-test-").FullName;
-    private readonly List<Process> _helpers = [];
+    private readonly TempDirectory _home = new("holdfast-leash-test-");
+    private readonly List<TestProcess> _helpers = [];
     private string[] _prefix = [];
     private string[] _program = Program;
     private bool _observes;
-    private bool _hasSmallRunFolder;
-    private Process? _process;
+    private TestProcess? _process;
 
     private RunningLeash()
     {
     }
 
-    public string RunDirectory => Path.Combine(_home, "run");
+    private static TimeSpan Patience => TimeSpan.FromSeconds(30 * Slowness);
 
-    public string StateDirectory => Path.Combine(_home, "state");
+    public string RunDirectory => Path.Combine(_home.Path, "run");
+
+    public string StateDirectory => Path.Combine(_home.Path, "state");
 
     public int ProcessId => _process!.Id;
 
-    public string LogPipe => Path.Combine(_home, "log");
+    public string LogPipe => Path.Combine(_home.Path, "log");
 
     /// <summary>Gets the process that reads the log of <see cref="StartWithLogReaderAsync"/>.</summary>
     public int LogReader => int.Parse(File.ReadAllText(LogPipe + ".reader"));
@@ -43,8 +44,6 @@ public sealed class RunningLeash : IAsyncDisposable
 
     /// <summary>Gets the process that holds the network and mount namespaces of <see cref="StartIsolatedAsync"/>.</summary>
     public int? Holder { get; private set; }
-
-    public System.Text.StringBuilder LogText { get; } = new();
 
     public static async Task<RunningLeash> StartAsync(params string[] options)
     {
@@ -85,7 +84,6 @@ public sealed class RunningLeash : IAsyncDisposable
         var leash = new RunningLeash();
         Directory.CreateDirectory(leash.RunDirectory);
         await leash.ToolAsync("mount", "-t", "tmpfs", "-o", "size=64k,mode=0700", "holdfast-leash-test", leash.RunDirectory); // Before the namespaces are made, so that it is in both.
-        leash._hasSmallRunFolder = true;
         await leash.IsolateAsync();
         await leash.LaunchOrCleanUpAsync([]);
         return leash;
@@ -114,7 +112,7 @@ public sealed class RunningLeash : IAsyncDisposable
         var holder = Spawn("unshare", "--net", "--mount", "--", "sh", "-c", "ip link set lo up && ip link add test0 type veth peer name test1 && ip link set test0 up && ip link set test1 up && echo ready && exec sleep 600");
         _helpers.Add(holder);
         Holder = holder.Id;
-        Assert.Equal("ready", await holder.StandardOutput.ReadLineAsync());
+        Assert.Equal("ready", await holder.ReadLineAsync());
     }
 
     private async Task LaunchOrCleanUpAsync(string[] options)
@@ -135,26 +133,15 @@ public sealed class RunningLeash : IAsyncDisposable
         string[] command = [.. _program, "--run", RunDirectory, "--state", StateDirectory, .. options];
         if (Holder is { } holder) command = ["nsenter", $"--target={holder}", "--net", "--mount", "--", .. command];
         var process = _process = Spawn([.. _prefix, .. command]);
-        process.ErrorDataReceived += (_, line) =>
-        {
-            lock (LogText) LogText.AppendLine(line.Data);
-        };
-        process.BeginErrorReadLine();
         await EventuallyAsync(() => ReadLog().Contains("ready:", StringComparison.Ordinal) || process.HasExited);
         Assert.False(process.HasExited, ReadLog());
         Client = await LeashClient.ConnectAsync(RunDirectory, _observes);
     }
 
     /// <summary>Waits until it is in the log: what the leash does may be seen before what it says of it has come through the pipe.</summary>
-    public async Task SaysAsync(string text)
-    {
-        await EventuallyAsync(() => ReadLog().Contains(text, StringComparison.Ordinal));
-    }
+    public Task SaysAsync(string text) => Wait.ForValueAsync(() => Task.FromResult(ReadLog()), log => log.Contains(text, StringComparison.Ordinal), $"'{text}' in the log", Patience);
 
-    public string ReadLog()
-    {
-        lock (LogText) return LogText.ToString();
-    }
+    public string ReadLog() => _process?.Errors ?? "";
 
     /// <summary>Mints and arms for a while.</summary>
     public async Task<RunningLeash> ArmedAsync(TimeSpan? lease = null)
@@ -212,22 +199,24 @@ public sealed class RunningLeash : IAsyncDisposable
         }
     }
 
-    public static async Task EventuallyAsync(Func<bool> condition, int seconds = 30)
-    {
-        var clock = Stopwatch.StartNew();
-        while (!condition())
-        {
-            Assert.True(clock.Elapsed.TotalSeconds < seconds * Slowness, "the awaited condition did not come");
-            await Task.Delay(TimeSpan.FromMilliseconds(2), TimeProvider.System, CancellationToken.None);
-        }
-    }
+    public static Task EventuallyAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") => Wait.UntilAsync(condition, what, Patience);
+
+    /// <summary>Waits until the leash has ended or suspended an effect. A timeout means that a role could have two owners.</summary>
+    public static Task EnforcedAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") => Wait.ForDataAsync(condition, what, Patience);
 
     public async Task<T> NextAsync<T>() where T : LeashEvent
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30 * Slowness));
-        while (true)
+        using var limit = new CancellationTokenSource(Patience);
+        try
         {
-            if (await Client.Events.ReadAsync(limit.Token) is T wanted) return wanted;
+            while (true)
+            {
+                if (await Client.Events.ReadAsync(limit.Token) is T wanted) return wanted;
+            }
+        }
+        catch (OperationCanceledException) when (typeof(T) == typeof(LeashEvent.Clean))
+        {
+            throw new SafetyViolationException($"The leash did not become clean:\n{ReadLog()}");
         }
     }
 
@@ -236,42 +225,32 @@ public sealed class RunningLeash : IAsyncDisposable
     /// <summary>Kills the leash as a crash would.</summary>
     public async Task KillAsync()
     {
-        Signal(Libc.SIGKILL);
-        await _process!.WaitForExitAsync();
+        await _process!.KillAsync();
         await Client.DisposeAsync();
-        lock (LogText) LogText.Clear();
     }
 
     public async Task<int> TerminateAsync()
     {
         Signal(Libc.SIGTERM);
-        await _process!.WaitForExitAsync();
-        return _process.ExitCode;
+        await Wait.UntilAsync(() => _process!.HasExited, "the leash's exit", Wait.Limit * Slowness);
+        return _process!.ExitCode;
     }
 
     /// <summary>Runs a tool where the leash lives and returns what it prints.</summary>
     public async Task<string> ToolAsync(params string[] command)
     {
         using var process = Holder is { } holder ? Spawn(["nsenter", $"--target={holder}", "--net", "--mount", "--", .. command]) : Spawn(command);
-        var error = process.StandardError.ReadToEndAsync();
-        var output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        Assert.True(process.ExitCode == 0, await error);
-        return output;
+        return (await process.WaitForExitAsync(Wait.Limit * Slowness)).Succeeded();
     }
 
     public Task<string> SweepAsync() => ToolAsync([.. Program, "--sweep", "--run", RunDirectory, "--state", StateDirectory]);
 
-    public string MakeFile(string name) => Path.Combine(_home, name);
+    public string MakeFile(string name) => Path.Combine(_home.Path, name);
 
     public async ValueTask DisposeAsync()
     {
         if (Client is not null) await Client.DisposeAsync();
-        if (_process is { HasExited: false })
-        {
-            Signal(Libc.SIGKILL);
-            await _process.WaitForExitAsync();
-        }
+        if (_process is not null) await _process.KillAsync();
 
         try
         {
@@ -279,28 +258,13 @@ public sealed class RunningLeash : IAsyncDisposable
         }
         finally
         {
-            foreach (var helper in _helpers)
-            {
-                helper.Kill();
-                await helper.WaitForExitAsync();
-            }
-
-            if (_hasSmallRunFolder)
-            {
-                Holder = null;
-                await ToolAsync("umount", "--lazy", RunDirectory);
-            }
-
-            Directory.Delete(_home, recursive: true);
+            _process?.Dispose();
+            foreach (var helper in _helpers) helper.Dispose();
+            _home.Dispose();
         }
     }
 
-    private static Process Spawn(params string[] command)
-    {
-        var start = new ProcessStartInfo(command[0]) { RedirectStandardOutput = true, RedirectStandardError = true };
-        foreach (var argument in command[1..]) start.ArgumentList.Add(argument);
-        return Process.Start(start)!;
-    }
+    private static TestProcess Spawn(params string[] command) => TestProcess.Start(command[0], command[1..]);
 
     private static string[] Arguments(string folder, string list = "cmdline")
     {

@@ -28,11 +28,11 @@ public sealed class StandbyTests : IDisposable
         1 while sysread($leash, $answer, 4096) || $!{EINTR};
         """.Replace("WIRE", Wire.Version.ToString(CultureInfo.InvariantCulture), StringComparison.Ordinal).Replace("PULSE", $"{(int)FrameKind.Pulse}", StringComparison.Ordinal);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-leash-agent-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-leash-agent-");
 
-    private string Notes => Path.Combine(_folder, "notes");
+    private string Notes => Path.Combine(_folder.Path, "notes");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [RootFact]
     public async Task When_the_agent_is_killed_the_one_that_waits_goes_on_and_another_waits()
@@ -112,7 +112,7 @@ public sealed class StandbyTests : IDisposable
 
         await leash.KillAsync();
 
-        await RunningLeash.EventuallyAsync(() => !RunningLeash.IsAlive(first) && !RunningLeash.IsAlive(second));
+        await RunningLeash.EnforcedAsync(() => !RunningLeash.IsAlive(first) && !RunningLeash.IsAlive(second));
         await leash.LaunchAsync();
         Assert.False(File.Exists(Path.Combine(leash.RunDirectory, "agent.pid")));
         Assert.False(File.Exists(Path.Combine(leash.RunDirectory, "standby.pid")));

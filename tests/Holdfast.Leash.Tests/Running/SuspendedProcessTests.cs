@@ -18,10 +18,10 @@ public sealed class SuspendedProcessTests
 
         await SuspendAsync(leash);
 
-        await RunningLeash.EventuallyAsync(() => IsFrozen(daemon));
+        await RunningLeash.EnforcedAsync(() => IsFrozen(daemon));
         Assert.False(IsFrozen(etcd));
         var deadline = (await leash.Client.GetStateAsync(default)).Deadline;
-        await RunningLeash.EventuallyAsync(() => SuspensionMarker.Confirms(leash.RunDirectory, deadline));
+        await RunningLeash.EnforcedAsync(() => SuspensionMarker.Confirms(leash.RunDirectory, deadline));
         await leash.Client.ArmAsync(leash.Incarnation, RunningLeash.In(TimeSpan.FromMinutes(1)), default);
         await RunningLeash.EventuallyAsync(() => !IsFrozen(daemon));
         Assert.True(RunningLeash.IsAlive(daemon));
@@ -51,7 +51,7 @@ public sealed class SuspendedProcessTests
 
         await leash.KillAsync();
 
-        await RunningLeash.EventuallyAsync(() => !RunningLeash.IsAlive(daemon));
+        await RunningLeash.EnforcedAsync(() => !RunningLeash.IsAlive(daemon));
     }
 
     [RootFact]
@@ -67,7 +67,7 @@ public sealed class SuspendedProcessTests
 
         await SuspendAsync(leash, expected: $"could still write to {target}");
 
-        await RunningLeash.EventuallyAsync(() => !RunningLeash.IsAlive(pid));
+        await RunningLeash.EnforcedAsync(() => !RunningLeash.IsAlive(pid));
     }
 
     [RootFact]
@@ -80,29 +80,28 @@ public sealed class SuspendedProcessTests
 
         // The init cannot finish exiting until this process reaps the child that it has in the unit's namespace.
         const string Script = "$| = 1; fork or exit; print qq(forked\\n); <STDIN>; wait";
-        using var parent = Process.Start(
+        using var parent = TestProcess.Start(
             new ProcessStartInfo("nsenter", [$"--target={init}", "--pid", "--no-fork", "perl", "-e", Script])
             {
                 RedirectStandardInput = true,
-                RedirectStandardOutput = true,
             }
-        )!;
+        );
         try
         {
-            Assert.Equal("forked", await parent.StandardOutput.ReadLineAsync());
+            Assert.Equal("forked", await parent.ReadLineAsync());
             await leash.ToolAsync("sh", "-c", $"kill -KILL {main}");
             await RunningLeash.EventuallyAsync(() => new FileInfo($"/proc/{init}/ns/mnt").LinkTarget is null);
 
             await ReachDeadlineAsync(leash);
 
             // The group counts as frozen only after the init is gone, so wait for the request instead.
-            await RunningLeash.EventuallyAsync(() => GroupHas(init, "cgroup.freeze", "1"));
+            await RunningLeash.EnforcedAsync(() => GroupHas(init, "cgroup.freeze", "1"));
             var state = await leash.Client.GetStateAsync(default);
             Assert.Equal((false, false), (state.Expired, state.Silent));
         }
         finally
         {
-            parent.StandardInput.Close();
+            parent.Input.Close();
             await parent.WaitForExitAsync();
         }
 

@@ -32,7 +32,7 @@ public sealed class UnprivilegedTests
         var expired = await leash.StartDaemonisingAsync();
         await leash.Client.ExpireAsync(leash.Incarnation, "test", default);
         await leash.NextAsync<LeashEvent.Clean>();
-        await RunningLeash.EventuallyAsync(() => !RunningLeash.IsAlive(expired));
+        await RunningLeash.EnforcedAsync(() => !RunningLeash.IsAlive(expired));
 
         await leash.ArmedAsync();
         var killed = await leash.StartDaemonisingAsync();

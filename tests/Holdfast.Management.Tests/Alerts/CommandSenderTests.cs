@@ -6,29 +6,28 @@ namespace Holdfast.Management.Tests.Alerts;
 
 public sealed class CommandSenderTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-command-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-command-");
     private readonly CommandSender _sender = new(new UserProcess(TimeProvider.System).RunAsync, "lab", TimeProvider.System);
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_command_reads_the_message_from_its_input()
     {
-        var file = Path.Combine(_folder, "said");
+        var file = Path.Combine(_folder.Path, "said");
 
         await _sender.SendAsync(Command($"cat > {file}"), Deliveries.Some(), CancellationToken.None);
 
         Assert.Equal(Deliveries.Some().Message, JsonSerializer.Deserialize(await File.ReadAllTextAsync(file), AlertJson.Default.WebhookBody)!.Message);
     }
 
-    [Fact]
+    [RootFact]
     public async Task A_command_runs_as_its_user_and_sees_nothing_of_the_service_s_environment()
     {
-        if (!Environment.IsPrivilegedProcess) return; // Only root becomes somebody else.
-        var file = Path.Combine(_folder, "who");
+        var file = Path.Combine(_folder.Path, "who");
         await File.WriteAllTextAsync(file, "");
         File.SetUnixFileMode(file, (UnixFileMode)0b110_110_110);
-        File.SetUnixFileMode(_folder, (UnixFileMode)0b111_101_101);
+        File.SetUnixFileMode(_folder.Path, (UnixFileMode)0b111_101_101);
 
         await _sender.SendAsync(Command($"(id -un; id -Gn; env | cut -d= -f1 | sort | tr '\\n' ' ') > {file}") with { User = "nobody" }, Deliveries.Some(), CancellationToken.None);
 
@@ -48,14 +47,14 @@ public sealed class CommandSenderTests : IDisposable
     [Fact]
     public async Task A_command_that_does_not_end_is_killed_with_what_it_began()
     {
-        var file = Path.Combine(_folder, "pid");
+        var file = Path.Combine(_folder.Path, "pid");
 
         var failure = await Assert.ThrowsAsync<AlertDeliveryException>(() => _sender.SendAsync(Command($"sleep 1000 & echo $! > {file}; wait") with { TimeoutSeconds = 2 }, Deliveries.Some(), CancellationToken.None));
 
         Assert.Contains("exited with code 137", failure.Reason, StringComparison.Ordinal);
         var child = (await File.ReadAllTextAsync(file)).Trim();
         // Killed; whether somebody has reaped it is another matter.
-        Assert.True(SpinWait.SpinUntil(() => HasExited(child), TimeSpan.FromSeconds(30)));
+        await Wait.UntilAsync(() => HasExited(child));
     }
 
     private static bool HasExited(string process)

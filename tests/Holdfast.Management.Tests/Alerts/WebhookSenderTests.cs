@@ -13,7 +13,7 @@ namespace Holdfast.Management.Tests.Alerts;
 
 public sealed class WebhookSenderTests : IAsyncLifetime
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-webhook-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-webhook-");
     private readonly WebhookSender _sender = new("lab", TimeProvider.System);
     private readonly List<(string Path, string Body, Dictionary<string, string> Headers)> _received = [];
     private WebApplication _listener = null!;
@@ -38,15 +38,15 @@ public sealed class WebhookSenderTests : IAsyncLifetime
     {
         await _listener.DisposeAsync();
         _sender.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
     public async Task A_message_is_posted_as_JSON_and_signed_with_the_secret()
     {
-        await File.WriteAllTextAsync(Path.Combine(_folder, "secret"), "s3cret\n");
+        await File.WriteAllTextAsync(Path.Combine(_folder.Path, "secret"), "s3cret\n");
 
-        await _sender.SendAsync(Channel() with { SecretFile = Path.Combine(_folder, "secret") }, Deliveries.Some(), CancellationToken.None);
+        await _sender.SendAsync(Channel() with { SecretFile = Path.Combine(_folder.Path, "secret") }, Deliveries.Some(), CancellationToken.None);
 
         var (_, body, headers) = Assert.Single(_received);
         var message = JsonSerializer.Deserialize(body, AlertJson.Default.WebhookBody)!;

@@ -12,7 +12,7 @@ public sealed class ServedContractsTests
     [Fact]
     public async Task Every_rest_contract_is_served_exactly_once()
     {
-        using var folder = new TempFolder();
+        using var folder = new TempDirectory();
         using var agent = new AgentLink(Path.Combine(folder.Path, "no-agent.sock"));
         var options = new ManagementOptions
         {

@@ -18,7 +18,7 @@ public abstract class CollectorWorld : IAsyncLifetime
     private readonly List<RepositoryDatabase> _opened = [];
     private int _said;
 
-    private protected TempFolder Folder { get; } = new();
+    private protected TempDirectory Folder { get; } = new();
 
     private protected StillClock Time { get; } = new(Start);
 

@@ -49,7 +49,7 @@ public sealed class DatabaseOutageTests : CollectorWorld
         var collecting = Collector(Database).RunAsync(ending.Token);
         await _server.StartAsync();
         while (Database.State is { IsUp: false } down) await Database.WaitForChangeAsync(down, default).WaitAsync(Limit);
-        await PostgresServer.UntilAsync(async () => (await EventsAsync()).Count >= 3800);
+        await Wait.ForDataAsync(async () => (await EventsAsync()).Count >= 3800);
         await ending.CancelAsync();
         await Task.WhenAll(keeping, collecting);
 

@@ -79,7 +79,7 @@ public sealed class ReplicatedHistoryTests : CollectorWorld, IDisposable
         using var standby = await _primary.StartStandbyAsync("b");
         await _primary.QueryAsync("ALTER SYSTEM SET synchronous_standby_names = 'b'");
         await _primary.QueryAsync("SELECT pg_reload_conf()");
-        await PostgresServer.UntilAsync(async () =>
+        await Wait.ForDataAsync(async () =>
             await _primary.QueryAsync("SELECT sync_state FROM pg_stat_replication") is "sync"
         );
         Say(100);

@@ -11,7 +11,7 @@ namespace Holdfast.Management.Tests.Machines;
 /// <summary>What machines told, from one owner of the service to the next.</summary>
 public sealed class SightKeeperTests : IAsyncLifetime
 {
-    private readonly TempFolder _folder = new();
+    private readonly TempDirectory _folder = new();
     private readonly StillClock _time = new(new DateTimeOffset(2026, 11, 1, 2, 0, 0, TimeSpan.Zero));
     private readonly List<RepositoryDatabase> _opened = [];
     private ClusterStatus? _cluster = MachineSamples.Cluster(MachineSamples.Node("a"), MachineSamples.Node("b"));

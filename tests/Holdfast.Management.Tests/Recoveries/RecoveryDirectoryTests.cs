@@ -10,7 +10,7 @@ namespace Holdfast.Management.Tests.Recoveries;
 
 public sealed class RecoveryDirectoryTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-users-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-users-");
 
     private ResourceSpec Restore =>
         new()
@@ -19,11 +19,11 @@ public sealed class RecoveryDirectoryTests : IDisposable
             Type = "instant-restore",
             Properties = ImmutableSortedDictionary<string, PropertyValue>.Empty.Add(
                 "target",
-                PropertyValue.Of(_folder)
+                PropertyValue.Of(_folder.Path)
             ),
         };
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("cd \"$0\"", "", true)]
@@ -38,19 +38,18 @@ public sealed class RecoveryDirectoryTests : IDisposable
         var role = new RoleSpec { Name = new("shop"), Resources = [Restore, other, database] };
         var usage = RecoveryLifecycle.UsageOf(role, Restore);
         // Like PostgreSQL, the child does not show the environment of its unit.
-        string[] arguments = ["-c", $"{use}; env -i sh -c 'echo; read line'; exit", _folder];
-        using var process = Process.Start(
+        string[] arguments = ["-c", $"{use}; env -i sh -c 'echo; read line'; exit", _folder.Path];
+        using var process = TestProcess.Start(
             new ProcessStartInfo("sh", arguments)
             {
                 RedirectStandardInput = true,
-                RedirectStandardOutput = true,
                 Environment = { ["HOLDFAST_UNIT"] = unit },
             }
-        )!;
-        await process.StandardOutput.ReadLineAsync();
+        );
+        await process.ReadLineAsync();
 
         var users = DirectoryUsers.Find(usage.Directories, usage.ExemptUnits);
-        process.StandardInput.Close();
+        process.Input.Close();
         await process.WaitForExitAsync();
 
         Assert.Equal(isReported ? 2 : 0, users.Count);
@@ -79,8 +78,8 @@ public sealed class RecoveryDirectoryTests : IDisposable
     [Fact]
     public async Task A_default_mount_point_is_private_and_only_such_a_one_is_removed()
     {
-        var parent = Directory.CreateDirectory(Path.Join(_folder, "mounts")).FullName;
-        var (standard, custom) = (Path.Join(parent, "shop"), Path.Join(_folder, "custom"));
+        var parent = Directory.CreateDirectory(Path.Join(_folder.Path, "mounts")).FullName;
+        var (standard, custom) = (Path.Join(parent, "shop"), Path.Join(_folder.Path, "custom"));
         foreach (var target in (string[])[standard, custom])
         {
             var command = RecoveryMounts.CreateCommand(target, parent);
@@ -97,14 +96,14 @@ public sealed class RecoveryDirectoryTests : IDisposable
     public async Task A_new_restore_is_refused_in_a_directory_with_other_files()
     {
         var role = new RoleSpec { Name = new("shop"), Resources = [Restore] };
-        Directory.CreateDirectory(Path.Join(_folder, "lost+found"));
+        Directory.CreateDirectory(Path.Join(_folder.Path, "lost+found"));
         Assert.False(await IsRefusedAsync(present: null));
 
-        await File.WriteAllTextAsync(Path.Join(_folder, ".profile"), "");
+        await File.WriteAllTextAsync(Path.Join(_folder.Path, ".profile"), "");
         Assert.True(await IsRefusedAsync(present: null));
         Assert.False(await IsRefusedAsync(present: role));
 
-        Directory.CreateDirectory(Path.Join(_folder, ".holdfast-instant"));
+        Directory.CreateDirectory(Path.Join(_folder.Path, ".holdfast-instant"));
         Assert.False(await IsRefusedAsync(present: null));
 
         async Task<bool> IsRefusedAsync(RoleSpec? present)

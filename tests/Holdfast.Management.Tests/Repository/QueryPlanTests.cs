@@ -12,7 +12,7 @@ namespace Holdfast.Management.Tests.Repository;
 public sealed class QueryPlanTests : IAsyncLifetime
 {
     private const string After = "1793500000000.10000";
-    private readonly TempFolder _folder = new();
+    private readonly TempDirectory _folder = new();
     private RepositoryDatabase _database = null!;
 
     public static TheoryData<string, string> Lists => new()

@@ -5,7 +5,7 @@ namespace Holdfast.Management.Tests.Repository;
 
 public sealed class SqliteRepositoryTests : RepositoryContract
 {
-    private readonly TempFolder _folder = new();
+    private readonly TempDirectory _folder = new();
 
     protected override RepositoryOptions Options => new() { Address = $"sqlite:{_folder.Path}/sub/history.db" };
 

@@ -78,9 +78,7 @@ public sealed class AlertDeliveryTests(DevService dev) : IAsyncLifetime
 
         await dev.Admin.RefusedAsync(HttpMethod.Post, "channels/pager/test"); // Raises an alert for ops.
 
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (await DroppedAsync() == before)
-            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, timeout.Token);
+        await Wait.ForValueAsync(DroppedAsync, dropped => dropped != before);
         Assert.NotEqual("holdfast_alerts_dropped 0", await DroppedAsync());
 
         async Task<string> DroppedAsync() =>

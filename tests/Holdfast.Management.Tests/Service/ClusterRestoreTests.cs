@@ -29,7 +29,7 @@ public sealed class ClusterRestoreTests(DevService dev) : IAsyncLifetime
     {
         await _other.DisposeAsync();
         foreach (var path in (string[])["policies/kept", "calendars/feasts", "vaults/kept"]) (await dev.Admin.SendAsync(HttpMethod.Delete, path)).Dispose();
-        await UntilAsync(async () => !(await NamesAsync(dev, "jobs")).Any(job => job.StartsWith("kept-", StringComparison.Ordinal)));
+        await Wait.UntilAsync(async () => !(await NamesAsync(dev, "jobs")).Any(job => job.StartsWith("kept-", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class ClusterRestoreTests(DevService dev) : IAsyncLifetime
         {
             var wanted = await NamesAsync(dev, list);
             Assert.NotEmpty(wanted);
-            await UntilAsync(async () => (await NamesAsync(_other, list)).SequenceEqual(wanted));
+            await Wait.ForDataAsync(async () => (await NamesAsync(_other, list)).SequenceEqual(wanted));
         }
     }
 
@@ -66,11 +66,5 @@ public sealed class ClusterRestoreTests(DevService dev) : IAsyncLifetime
         {
             return [];
         }
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        while (!await condition()) await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, limit.Token);
     }
 }

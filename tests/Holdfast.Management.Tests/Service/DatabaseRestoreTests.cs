@@ -66,18 +66,13 @@ public sealed class DatabaseRestoreTests(DevService dev)
     private async Task CompletedAsync(JsonElement begun)
     {
         var id = begun.GetProperty("operation").GetString()!;
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
-        while (true)
-        {
-            using var answer = await dev.Admin.Http.GetAsync($"api/v1/operations/{Uri.EscapeDataString(id)}", limit.Token);
-            var text = await answer.Content.ReadAsStringAsync(limit.Token);
-            if (answer.IsSuccessStatusCode && JsonElement.Parse(text) is var operation && operation.GetProperty("ended").ValueKind == JsonValueKind.String)
-            {
-                Assert.True(operation.GetProperty("state").GetString() == "completed", text);
-                return;
-            }
+        var operation = await Wait.ForValueAsync(ReadAsync, found => found?.GetProperty("ended").ValueKind == JsonValueKind.String, $"the end of {id}");
+        Assert.True(operation!.Value.GetProperty("state").GetString() == "completed", operation.ToString());
 
-            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, limit.Token);
+        async Task<JsonElement?> ReadAsync()
+        {
+            using var answer = await dev.Admin.Http.GetAsync($"api/v1/operations/{Uri.EscapeDataString(id)}");
+            return answer.IsSuccessStatusCode ? JsonElement.Parse(await answer.Content.ReadAsStringAsync()) : null;
         }
     }
 }

@@ -11,19 +11,13 @@ internal static class DevCommands
         var start = new ProcessStartInfo(program, [.. arguments, "--run-dir", dev.State])
         {
             RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
         };
-        using var process = Process.Start(start)!;
-        await process.StandardInput.WriteAsync(input);
-        process.StandardInput.Close();
-        var streams = await Task.WhenAll(
-            process.StandardOutput.ReadToEndAsync(),
-            process.StandardError.ReadToEndAsync()
-        );
-        await process.WaitForExitAsync();
-        var text = string.Concat(streams);
-        Assert.True(process.ExitCode == exitCode, $"{string.Join(' ', arguments)} exited {process.ExitCode}: {text}");
+        using var process = TestProcess.Start(start);
+        await process.Input.WriteAsync(input);
+        process.Input.Close();
+        var result = await process.WaitForExitAsync();
+        var text = result.Output + result.Errors;
+        Assert.True(result.ExitCode == exitCode, $"{string.Join(' ', arguments)} exited {result.ExitCode}: {text}");
         return text;
     }
 }

@@ -13,10 +13,8 @@ namespace Holdfast.Management.Tests.Service;
 public sealed partial class DevService : IAsyncLifetime
 {
     public const string AdminPassword = "correct horse battery";
-    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
-    private readonly StringBuilder _said = new();
-    private readonly TaskCompletionSource<string> _password = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Process? _process;
+    private readonly TempDirectory _directory = new("hfm");
+    private TestProcess? _process;
 
     /// <summary>Gets variables that it has beside those of the tests.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
@@ -24,9 +22,9 @@ public sealed partial class DevService : IAsyncLifetime
     /// <summary>Gets whether the first sign-in is left to the test, which then has no <see cref="Admin"/> session.</summary>
     public bool IsUntouched { get; init; }
 
-    public Task<string> OneTimePassword => _password.Task;
+    public string OneTimePassword { get; private set; } = "";
 
-    public string State { get; } = Directory.CreateTempSubdirectory("hfm").FullName;
+    public string State => _directory.Path;
 
     public Uri Address { get; private set; } = null!;
 
@@ -37,53 +35,41 @@ public sealed partial class DevService : IAsyncLifetime
     {
         var port = FreePort();
         Address = new Uri($"http://127.0.0.1:{port}/");
-        var start = new ProcessStartInfo(Path.Combine(Root(), "dist", "holdfast")) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(Path.Combine(Root(), "dist", "holdfast"));
         foreach (var argument in (string[])["dev", "--state", State, "--listen", $"127.0.0.1:{port}"]) start.ArgumentList.Add(argument);
         foreach (var (name, value) in Variables) start.Environment[name] = value;
-        _process = Process.Start(start)!;
-        _process.OutputDataReceived += (_, line) => Heard(line.Data);
-        _process.ErrorDataReceived += (_, line) => Heard(line.Data);
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
-        var oneTime = await _password.Task.WaitAsync(StartLimit);
+        _process = TestProcess.Start(start);
+        OneTimePassword = (await Wait.ForValueAsync(() => Task.FromResult(PasswordOf(_process)), password => password is not null, "the one-time password"))!;
         Admin = new ApiClient(Address);
         await ServedAsync();
-        if (!IsUntouched) await Admin.SignInAsync("admin", oneTime, AdminPassword);
+        if (!IsUntouched) await Admin.SignInAsync("admin", OneTimePassword, AdminPassword);
     }
 
     // On a busy machine the one node may lose its lease right after the start: the door says so with 503 until the service is back.
-    private async Task ServedAsync()
+    private Task ServedAsync() => Wait.AssertAsync(async () =>
     {
-        using var limit = new CancellationTokenSource(StartLimit);
-        while (true)
-        {
-            using (var answer = await Admin.Http.GetAsync("health/service", limit.Token))
-            {
-                if (answer.IsSuccessStatusCode) return;
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, limit.Token);
-        }
-    }
+        using var answer = await Admin.Http.GetAsync("health/service");
+        Assert.True(answer.IsSuccessStatusCode, $"health/service returns {answer.StatusCode}:\n{_process!.Errors}");
+    });
 
     public async Task DisposeAsync()
     {
         Admin?.Dispose();
         if (_process is { HasExited: false } process)
         {
-            using (var end = Process.Start("kill", ["-INT", $"{process.Id}"])) await end.WaitForExitAsync();
+            process.Signal(ProcessSignal.Interrupt);
             try
             {
-                await process.WaitForExitAsync().WaitAsync(TimeSpan.FromSeconds(60));
+                await process.WaitForExitAsync(TimeSpan.FromSeconds(60));
             }
             catch (TimeoutException)
             {
-                process.Kill(entireProcessTree: true);
+                // Disposal kills it.
             }
         }
 
         _process?.Dispose();
-        Directory.Delete(State, recursive: true);
+        _directory.Dispose();
     }
 
     /// <summary>A client with a token of some level, limited to some areas or to none.</summary>
@@ -127,12 +113,14 @@ public sealed partial class DevService : IAsyncLifetime
         throw new InvalidOperationException("The tests run outside of the repository.");
     }
 
-    private void Heard(string? line)
+    /// <summary>Returns null until the password has been printed, and fails if the start has failed.</summary>
+    private static string? PasswordOf(TestProcess process)
     {
-        if (line is null) return;
-        lock (_said) _said.AppendLine(line);
-        if (PasswordPattern().Match(line) is { Success: true } match) _password.TrySetResult(match.Groups[1].Value);
-        if (line.StartsWith("error:", StringComparison.Ordinal)) _password.TrySetException(new InvalidOperationException(line));
+        var hasExited = process.HasExited;
+        var said = $"\n{process.Output}\n{process.Errors}";
+        if (PasswordPattern().Match(said) is { Success: true } match) return match.Groups[1].Value;
+        Assert.False(hasExited || said.Contains("\nerror:", StringComparison.Ordinal), $"holdfast dev did not start:{said}");
+        return null;
     }
 
     private static int FreePort()

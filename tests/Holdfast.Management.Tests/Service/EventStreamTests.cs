@@ -19,7 +19,7 @@ namespace Holdfast.Management.Tests.Service;
 public sealed class EventStreamTests : IAsyncLifetime
 {
     private static readonly Person Reader = new("ann", Holdfast.Cluster.Access.AccessLevel.Viewer, "192.0.2.1");
-    private readonly TempFolder _folder = new();
+    private readonly TempDirectory _folder = new();
     private readonly CancellationTokenSource _gone = new();
     private readonly Pipe _pipe = new();
     private AgentLink _agent = null!;

@@ -15,7 +15,7 @@ namespace Holdfast.Management.Tests.Service;
 public sealed class IdempotencyTests : IAsyncLifetime
 {
     private static readonly Person Anna = new("anna", AccessLevel.Admin, "192.0.2.1");
-    private readonly TempFolder _folder = new();
+    private readonly TempDirectory _folder = new();
     private readonly List<RepositoryDatabase> _opened = [];
     private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _done;

@@ -6,6 +6,7 @@ namespace Holdfast.Management.Tests.Service;
 /// <summary>A vault that the service knows, in a folder that is gone with the test.</summary>
 public sealed class KnownVault : IAsyncDisposable
 {
+    private readonly TempDirectory _directory = new("hfm-vault");
     private readonly DevService _dev;
 
     private KnownVault(DevService dev, string name) => (_dev, Name) = (dev, name);
@@ -13,7 +14,7 @@ public sealed class KnownVault : IAsyncDisposable
     public string Name { get; }
 
     /// <summary>Gets a folder for what the test needs beside the vault.</summary>
-    public string Folder { get; } = Directory.CreateTempSubdirectory("hfm-vault").FullName;
+    public string Folder => _directory.Path;
 
     public string Location => Path.Combine(Folder, "vault");
 
@@ -39,13 +40,9 @@ public sealed class KnownVault : IAsyncDisposable
     /// <summary>Runs the product's command on it, in <see cref="Folder"/>.</summary>
     public async Task<string> RunAsync(params string[] arguments)
     {
-        var start = new ProcessStartInfo(Path.Combine(DevService.Root(), "dist", "holdfast")) { WorkingDirectory = Folder, RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(Path.Combine(DevService.Root(), "dist", "holdfast")) { WorkingDirectory = Folder };
         foreach (var argument in (string[])[.. arguments, "--vault", Location, "--password-file", Key]) start.ArgumentList.Add(argument);
-        using var process = Process.Start(start)!;
-        var (said, problem) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
-        Assert.True(process.ExitCode == 0, $"{string.Join(' ', arguments)}: {await problem}");
-        return await said;
+        return (await TestProcess.RunAsync(start)).Succeeded();
     }
 
     /// <summary>Has the service list it.</summary>
@@ -62,6 +59,6 @@ public sealed class KnownVault : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         (await _dev.Admin.SendAsync(HttpMethod.Delete, $"vaults/{Name}")).Dispose();
-        Directory.Delete(Folder, recursive: true);
+        _directory.Dispose();
     }
 }

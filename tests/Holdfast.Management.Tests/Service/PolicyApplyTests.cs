@@ -16,7 +16,7 @@ public sealed class PolicyApplyTests(DevService dev) : IAsyncLifetime
     public async Task DisposeAsync()
     {
         foreach (var path in (string[])["policies/gold", "roles/sweep", "roles/web", "vaults/office"]) (await dev.Admin.SendAsync(HttpMethod.Delete, path)).Dispose();
-        await UntilAsync(async () => (await NamesAsync("jobs")).Length == 0);
+        await Wait.UntilAsync(async () => (await NamesAsync("jobs")).Length == 0);
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class PolicyApplyTests(DevService dev) : IAsyncLifetime
         Assert.Equal(("gold", "create"), (first.GetProperty("policies")[0].GetProperty("policy").GetString(), first.GetProperty("policies")[0].GetProperty("action").GetString()));
         Assert.Equal(["gold-srv-one-", "sweep"], Roles(first).Select(role => role.StartsWith("gold-", StringComparison.Ordinal) ? role[..^8] : role).Order(StringComparer.Ordinal));
         Assert.Equal(["gold"], await NamesAsync("policies"));
-        await UntilAsync(async () => (await NamesAsync("jobs")).Length == 2);
+        await Wait.UntilAsync(async () => (await NamesAsync("jobs")).Length == 2);
         var again = await AppliedAsync(Policy("/srv/one"));
         Assert.Equal("unchanged", again.GetProperty("policies")[0].GetProperty("action").GetString());
         Assert.Empty(Roles(again));
@@ -38,14 +38,14 @@ public sealed class PolicyApplyTests(DevService dev) : IAsyncLifetime
     {
         const string Web = "roles: { web: { resources: { service: { type: process, command: [/bin/sleep, infinity] } } } }\n";
         await AppliedAsync($"{Web}---\n{Policy("/srv/one", ", with: web")}");
-        await UntilAsync(async () => (await NamesAsync("jobs")).Length == 1);
+        await Wait.UntilAsync(async () => (await NamesAsync("jobs")).Length == 1);
 
         var planned = await AppliedAsync(Policy("/srv/two"), dryRun: true);
 
         Assert.Equal(["create", "delete"], planned.GetProperty("changes").EnumerateArray().Select(change => change.GetProperty("action").GetString()!).Order(StringComparer.Ordinal));
         Assert.Single(await NamesAsync("jobs"));
         await AppliedAsync(Policy("/srv/two"));
-        await UntilAsync(async () => await NamesAsync("jobs") is [var only] && only.StartsWith("gold-srv-two", StringComparison.Ordinal));
+        await Wait.UntilAsync(async () => await NamesAsync("jobs") is [var only] && only.StartsWith("gold-srv-two", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -102,10 +102,4 @@ public sealed class PolicyApplyTests(DevService dev) : IAsyncLifetime
     private async Task<string[]> NamesAsync(string list) => [.. (await dev.Admin.GetAsync(list)).EnumerateArray().Select(item => item.GetProperty("name").GetString()!)];
 
     private static IEnumerable<string> Roles(JsonElement answer) => answer.GetProperty("changes").EnumerateArray().Select(change => change.GetProperty("role").GetString()!);
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        while (!await condition()) await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, limit.Token);
-    }
 }

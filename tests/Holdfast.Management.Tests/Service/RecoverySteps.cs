@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json;
 
@@ -7,8 +6,6 @@ namespace Holdfast.Management.Tests.Service;
 /// <summary>What the tests of recoveries share, through the API and in the browser.</summary>
 internal static class RecoverySteps
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
-
     /// <summary>Backs up a disk that boots and halts, with an ext4 file system that holds <c>/note.txt</c>.</summary>
     public static async Task<string> BackUpImageAsync(this KnownVault vault)
     {
@@ -28,30 +25,12 @@ internal static class RecoverySteps
         return (await vault.ListAsync())[0].GetProperty("id").GetString()!;
     }
 
-    public static async Task RunAsync(string program, params string[] arguments)
-    {
-        using var process = Process.Start(program, arguments);
-        await process.WaitForExitAsync().WaitAsync(Limit);
-        Assert.Equal(0, process.ExitCode);
-    }
+    public static async Task RunAsync(string program, params string[] arguments) =>
+        (await TestProcess.RunAsync(program, arguments)).Succeeded();
 
     /// <summary>Repeats a GET request until its response meets a condition.</summary>
-    public static async Task<JsonElement> WaitForAsync(
-        this ApiClient api,
-        string path,
-        Func<JsonElement, bool> condition
-    )
-    {
-        var start = TimeProvider.System.GetTimestamp();
-        while (true)
-        {
-            var answer = await api.GetAsync(path);
-            if (condition(answer))
-                return answer;
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < Limit, $"{path} still returns {answer}");
-            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System);
-        }
-    }
+    public static Task<JsonElement> WaitForAsync(this ApiClient api, string path, Func<JsonElement, bool> condition) =>
+        Wait.ForValueAsync(() => api.GetAsync(path), condition, path);
 
     public static Task<JsonElement> WaitForStateAsync(this ApiClient api, string recovery, string state) =>
         api.WaitForAsync($"recoveries/{recovery}", answer =>

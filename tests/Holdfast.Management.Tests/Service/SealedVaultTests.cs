@@ -6,11 +6,11 @@ namespace Holdfast.Management.Tests.Service;
 /// <summary>A vault with a sealed password, from its creation to its removal. It has its own cluster.</summary>
 public sealed class SealedVaultTests(DevService dev) : IClassFixture<DevService>, IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("hfm-sealed").FullName;
+    private readonly TempDirectory _folder = new("hfm-sealed");
 
     private ApiClient Api => dev.Admin;
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Its_password_is_used_by_every_job_and_is_never_lost_or_leaked()
@@ -181,7 +181,7 @@ public sealed class SealedVaultTests(DevService dev) : IClassFixture<DevService>
             [.. arguments, "--run-dir", dev.State]
         );
 
-    private string In(string name) => Path.Join(_folder, name);
+    private string In(string name) => Path.Join(_folder.Path, name);
 
     private static bool Mentions(JsonElement json, string text) =>
         json.GetRawText().Contains(text, StringComparison.Ordinal);

@@ -6,7 +6,7 @@ internal sealed class SyncFolders : IDisposable
     /// <summary>Enough files for the brake.</summary>
     public const int Reports = 30;
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+    private readonly TempDirectory _directory = new("hfm-sync");
 
     public SyncFolders()
     {
@@ -17,7 +17,7 @@ internal sealed class SyncFolders : IDisposable
         File.WriteAllText(Hq("plan.txt"), "first");
     }
 
-    public string Root { get; } = Directory.CreateTempSubdirectory("hfm-sync").FullName;
+    public string Root => _directory.Path;
 
     public string Hq(string path = "") => Path.Join(Root, "hq", path);
 
@@ -35,17 +35,12 @@ internal sealed class SyncFolders : IDisposable
         );
 
     /// <summary>Waits until a file has this content, or is gone if that is null.</summary>
-    public static async Task WaitForAsync(string file, string? content)
-    {
-        var start = TimeProvider.System.GetTimestamp();
-        while (Read(file) is var found && found != content)
-        {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < Limit, $"{file} still has '{found}'.");
-            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
-        }
-    }
+    public static Task WaitForAsync(string file, string? content) =>
+        Safety.CheckAsync(() =>
+            Wait.ForValueAsync(() => Task.FromResult(Read(file)), found => found == content, $"'{content}' in {file}")
+        );
 
-    public void Dispose() => Directory.Delete(Root, recursive: true);
+    public void Dispose() => _directory.Dispose();
 
     private static string? Read(string file)
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
@@ -11,10 +10,10 @@ public sealed class VaultLoginTests(DevService dev) : IAsyncLifetime
 {
     private const string Secret = "anna-alone-knows-this";
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
-    private readonly string _folder = Directory.CreateTempSubdirectory("hfm-login").FullName;
+    private readonly TempDirectory _folder = new("hfm-login");
     private readonly CancellationTokenSource _ending = new();
     private readonly int _port = FreePort();
-    private Process? _server;
+    private TestProcess? _server;
     private Task<string?> _seen = Task.FromResult<string?>(null);
 
     private string Place => $"rest:http://127.0.0.1:{_port}/anna/files/";
@@ -23,25 +22,19 @@ public sealed class VaultLoginTests(DevService dev) : IAsyncLifetime
     {
         await File.WriteAllTextAsync(In("login"), Secret);
         await File.WriteAllTextAsync(In("key"), "a password");
-        using (var user = Run("vault-server", "user", "anna", "--user-password-file", In("login")))
-        {
-            await File.WriteAllTextAsync(In("users"), await user.StandardOutput.ReadToEndAsync());
-            await user.WaitForExitAsync();
-        }
+        using (var user = Run("vault-server", "user", "anna", "--user-password-file", In("login"))) await File.WriteAllTextAsync(In("users"), (await user.WaitForExitAsync()).Succeeded());
 
         _server = Run("vault-server", "--data", Directory.CreateDirectory(In("data")).FullName, "--listen", $"127.0.0.1:{_port}", "--users", In("users"));
-        await UntilAsync(() => Task.FromResult(Answers(_port)));
+        await Wait.UntilAsync(() => Answers(_port));
         _seen = Task.Run(WatchProcessesAsync);
     }
 
     public async Task DisposeAsync()
     {
         await _ending.CancelAsync();
-        if (_server is { HasExited: false }) _server.Kill();
-        _server?.WaitForExit(TimeSpan.FromMinutes(1));
         _server?.Dispose();
         _ending.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -115,19 +108,14 @@ public sealed class VaultLoginTests(DevService dev) : IAsyncLifetime
     private async Task EndOfAsync(string job)
     {
         JsonElement? run = null;
-        await UntilAsync(async () => (run = (await dev.Admin.GetAsync($"jobs/{job}")).GetProperty("job").GetProperty("last")).Value.ValueKind == JsonValueKind.Object);
+        await Wait.UntilAsync(async () => (run = (await dev.Admin.GetAsync($"jobs/{job}")).GetProperty("job").GetProperty("last")).Value.ValueKind == JsonValueKind.Object, limit: Patience);
         Assert.True(run!.Value.GetProperty("state").GetString() == "completed", run.Value.GetRawText());
         if (!job.StartsWith("guarded-", StringComparison.Ordinal)) (await dev.Admin.SendAsync(HttpMethod.Delete, $"roles/{job}")).Dispose(); // Other tests of this service count its jobs.
     }
 
-    private string In(string name) => Path.Combine(_folder, name);
+    private string In(string name) => Path.Combine(_folder.Path, name);
 
-    private static Process Run(params string[] arguments)
-    {
-        var start = new ProcessStartInfo(Path.Combine(DevService.Root(), "dist", "holdfast")) { RedirectStandardOutput = true };
-        foreach (var argument in arguments) start.ArgumentList.Add(argument);
-        return Process.Start(start)!;
-    }
+    private static TestProcess Run(params string[] arguments) => TestProcess.Start(Path.Combine(DevService.Root(), "dist", "holdfast"), arguments);
 
     private static bool Answers(int port)
     {
@@ -148,10 +136,5 @@ public sealed class VaultLoginTests(DevService dev) : IAsyncLifetime
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> isSo)
-    {
-        for (var begun = Stopwatch.StartNew(); !await isSo(); await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System)) Assert.True(begun.Elapsed < Patience, "It did not become so.");
     }
 }

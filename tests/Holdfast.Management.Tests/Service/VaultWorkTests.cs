@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
 
@@ -9,13 +8,13 @@ namespace Holdfast.Management.Tests.Service;
 public sealed class VaultWorkTests(DevService dev) : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
-    private readonly string _folder = Directory.CreateTempSubdirectory("hfm-work").FullName;
+    private readonly TempDirectory _folder = new("hfm-work");
 
     [Fact]
     public async Task A_vault_is_made_copied_to_and_forgets_by_rules_that_were_looked_at_before()
     {
         await using var source = await WithSnapshotsAsync("workshop", 3);
-        await dev.Admin.PutAsync("vaults/second", new { location = Path.Combine(_folder, "second"), passwordFile = await PasswordAsync("key", "another password") });
+        await dev.Admin.PutAsync("vaults/second", new { location = Path.Combine(_folder.Path, "second"), passwordFile = await PasswordAsync("key", "another password") });
 
         await dev.Admin.PostAsync("vaults/second/create", new { like = "workshop" });
         Assert.Equal((HttpStatusCode.Conflict, "vault.exists"), await dev.Admin.RefusedAsync(HttpMethod.Post, "vaults/second/create", new { }));
@@ -133,12 +132,12 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
         await dev.Admin.PostAsync("apply", declaration);
         var run = $"wanted-once:{(await dev.Admin.PostAsync("jobs/wanted-once/run")).GetProperty("run").GetString()}";
 
-        await UntilAsync(async () => (await dev.Admin.GetAsync("jobs")).EnumerateArray().All(job => job.GetProperty("name").GetString() != "wanted-once"));
+        await Wait.UntilAsync(async () => (await dev.Admin.GetAsync("jobs")).EnumerateArray().All(job => job.GetProperty("name").GetString() != "wanted-once"), limit: Patience);
 
         Assert.Equal("completed", (await dev.Admin.GetAsync($"operations/{run}")).GetProperty("state").GetString());
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     private async Task<KnownVault> WithSnapshotsAsync(string name, int count)
     {
@@ -156,7 +155,7 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
 
     private async Task<string> PasswordAsync(string name, string password)
     {
-        var file = Path.Combine(_folder, name);
+        var file = Path.Combine(_folder.Path, name);
         await File.WriteAllTextAsync(file, password);
         return file;
     }
@@ -165,7 +164,7 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
     private async Task<JsonElement> EndOfAsync(JsonElement begun, string state = "completed")
     {
         JsonElement? run = null;
-        await UntilAsync(async () => (run = (await dev.Admin.GetAsync($"jobs/{begun.GetProperty("job").GetString()}")).GetProperty("job").GetProperty("last")).Value.ValueKind == JsonValueKind.Object);
+        await Wait.UntilAsync(async () => (run = (await dev.Admin.GetAsync($"jobs/{begun.GetProperty("job").GetString()}")).GetProperty("job").GetProperty("last")).Value.ValueKind == JsonValueKind.Object, limit: Patience);
         Assert.True(run!.Value.GetProperty("state").GetString() == state, run.Value.GetRawText());
         (await dev.Admin.SendAsync(HttpMethod.Delete, $"roles/{begun.GetProperty("job").GetString()}")).Dispose(); // Other tests of this service count its jobs.
         return run.Value;
@@ -175,10 +174,5 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
     {
         await dev.Admin.PostAsync($"vaults/{vault}/catalogue");
         return (await dev.Admin.GetAsync($"snapshots?vault={vault}")).GetProperty("items").GetArrayLength();
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> isSo)
-    {
-        for (var begun = Stopwatch.StartNew(); !await isSo(); await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System)) Assert.True(begun.Elapsed < Patience, "It did not become so.");
     }
 }

@@ -15,16 +15,12 @@ public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
         using var folders = new SyncFolders();
         var file = Path.Join(folders.Root, "sync.yaml");
         var node = (await Api.GetAsync("cluster")).Text("answeredBy");
-        await File.WriteAllTextAsync(file, Declaration(folders.Branch("missing")));
+        await File.WriteAllTextAsync(file, Declaration(node, folders, folders.Branch("missing")));
         Assert.Contains("Some checks failed.", await RunAsync(exitCode: 5, "sync", "test", "-f", file));
-        var locking = Declaration(folders.Branch())
-            .Replace("mirror\nsource: hq", "multi-way\nlocking: true", StringComparison.Ordinal);
-        await File.WriteAllTextAsync(file, locking);
-        if (Environment.IsPrivilegedProcess)
-            Assert.Matches("locking +ok", await SyncAsync("test", "-f", file));
+        var locking = WithLocking(Declaration(node, folders, folders.Branch()));
         await File.WriteAllTextAsync(file, locking.Replace("user: root", "user: nobody", StringComparison.Ordinal));
         Assert.Contains("locking: needs user: root", await RunAsync(exitCode: 2, "sync", "test", "-f", file));
-        await File.WriteAllTextAsync(file, Declaration(folders.Branch()));
+        await File.WriteAllTextAsync(file, Declaration(node, folders, folders.Branch()));
         Assert.Contains("1 sync (projects)", await RunAsync(0, "config", "check", file));
         Assert.Matches(@"create +branch +5 B +plan\.txt", await SyncAsync("preview", "-f", file));
         Assert.Empty(Directory.GetFileSystemEntries(folders.Branch()));
@@ -56,19 +52,33 @@ public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
         await Api.WaitForAsync("syncs", list => list.GetProperty("syncs").GetArrayLength() == 0);
         Assert.Contains("sync.not-found", await RunAsync(exitCode: 3, "sync", "show", "projects"));
         Assert.True(File.Exists(folders.Branch("plan.txt")));
-
-        string Declaration(string destination) =>
-            $$"""
-                kind: Sync
-                name: projects
-                rule: mirror
-                source: hq
-                user: {{Environment.UserName}}
-                endpoints:
-                  hq: { node: {{node}}, path: {{folders.Hq()}} }
-                  branch: { node: {{node}}, path: {{destination}} }
-                """;
     }
+
+    [RootFact]
+    public async Task The_test_of_a_sync_checks_its_locking()
+    {
+        using var folders = new SyncFolders();
+        var file = Path.Join(folders.Root, "sync.yaml");
+        var node = (await Api.GetAsync("cluster")).Text("answeredBy");
+        await File.WriteAllTextAsync(file, WithLocking(Declaration(node, folders, folders.Branch())));
+
+        Assert.Matches("locking +ok", await SyncAsync("test", "-f", file));
+    }
+
+    private static string WithLocking(string declaration) =>
+        declaration.Replace("mirror\nsource: hq", "multi-way\nlocking: true", StringComparison.Ordinal);
+
+    private static string Declaration(string? node, SyncFolders folders, string destination) =>
+        $$"""
+            kind: Sync
+            name: projects
+            rule: mirror
+            source: hq
+            user: {{Environment.UserName}}
+            endpoints:
+              hq: { node: {{node}}, path: {{folders.Hq()}} }
+              branch: { node: {{node}}, path: {{destination}} }
+            """;
 
     private async Task HoldAsync(SyncFolders folders)
     {

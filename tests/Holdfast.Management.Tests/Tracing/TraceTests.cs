@@ -78,13 +78,9 @@ public sealed class TraceTests(DevService untraced) : IAsyncLifetime
 
     private async Task CommandAsync(params string[] arguments)
     {
-        var start = new ProcessStartInfo(Path.Combine(DevService.Root(), "dist", "holdfast"), [.. arguments, "--run-dir", _traced.State]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(Path.Combine(DevService.Root(), "dist", "holdfast"), [.. arguments, "--run-dir", _traced.State]);
         foreach (var (name, value) in Variables()) start.Environment[name] = value;
-        using var process = Process.Start(start)!;
-        var said = process.StandardError.ReadToEndAsync();
-        await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        Assert.True(process.ExitCode == 0, await said);
+        (await TestProcess.RunAsync(start)).Succeeded();
     }
 
     private Dictionary<string, string> Variables() => new() { ["OTEL_EXPORTER_OTLP_ENDPOINT"] = _receiver.Address, ["OTEL_BSP_SCHEDULE_DELAY"] = "200" };

@@ -9,13 +9,13 @@ namespace Holdfast.Protection.Tests.Allocation;
 
 public sealed class UsedBlocksTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-used-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-used-");
 
-    private string Image => Path.Combine(_folder, "image");
+    private string Image => Path.Combine(_folder.Path, "image");
 
-    private string Restored => Path.Combine(_folder, "restored");
+    private string Restored => Path.Combine(_folder.Path, "restored");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("64", "e2fsck -fn", "mkfs.ext4", "-q", "-F")]

@@ -10,9 +10,9 @@ public sealed class ResumeTests : IDisposable
 {
     private const long Limit = 64L * 1024 * 1024;
     private const ulong Polynomial = 0x3DA3358B4DC173;
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("holdfast-resume-");
+    private readonly TempDirectory _folder = new("holdfast-resume-");
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData(1)]
@@ -53,7 +53,7 @@ public sealed class ResumeTests : IDisposable
     [Fact]
     public async Task A_file_with_many_holes_is_backed_up_to_its_end()
     {
-        using (var file = File.Create(Path.Combine(_folder.FullName, "sparse")))
+        using (var file = File.Create(Path.Combine(_folder.Path, "sparse")))
         {
             var random = new Random(3);
             var data = new byte[64 * 1024];
@@ -79,7 +79,7 @@ public sealed class ResumeTests : IDisposable
     [Fact]
     public async Task A_file_whose_hole_is_too_long_is_told_of_and_the_others_are_backed_up()
     {
-        var folder = Directory.CreateDirectory(Path.Combine("/dev/shm", _folder.Name)); // There a file may be as long as Linux can say.
+        var folder = Directory.CreateDirectory(Path.Combine("/dev/shm", Path.GetFileName(_folder.Path))); // There a file may be as long as Linux can say.
         try
         {
             await File.WriteAllTextAsync(Path.Combine(folder.FullName, "other"), "kept");
@@ -102,7 +102,7 @@ public sealed class ResumeTests : IDisposable
 
     private static TreeBackup Backup(MemoryBlobs blobs) => new(blobs, blobs, new Chunker(Polynomial), TimeProvider.System);
 
-    private BackupRequest Request() => new() { Sources = [new BackupSource("top") { ReadFrom = _folder.FullName }] };
+    private BackupRequest Request() => new() { Sources = [new BackupSource("top") { ReadFrom = _folder.Path }] };
 
     private void MakeTree()
     {

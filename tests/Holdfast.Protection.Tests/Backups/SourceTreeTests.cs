@@ -4,18 +4,18 @@ namespace Holdfast.Protection.Tests.Backups;
 
 public sealed class SourceTreeTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-sources-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-sources-");
 
     public SourceTreeTests()
     {
         foreach (var file in new[] { "other", "sub/x", "sub/y" })
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_folder, file))!);
-            File.WriteAllText(Path.Combine(_folder, file), file);
+            Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_folder.Path, file))!);
+            File.WriteAllText(Path.Combine(_folder.Path, file), file);
         }
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("", "sub/x")]
@@ -24,18 +24,18 @@ public sealed class SourceTreeTests : IDisposable
     [InlineData("sub/x", "", "sub")]
     public void A_source_within_another_is_in_the_tree_once_and_so_is_what_is_beside_it(params string[] sources)
     {
-        var tree = SourceTree.Of(sources.Select(source => new BackupSource(Path.Join(_folder, source))));
+        var tree = SourceTree.Of(sources.Select(source => new BackupSource(Path.Join(_folder.Path, source))));
 
-        string[] expected = [Path.Join(_folder, "other"), Path.Join(_folder, "sub/x"), Path.Join(_folder, "sub/y")];
+        string[] expected = [Path.Join(_folder.Path, "other"), Path.Join(_folder.Path, "sub/x"), Path.Join(_folder.Path, "sub/y")];
         Assert.Equal(expected, Leaves(tree));
     }
 
     [Fact]
     public void The_same_source_twice_is_one()
     {
-        var tree = SourceTree.Of([new(_folder), new(_folder + "/"), new(_folder + "/sub/..")]);
+        var tree = SourceTree.Of([new(_folder.Path), new(_folder.Path + "/"), new(_folder.Path + "/sub/..")]);
 
-        Assert.Equal([_folder], Leaves(tree));
+        Assert.Equal([_folder.Path], Leaves(tree));
     }
 
     [Fact]

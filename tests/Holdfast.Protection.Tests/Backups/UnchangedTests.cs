@@ -12,7 +12,7 @@ namespace Holdfast.Protection.Tests.Backups;
 /// <summary>What a backup does not do again because nothing changed, and when it must.</summary>
 public sealed class UnchangedTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("holdfast-unchanged-");
+    private readonly TempDirectory _folder = new("holdfast-unchanged-");
     private readonly CountingBlobs _vault = new();
     private readonly SteppedTime _time = new();
 
@@ -20,13 +20,13 @@ public sealed class UnchangedTests : IDisposable
     {
         foreach (var name in (string[])["a/x", "a/y", "b/c/z", "top"])
         {
-            var path = Path.Combine(_folder.FullName, name);
+            var path = Path.Combine(_folder.Path, name);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             File.WriteAllText(path, name);
         }
     }
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Of_directories_that_stayed_the_same_no_tree_is_made_again()
@@ -50,7 +50,7 @@ public sealed class UnchangedTests : IDisposable
     public async Task A_change_makes_the_trees_above_it_anew_as_a_backup_without_a_parent_would(string change)
     {
         var first = await BackUpAsync(Request());
-        var file = Path.Combine(_folder.FullName, "b/c/z");
+        var file = Path.Combine(_folder.Path, "b/c/z");
         switch (change)
         {
             case "content": File.WriteAllText(file, "!"); break;
@@ -72,7 +72,7 @@ public sealed class UnchangedTests : IDisposable
     public async Task A_tree_of_a_source_that_hides_some_of_it_is_made_anew()
     {
         var first = await BackUpAsync(Request());
-        File.Delete(Path.Combine(_folder.FullName, "a/x"));
+        File.Delete(Path.Combine(_folder.Path, "a/x"));
         var expected = await BackUpAsync(Request());
 
         var second = await new TreeBackup(new Hiding(_vault, "x"), _vault, new Chunker(0x3DA3358B4DC173), _time).RunAsync(Request() with { Parent = first.Tree }, CancellationToken.None);
@@ -136,7 +136,7 @@ public sealed class UnchangedTests : IDisposable
         var unchanged = await BackUpAsync(Request() with { Parent = expected.Tree, Scan = scan });
 
         Assert.Equal(expected.Tree, unchanged.Tree);
-        Assert.Null(scan.Take(LinuxPath.Of(Path.Combine(_folder.FullName, "a")))); // It was used.
+        Assert.Null(scan.Take(LinuxPath.Of(Path.Combine(_folder.Path, "a")))); // It was used.
     }
 
     [Fact]
@@ -144,8 +144,8 @@ public sealed class UnchangedTests : IDisposable
     {
         var first = await BackUpAsync(Request());
         using var scan = await SeenAsync(Request());
-        File.WriteAllText(Path.Combine(_folder.FullName, "a/x"), "changed after the look");
-        File.Delete(Path.Combine(_folder.FullName, "a/y"));
+        File.WriteAllText(Path.Combine(_folder.Path, "a/x"), "changed after the look");
+        File.Delete(Path.Combine(_folder.Path, "a/y"));
 
         var second = await BackUpAsync(Request() with { Parent = first.Tree, Scan = scan });
         var third = await BackUpAsync(Request() with { Parent = second.Tree });
@@ -159,7 +159,7 @@ public sealed class UnchangedTests : IDisposable
     {
         var first = await BackUpAsync(Request());
         using var scan = await SeenAsync(Request());
-        File.WriteAllText(Path.Combine(_folder.FullName, "a/x"), "changed after the look");
+        File.WriteAllText(Path.Combine(_folder.Path, "a/x"), "changed after the look");
         _time.Advance(TimeSpan.FromSeconds(11));
 
         var second = await BackUpAsync(Request() with { Parent = first.Tree, Scan = scan });
@@ -173,14 +173,14 @@ public sealed class UnchangedTests : IDisposable
         var request = Request() with { Filter = new SourceFilter { Excludes = new PatternList(["c"]), IfPresent = [DirectoryTag.Parse("y")] } };
         using var scan = await SeenAsync(request);
 
-        Assert.Null(scan.Take(LinuxPath.Of(Path.Combine(_folder.FullName, "b/c"))));
-        Assert.Null(scan.Take(LinuxPath.Of(Path.Combine(_folder.FullName, "a"))));
+        Assert.Null(scan.Take(LinuxPath.Of(Path.Combine(_folder.Path, "b/c"))));
+        Assert.Null(scan.Take(LinuxPath.Of(Path.Combine(_folder.Path, "a"))));
         var expected = await BackUpAsync(request);
         using var again = await SeenAsync(request);
         Assert.Equal(expected.Tree, (await BackUpAsync(request with { Scan = again })).Tree);
     }
 
-    private BackupRequest Request() => new() { Sources = [new BackupSource("top") { ReadFrom = _folder.FullName }], Zone = TimeZoneInfo.Utc };
+    private BackupRequest Request() => new() { Sources = [new BackupSource("top") { ReadFrom = _folder.Path }], Zone = TimeZoneInfo.Utc };
 
     private Task<BackupResult> BackUpAsync(BackupRequest request) => new TreeBackup(_vault, _vault, new Chunker(0x3DA3358B4DC173), _time).RunAsync(request, CancellationToken.None);
 

@@ -7,9 +7,9 @@ namespace Holdfast.Protection.Tests.Databases;
 public sealed class DataLinksTests : IDisposable
 {
     private static readonly FileOwner OtherUser = new(54321, 54321);
-    private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("holdfast-links-");
+    private readonly TempDirectory _root = new("holdfast-links-");
 
-    public void Dispose() => _root.Delete(recursive: true);
+    public void Dispose() => _root.Dispose();
 
     [Theory]
     [InlineData("../missing", "does not exist")]

@@ -11,7 +11,7 @@ namespace Holdfast.Protection.Tests.Databases;
 public sealed class MariaDbTests : IDisposable
 {
     private readonly string _folder = PostgresServer.MakeFolder("holdfast-mariadb-test-");
-    private Process? _server;
+    private TestProcess? _server;
 
     private string Socket => _folder + "/socket";
 
@@ -63,7 +63,7 @@ public sealed class MariaDbTests : IDisposable
     {
         if (_server is { HasExited: false })
         {
-            PostgresServer.Run("kill", "-TERM", _server.Id.ToString(System.Globalization.CultureInfo.InvariantCulture));
+            _server.Signal(ProcessSignal.Terminate);
             _server.WaitForExit();
         }
 
@@ -79,23 +79,12 @@ public sealed class MariaDbTests : IDisposable
         // Any user that is not root will do; the server's own exists only where its package is installed whole.
         PostgresServer.Run("chown", "-R", "nobody", _folder);
         PostgresServer.Run("mariadb-install-db", ["--no-defaults", "--user=nobody", "--datadir=" + data, "--auth-root-authentication-method=socket", "--skip-test-db", .. Settings]);
-        _server = Process.Start(new ProcessStartInfo("/usr/sbin/mariadbd", ["--no-defaults", "--user=nobody", "--datadir=" + data, "--socket=" + Socket, $"--pid-file={_folder}/pid", "--skip-networking", .. Settings]) { WorkingDirectory = "/", RedirectStandardError = true, RedirectStandardOutput = true })!;
-        var said = _server.StandardError.ReadToEndAsync();
-        for (var began = Stopwatch.StartNew(); began.Elapsed < TimeSpan.FromMinutes(2) && !_server.HasExited;)
-        {
-            try
-            {
-                Ask("select 1");
-                return;
-            }
-            catch (InvalidOperationException)
-            {
-                PostgresServer.Run("sleep", "0.1");
-            }
-        }
-
-        throw new InvalidOperationException("MariaDB did not start: " + (_server.HasExited ? said.Result : "it takes too long"));
+        _server = TestProcess.Start(new ProcessStartInfo("/usr/sbin/mariadbd", ["--no-defaults", "--user=nobody", "--datadir=" + data, "--socket=" + Socket, $"--pid-file={_folder}/pid", "--skip-networking", .. Settings]) { WorkingDirectory = "/" });
+        Wait.Until(() => _server.HasExited || IsReady(), "MariaDB");
+        Assert.False(_server.HasExited, "MariaDB did not start: " + _server.Errors);
     }
+
+    private bool IsReady() => TestProcess.Run("mariadb", "--no-defaults", "--socket=" + Socket, "--user=root", "--execute", "select 1").ExitCode == 0;
 
     private void Ask(string statement) => PostgresServer.Run("mariadb", "--no-defaults", "--socket=" + Socket, "--user=root", "--execute", statement);
 }

@@ -9,7 +9,7 @@ internal sealed class PostgresServer : IDisposable
 
     private readonly string _folder;
     private readonly string[] _settings;
-    private Process? _server;
+    private TestProcess? _server;
 
     private PostgresServer(string folder, string data, params string[] settings) => (_folder, Data, _settings) = (folder, data, settings);
 
@@ -48,30 +48,27 @@ internal sealed class PostgresServer : IDisposable
         }
 
         var archive = $"test ! -f {Spool}/%f && cp -p %p {Spool}/.%f && mv {Spool}/.%f {Spool}/%f";
-        _server = Process.Start(new ProcessStartInfo("setpriv", [
+        _server = TestProcess.Start(new ProcessStartInfo("setpriv", [
             "--reuid=postgres", "--regid=postgres", "--init-groups", $"{Programs}/postgres", "-D", Data, "-k", Socket, "-c", "listen_addresses=", "-c", "fsync=off", "-c", "archive_mode=on",
-            "-c", "archive_command=" + archive, "-c", "wal_level=replica", "-c", "logging_collector=off", "-c", "log_destination=stderr", .. _settings.SelectMany(setting => (string[])["-c", setting])]) { RedirectStandardError = true, RedirectStandardOutput = true, WorkingDirectory = "/" })!;
-        _server.ErrorDataReceived += (_, line) => Said += line.Data + "\n";
-        _server.BeginErrorReadLine();
-        _server.BeginOutputReadLine();
-        for (var began = Stopwatch.StartNew(); began.Elapsed < TimeSpan.FromMinutes(2);)
+            "-c", "archive_command=" + archive, "-c", "wal_level=replica", "-c", "logging_collector=off", "-c", "log_destination=stderr", .. _settings.SelectMany(setting => (string[])["-c", setting])]) { WorkingDirectory = "/" });
+        try
         {
-            if (_server.HasExited) break;
-            // pg_isready waits itself; recovery that has not ended counts as not ready for writing.
-            if (TryAsk("select pg_is_in_recovery()") == "f") return;
-            RunAsOwner("sleep", "0.1");
+            // Recovery that has not ended counts as not ready for writing.
+            Wait.Until(() => _server.HasExited || TryAsk("select pg_is_in_recovery()") == "f", "PostgreSQL");
+            if (_server.HasExited) throw new InvalidOperationException("The server did not start: " + _server.WaitForExit().Errors);
         }
-
-        Dispose();
-        throw new InvalidOperationException("The server did not start: " + Said);
+        catch (Exception failure)
+        {
+            Dispose();
+            if (failure is TimeoutException) throw new TimeoutException("The server did not start: " + _server.Errors, failure);
+            throw;
+        }
     }
-
-    public string Said { get; private set; } = "";
 
     public void Stop()
     {
         if (_server is not { HasExited: false }) return;
-        Run("kill", "-INT", _server.Id.ToString(System.Globalization.CultureInfo.InvariantCulture));
+        _server.Signal(ProcessSignal.Interrupt);
         _server.WaitForExit();
     }
 
@@ -131,17 +128,10 @@ internal sealed class PostgresServer : IDisposable
 
     private static string RunAsOwner(string program, params string[] arguments) => Run("setpriv", ["--reuid=postgres", "--regid=postgres", "--init-groups", program, .. arguments]);
 
-    private static (int Exit, string Output, string Error) TryRun(string program, params string[] arguments)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = "/" })!;
-        var error = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return (process.ExitCode, output, error.Result);
-    }
+    private static ProcessResult TryRun(string program, params string[] arguments) => TestProcess.Run(new ProcessStartInfo(program, arguments) { WorkingDirectory = "/" });
 
     private string? TryAsk(string statement) => Psql("postgres", statement) is (0, var output, _) ? output.Trim() : null;
 
-    private (int Exit, string Output, string Error) Psql(string database, string statement) =>
+    private ProcessResult Psql(string database, string statement) =>
         TryRun($"{Programs}/psql", "-X", "-q", "-A", "-t", "-w", "-v", "ON_ERROR_STOP=1", "-h", Socket, "-U", "postgres", "-d", database, "-c", statement);
 }

@@ -9,13 +9,13 @@ namespace Holdfast.Protection.Tests.Databases;
 public sealed class StoredFilesTests : IDisposable
 {
     private readonly MemoryBlobs _vault = new();
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-stored-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-stored-");
 
-    private string Target => Directory.CreateDirectory(_folder + "/target").FullName;
+    private string Target => Directory.CreateDirectory(_folder.Path + "/target").FullName;
 
-    private string Outside => Directory.CreateDirectory(_folder + "/outside").FullName;
+    private string Outside => Directory.CreateDirectory(_folder.Path + "/outside").FullName;
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_folder_with_the_name_of_a_link_writes_nothing_where_the_link_leads()

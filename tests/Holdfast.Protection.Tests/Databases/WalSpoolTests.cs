@@ -12,9 +12,9 @@ public sealed class WalSpoolTests : IDisposable
 {
     private const int SegmentBytes = 1 << 20;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-spool-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-spool-");
 
-    private WalSpool Spool => new(Path.Combine(_folder, "spool"));
+    private WalSpool Spool => new(Path.Combine(_folder.Path, "spool"));
 
     [Fact]
     public void A_file_is_archived_once_however_often_it_is_asked()
@@ -91,8 +91,8 @@ public sealed class WalSpoolTests : IDisposable
     public async Task A_segment_that_is_not_what_its_name_says_is_refused()
     {
         await using var vault = await VaultAsync();
-        File.Move(Segment(1, system: 7), Path.Combine(_folder, "000000010000000000000002"));
-        Spool.Archive(Path.Combine(_folder, "000000010000000000000002"));
+        File.Move(Segment(1, system: 7), Path.Combine(_folder.Path, "000000010000000000000002"));
+        Spool.Archive(Path.Combine(_folder.Path, "000000010000000000000002"));
 
         var refused = await Assert.ThrowsAsync<HoldfastException>(() => BackupAsync(vault, "orders"));
 
@@ -133,7 +133,7 @@ public sealed class WalSpoolTests : IDisposable
         Assert.Equal(2, (await DatabaseCatalog.ListAsync(vault, default)).Count);
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     private static async Task<VaultRepository> VaultAsync(IVaultBackend? backend = null)
     {
@@ -152,7 +152,7 @@ public sealed class WalSpoolTests : IDisposable
         BinaryPrimitives.WriteUInt64LittleEndian(content.AsSpan(8), number * SegmentBytes);
         BinaryPrimitives.WriteUInt64LittleEndian(content.AsSpan(24), system);
         BinaryPrimitives.WriteUInt32LittleEndian(content.AsSpan(32), SegmentBytes);
-        var path = Path.Combine(_folder, new WalSegment(1, number).Name(SegmentBytes));
+        var path = Path.Combine(_folder.Path, new WalSegment(1, number).Name(SegmentBytes));
         File.WriteAllBytes(path, content);
         return path;
     }

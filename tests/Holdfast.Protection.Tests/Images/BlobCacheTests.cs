@@ -12,7 +12,7 @@ public sealed class BlobCacheTests : IAsyncLifetime
 {
     private const int BlobSize = 4096;
 
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("holdfast-blob-cache-");
+    private readonly TempDirectory _directory = new("holdfast-blob-cache-");
     private readonly List<BlobId> _ids = [];
     private VaultRepository _vault = null!;
     private int _reads;
@@ -21,7 +21,7 @@ public sealed class BlobCacheTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         using var password = new VaultPassword("test");
-        var backend = new FaultyBackend(new DirectoryBackend(_directory.FullName), Observe);
+        var backend = new FaultyBackend(new DirectoryBackend(_directory.Path), Observe);
         var options = new VaultInitOptions { KeyDerivation = new ScryptParameters(1024, 8, 1) };
         _vault = await VaultRepository.InitAsync(backend, password, options, default);
         var (random, content) = (new Random(1), new byte[BlobSize]);
@@ -38,7 +38,7 @@ public sealed class BlobCacheTests : IAsyncLifetime
     public async Task DisposeAsync()
     {
         await _vault.DisposeAsync();
-        _directory.Delete(recursive: true);
+        _directory.Dispose();
     }
 
     [Fact]
@@ -56,7 +56,10 @@ public sealed class BlobCacheTests : IAsyncLifetime
     public async Task A_damaged_or_missing_blob_fails_alone()
     {
         Assert.True(_vault.Index.TryFind(BlobKind.Data, _ids[5], out var damaged));
-        var pack = _directory.GetFiles(damaged.Pack.ToString(), SearchOption.AllDirectories).Single().FullName;
+        var pack = new DirectoryInfo(_directory.Path)
+            .GetFiles(damaged.Pack.ToString(), SearchOption.AllDirectories)
+            .Single()
+            .FullName;
         var bytes = await File.ReadAllBytesAsync(pack);
         bytes[damaged.Offset + 100] ^= 1;
         File.Delete(pack);

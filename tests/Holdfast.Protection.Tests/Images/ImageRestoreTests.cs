@@ -6,12 +6,12 @@ namespace Holdfast.Protection.Tests.Images;
 public sealed class ImageRestoreTests : IDisposable
 {
     private readonly MemoryBlobs _vault = new();
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-restore-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-restore-");
     private readonly byte[] _content = ImageBackupTests.Content(seed: 20, (9 << 20) + 4321);
 
-    private string Target => Path.Combine(_folder, "disk.img");
+    private string Target => Path.Combine(_folder.Path, "disk.img");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_new_file_gets_the_image_and_keeps_its_holes()

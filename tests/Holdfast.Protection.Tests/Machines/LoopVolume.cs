@@ -1,21 +1,21 @@
-using System.Diagnostics;
-
 namespace Holdfast.Protection.Tests.Machines;
 
 /// <summary>A real file system in a file, mounted; gone with everything it made when disposed.</summary>
 internal sealed class LoopVolume : IDisposable
 {
-    private readonly string _folder;
+    private readonly TempDirectory _folder = new("holdfast-volume-");
 
-    private LoopVolume(string folder) => _folder = folder;
+    private LoopVolume()
+    {
+    }
 
-    public string Mount => Path.Combine(_folder, "mount");
+    public string Mount => _folder["mount"];
 
-    public string Image => Path.Combine(_folder, "image");
+    public string Image => _folder["image"];
 
     public static LoopVolume Make(string sizeMiB, params string[] mkfs)
     {
-        var volume = new LoopVolume(Directory.CreateTempSubdirectory("holdfast-volume-").FullName);
+        var volume = new LoopVolume();
         try
         {
             Directory.CreateDirectory(volume.Mount);
@@ -34,7 +34,7 @@ internal sealed class LoopVolume : IDisposable
     /// <summary>Another disk that has what is on this one now, as after a loss of power: what is only in memory is not there.</summary>
     public LoopVolume WithoutPower()
     {
-        var volume = new LoopVolume(Directory.CreateTempSubdirectory("holdfast-volume-").FullName);
+        var volume = new LoopVolume();
         try
         {
             Directory.CreateDirectory(volume.Mount);
@@ -53,7 +53,7 @@ internal sealed class LoopVolume : IDisposable
     public void Unmount()
     {
         Run("umount", Mount);
-        Run("timeout", "60", "sh", "-c", "while losetup --associated \"$0\" | grep -q .; do sleep 0.05; done", Image);
+        Wait.Until(() => Run("losetup", "--associated", Image).Length == 0, $"the loop device of {Image} to be released");
     }
 
     public static LoopVolume Xfs() => Make("400", "mkfs.xfs", "-q", "-m", "reflink=1");
@@ -64,16 +64,13 @@ internal sealed class LoopVolume : IDisposable
 
     public static string Run(string program, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        var error = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0 ? output : throw new InvalidOperationException($"{program} {string.Join(' ', arguments)}: {error.Result}");
+        var result = TestProcess.Run(program, arguments);
+        return result.ExitCode == 0 ? result.Output : throw new InvalidOperationException($"{program} {string.Join(' ', arguments)}: {result.Errors}");
     }
 
     public void Dispose()
     {
         if (File.ReadAllText("/proc/self/mounts").Contains($" {Mount} ", StringComparison.Ordinal)) Run("umount", Mount);
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 }

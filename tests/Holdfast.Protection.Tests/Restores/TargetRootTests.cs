@@ -7,14 +7,14 @@ namespace Holdfast.Protection.Tests.Restores;
 /// <summary>Nothing below a target is reached through a symbolic link, whoever put it there and when: a name was looked at before, and may be another thing now.</summary>
 public sealed class TargetRootTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-target-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-target-");
     private readonly string _target;
     private readonly string _outside;
     private readonly TargetRoot _root;
 
     public TargetRootTests()
     {
-        (_target, _outside) = (Directory.CreateDirectory(_folder + "/target").FullName, Directory.CreateDirectory(_folder + "/outside").FullName);
+        (_target, _outside) = (Directory.CreateDirectory(_folder.Path + "/target").FullName, Directory.CreateDirectory(_folder.Path + "/outside").FullName);
         File.WriteAllText(_outside + "/file", "theirs");
         Directory.CreateSymbolicLink(_target + "/swapped", _outside);
         File.CreateSymbolicLink(_target + "/link", _outside + "/file");
@@ -24,7 +24,7 @@ public sealed class TargetRootTests : IDisposable
     public void Dispose()
     {
         _root.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Theory]
@@ -37,7 +37,7 @@ public sealed class TargetRootTests : IDisposable
     [InlineData("link")]
     public void No_file_is_opened_to_write_through_a_link_or_above(string path)
     {
-        Assert.Throws<LinuxError>(() => _root.Open(LinuxPath.Of(path.Replace("FOLDER", _folder, StringComparison.Ordinal)), LibC.WriteOnly | LibC.Create, 0x180).Dispose());
+        Assert.Throws<LinuxError>(() => _root.Open(LinuxPath.Of(path.Replace("FOLDER", _folder.Path, StringComparison.Ordinal)), LibC.WriteOnly | LibC.Create, 0x180).Dispose());
 
         AssertUntouched();
     }
@@ -75,6 +75,6 @@ public sealed class TargetRootTests : IDisposable
     {
         Assert.Equal([_outside + "/file"], Directory.GetFileSystemEntries(_outside));
         Assert.Equal("theirs", File.ReadAllText(_outside + "/file"));
-        Assert.Equal([_outside, _target], Directory.GetFileSystemEntries(_folder).Order());
+        Assert.Equal([_outside, _target], Directory.GetFileSystemEntries(_folder.Path).Order());
     }
 }

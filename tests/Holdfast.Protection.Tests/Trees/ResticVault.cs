@@ -13,10 +13,10 @@ namespace Holdfast.Protection.Tests.Trees;
 public sealed class ResticVault : IAsyncLifetime
 {
     private const string Password = "referee";
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("holdfast-trees-");
+    private readonly TempDirectory _folder = new("holdfast-trees-");
     private IVaultBackend _backend = null!;
 
-    public string Folder => _folder.FullName;
+    public string Folder => _folder.Path;
 
     public VaultRepository Vault { get; private set; } = null!;
 
@@ -35,8 +35,7 @@ public sealed class ResticVault : IAsyncLifetime
     {
         await Vault.DisposeAsync();
         await _backend.DisposeAsync();
-        // .NET cannot remove names that are no UTF-8.
-        Commands.Run("/bin/rm", ["-rf", "--", Folder]);
+        _folder.Dispose();
     }
 
     /// <summary>A fresh folder for a test.</summary>

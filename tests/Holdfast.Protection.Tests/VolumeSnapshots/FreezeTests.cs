@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Holdfast.Protection.Tests.Machines;
 using Holdfast.Protection.VolumeSnapshots;
 
@@ -8,22 +7,22 @@ namespace Holdfast.Protection.Tests.VolumeSnapshots;
 public sealed class FreezeTests : IDisposable
 {
     private readonly LoopVolume _volume = LoopVolume.Ext4();
-    private readonly string _run = Directory.CreateTempSubdirectory("holdfast-notes-").FullName;
+    private readonly TempDirectory _run = new("holdfast-notes-");
 
-    private FreezeNotes Notes => new(Path.Combine("/dev/shm", Path.GetFileName(_run)));
+    private FreezeNotes Notes => new(Path.Combine("/dev/shm", Path.GetFileName(_run.Path)));
 
     public void Dispose()
     {
         Notes.ThawLeftOvers();
         _volume.Dispose();
         Directory.Delete(Notes.Folder, recursive: true);
-        Directory.Delete(_run, recursive: true);
+        _run.Dispose();
     }
 
     [Fact]
     public async Task A_frozen_file_system_waits_and_a_thawed_one_goes_on()
     {
-        Process writer;
+        TestProcess writer;
         await using (await Freeze.BeginAsync(_volume.Mount, TimeSpan.FromMinutes(1), Notes, default))
         {
             writer = Write();
@@ -83,11 +82,10 @@ public sealed class FreezeTests : IDisposable
     // A second freeze is refused with EBUSY while the first holds.
     private bool IsFrozen()
     {
-        using var second = Process.Start(new ProcessStartInfo("fsfreeze", ["--freeze", _volume.Mount]) { RedirectStandardError = true })!;
-        second.WaitForExit();
+        var second = TestProcess.Run("fsfreeze", "--freeze", _volume.Mount);
         if (second.ExitCode == 0) LoopVolume.Run("fsfreeze", "--unfreeze", _volume.Mount);
         return second.ExitCode != 0;
     }
 
-    private Process Write() => Process.Start("sh", ["-c", $"echo x >'{_volume.Mount}/file'"]);
+    private TestProcess Write() => TestProcess.Start("sh", "-c", $"echo x >'{_volume.Mount}/file'");
 }

@@ -11,21 +11,21 @@ namespace Holdfast.Protection.Tests.Volumes;
 public sealed class DeviceBackupTests : IDisposable
 {
     private readonly LoopVolume _volume = LoopVolume.Ext4();
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-device-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-device-");
     private readonly MemoryBlobs _vault = new();
 
     private string Device => LoopVolume.Run("findmnt", "--noheadings", "--output", "SOURCE", _volume.Mount).Trim();
 
-    private string Restored => Path.Combine(_folder, "restored");
+    private string Restored => Path.Combine(_folder.Path, "restored");
 
-    private FreezeNotes Notes => new(Path.Combine("/dev/shm", Path.GetFileName(_folder)));
+    private FreezeNotes Notes => new(Path.Combine("/dev/shm", Path.GetFileName(_folder.Path)));
 
     public void Dispose()
     {
         Notes.ThawLeftOvers();
         _volume.Dispose();
         Directory.Delete(Notes.Folder);
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -205,12 +205,12 @@ public sealed class DeviceBackupTests : IDisposable
         return made[^1];
     }
 
-    private string Elsewhere => Directory.CreateDirectory(Path.Combine(_folder, "elsewhere")).FullName;
+    private string Elsewhere => Directory.CreateDirectory(Path.Combine(_folder.Path, "elsewhere")).FullName;
 
     /// <summary>A device that nobody has ever mounted: what was mounted may stay so in somebody else's namespace.</summary>
     private async Task WithoutMountAsync(Func<string, Task> body)
     {
-        var (content, image) = (Directory.CreateDirectory(Path.Combine(_folder, "content")).FullName, Path.Combine(_folder, "image"));
+        var (content, image) = (Directory.CreateDirectory(Path.Combine(_folder.Path, "content")).FullName, Path.Combine(_folder.Path, "image"));
         File.WriteAllBytes(Path.Combine(content, "file"), ImagesContent());
         LoopVolume.Run("truncate", "-s", "64M", image);
         LoopVolume.Run("mkfs.ext4", "-q", "-F", "-d", content, image);

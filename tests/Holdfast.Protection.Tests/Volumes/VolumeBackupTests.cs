@@ -15,7 +15,7 @@ namespace Holdfast.Protection.Tests.Volumes;
 public sealed class VolumeBackupTests : IAsyncLifetime, IDisposable
 {
     private readonly LoopVolume _volume = LoopVolume.Xfs();
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-vault-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-vault-");
     private VaultRepository _vault = null!;
 
     private string Image => Path.Combine(_volume.Mount, "disk.img");
@@ -23,7 +23,7 @@ public sealed class VolumeBackupTests : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         using var password = new VaultPassword("secret");
-        var backend = new DirectoryBackend(Path.Combine(_folder, "vault"));
+        var backend = new DirectoryBackend(Path.Combine(_folder.Path, "vault"));
         _vault = await VaultRepository.InitAsync(backend, password, new() { KeyDerivation = new(1024, 8, 1) }, default);
         await _vault.LoadIndexAsync(default);
         var content = ImageBackupTestContent();
@@ -36,7 +36,7 @@ public sealed class VolumeBackupTests : IAsyncLifetime, IDisposable
     public void Dispose()
     {
         _volume.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -49,9 +49,9 @@ public sealed class VolumeBackupTests : IAsyncLifetime, IDisposable
         await RecordAsync(second, "2026-01-02T00:00:00Z");
 
         Restic("check", "--read-data");
-        Restic("restore", "latest", "--target", Path.Combine(_folder, "restored"));
+        Restic("restore", "latest", "--target", Path.Combine(_folder.Path, "restored"));
 
-        LoopVolume.Run("sh", "-c", $"cat {_folder}/restored{Image}/*/data | cmp - {Image}");
+        LoopVolume.Run("sh", "-c", $"cat {_folder.Path}/restored{Image}/*/data | cmp - {Image}");
         Assert.InRange(second.Image!.ReadBytes, 1, 1 << 20);
         Assert.Null(second.MapReason);
         Assert.Equal(SnapshotKind.Reflink, second.HeldBy);
@@ -217,14 +217,10 @@ public sealed class VolumeBackupTests : IAsyncLifetime, IDisposable
 
     private void Restic(params string[] arguments)
     {
-        var start = new ProcessStartInfo("/usr/bin/restic", ["--no-cache", "-r", Path.Combine(_folder, "vault"), .. arguments]) { RedirectStandardError = true, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("/usr/bin/restic", ["--no-cache", "-r", Path.Combine(_folder.Path, "vault"), .. arguments]);
         start.Environment["RESTIC_PASSWORD"] = "secret";
-        start.Environment["TMPDIR"] = _folder;
-        using var process = Process.Start(start)!;
-        var error = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        Assert.True(process.ExitCode == 0, $"restic {string.Join(' ', arguments)}: {process.ExitCode}\n{output}\n{error.Result}");
+        start.Environment["TMPDIR"] = _folder.Path;
+        TestProcess.Run(start).Succeeded();
     }
 
     private sealed class LaterTime : TimeProvider

@@ -13,7 +13,7 @@ internal sealed class KillCampaign : IDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly TimeProvider Clock = TimeProvider.System;
 
-    private readonly TempFolder _scratch = new();
+    private readonly TempDirectory _scratch = new();
     private readonly Random _random;
     private readonly ITestOutputHelper _output;
     private readonly VaultFolder _main;
@@ -114,15 +114,15 @@ internal sealed class KillCampaign : IDisposable
             var isRunning = !program.HasExited;
             await _server.KillAsync();
             await _server.StartAsync();
-            var ended = await program.EndAsync();
-            Assert.True(ended.Exit == 0, $"A server that was killed and is back ended {operation}: {ended}"); // It is waited for.
+            var ended = await program.WaitForExitAsync();
+            Assert.True(ended.ExitCode == 0, $"A server that was killed and is back ended {operation}: {ended}"); // It is waited for.
             return ($"server killed at {fraction:P0} {(isAnywhere ? "of all" : "after the lock")}", isRunning);
         }
 
         var hasEnded = program.HasExited;
-        if (!hasEnded) program.Kill();
-        var killed = await program.EndAsync();
-        Assert.True(killed.Exit is 0 or Ended.Killed, $"{operation}: {killed}");
+        if (!hasEnded) program.Signal(ProcessSignal.Kill);
+        var killed = await program.WaitForExitAsync();
+        Assert.True(killed.ExitCode is 0 or Tools.Killed, $"{operation}: {killed}");
         return ($"killed at {fraction:P0} {(isAnywhere ? "of all" : "after the lock")}{(hasEnded ? ", when it had ended" : "")}", LocksOf(operation).Except(locks).Any());
     }
 
@@ -133,8 +133,8 @@ internal sealed class KillCampaign : IDisposable
         using var program = Tools.StartHoldfast(Command(operation, remote));
         await SeeLockAsync(operation, locks, program);
         var untilLock = Clock.GetElapsedTime(started);
-        var ended = await program.EndAsync();
-        Assert.True(ended.Exit == 0, $"{operation} after a kill: {ended}");
+        var ended = await program.WaitForExitAsync();
+        Assert.True(ended.ExitCode == 0, $"{operation} after a kill: {ended}");
         _spans[(operation, remote)] = new(untilLock, Clock.GetElapsedTime(started));
     }
 
@@ -178,11 +178,10 @@ internal sealed class KillCampaign : IDisposable
         foreach (var file in vault.Leftovers()) Age(file);
         await _server.KillAsync();
         await _server.StartAsync();
-        using var limit = new CancellationTokenSource(Patience);
-        while (vault.Leftovers().Length > 0) await Task.Delay(TimeSpan.FromMilliseconds(20), Clock, limit.Token);
+        await Wait.ForValueAsync(() => Task.FromResult(vault.Leftovers()), files => files.Length == 0, "the sweep", Patience);
     }
 
-    private async Task SeeLockAsync(Operation operation, string[] before, RunningProgram program)
+    private async Task SeeLockAsync(Operation operation, string[] before, TestProcess program)
     {
         while (!program.HasExited && !LocksOf(operation).Except(before).Any()) await Task.Delay(TimeSpan.FromMilliseconds(2), Clock);
     }

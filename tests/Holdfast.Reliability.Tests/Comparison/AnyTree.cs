@@ -83,11 +83,8 @@ internal sealed class AnyTree : IDisposable
         if (_random.Next(4) == 0) MakeSocket();
     }
 
-    private void Run(string script)
-    {
-        using var bash = Process.Start(new ProcessStartInfo("/bin/bash", ["-c", "exec 2> /dev/null; " + script]) { WorkingDirectory = _path, Environment = { ["LC_ALL"] = "C.UTF-8", ["TZ"] = "UTC" } })!;
-        bash.WaitForExit();
-    }
+    private void Run(string script) =>
+        TestProcess.Run(new ProcessStartInfo("/bin/bash", ["-c", "exec 2> /dev/null; " + script]) { WorkingDirectory = _path, Environment = { ["LC_ALL"] = "C.UTF-8", ["TZ"] = "UTC" } });
 
     private string Step(IReadOnlyList<(string Path, NodeType Type)> there)
     {

@@ -166,8 +166,8 @@ internal sealed class Referee : IDisposable
         using var program = Tools.StartHoldfast(command);
         await Task.Delay(TimeSpan.FromMilliseconds(_random.Next(1000)), TimeProvider.System);
         var hasEnded = program.HasExited;
-        if (!hasEnded) program.Kill();
-        await program.EndAsync();
+        if (!hasEnded) program.Signal(ProcessSignal.Kill);
+        await program.WaitForExitAsync();
         await CheckAsync(_main);
         return $"{string.Join(' ', command.TakeWhile(word => word[0] != '-'))} {(hasEnded ? "had ended" : "killed")}";
     }
@@ -179,8 +179,8 @@ internal sealed class Referee : IDisposable
         using var backup = Tools.StartHoldfast("backup", "--vault", _main.Path, _tree.Path);
         var changes = 0;
         for (; !backup.HasExited; changes++) _tree.Change(10);
-        var ended = await backup.EndAsync();
-        Assert.True(ended.Exit is 0 or 4, ended.ToString()); // 4: a file that was there could not be read.
+        var ended = await backup.WaitForExitAsync();
+        Assert.True(ended.ExitCode is 0 or 4, ended.ToString()); // 4: a file that was there could not be read.
 
         var made = (await _main.SnapshotsAsync()).Single(snapshot => !before.Contains(snapshot.Id));
         await CheckAsync(_main);
@@ -220,9 +220,5 @@ internal sealed class Referee : IDisposable
     private static string Who(bool isOurs) => isOurs ? "us" : "restic";
 
     // .NET cannot remove names that are no UTF-8.
-    private static void Remove(string folder)
-    {
-        using var remove = System.Diagnostics.Process.Start("/bin/rm", ["-rf", "--", folder]);
-        remove.WaitForExit();
-    }
+    private static void Remove(string folder) => TestProcess.Run("/bin/rm", "-rf", "--", folder);
 }

@@ -5,7 +5,7 @@ namespace Holdfast.Reliability.Tests.Damage;
 /// <summary>A flipped bit in each kind of file: found, named, and nothing else harmed.</summary>
 public sealed class DamagedVaultTests(HealthyVault healthy) : IClassFixture<HealthyVault>, IDisposable
 {
-    private readonly TempFolder _scratch = new();
+    private readonly TempDirectory _scratch = new();
 
     public void Dispose() => _scratch.Dispose();
 
@@ -22,7 +22,7 @@ public sealed class DamagedVaultTests(HealthyVault healthy) : IClassFixture<Heal
 
         var check = await Tools.HoldfastAsync("vault", "check", "--read-data", "--vault", vault);
 
-        Assert.True(exit == check.Exit, check.ToString());
+        Assert.True(exit == check.ExitCode, check.ToString());
         Assert.Contains(check.Output.Split('\n'), line => line.Contains(file, StringComparison.Ordinal) && line.EndsWith($"[{code}]", StringComparison.Ordinal));
     }
 
@@ -53,7 +53,7 @@ public sealed class DamagedVaultTests(HealthyVault healthy) : IClassFixture<Heal
 
         var restore = await Tools.HoldfastAsync("restore", "--vault", vault, "--target", _scratch["restored"], healthy.SecondId);
 
-        Assert.True(exit == restore.Exit, restore.ToString());
+        Assert.True(exit == restore.ExitCode, restore.ToString());
         Assert.Contains($"[{code}]", restore.Errors, StringComparison.Ordinal);
     }
 
@@ -64,7 +64,7 @@ public sealed class DamagedVaultTests(HealthyVault healthy) : IClassFixture<Heal
 
         var restore = await Tools.HoldfastAsync("restore", "--vault", vault, "--target", _scratch["restored"], "latest");
 
-        Assert.True(restore.Exit == 0, restore.ToString());
+        Assert.True(restore.ExitCode == 0, restore.ToString());
         Assert.Contains($"warning: {file} is left out", restore.Errors, StringComparison.Ordinal);
     }
 
@@ -88,7 +88,7 @@ public sealed class DamagedVaultTests(HealthyVault healthy) : IClassFixture<Heal
 
         var check = await Tools.HoldfastAsync("vault", "check", "--vault", vault);
 
-        Assert.True(check.Exit == 4, check.ToString());
+        Assert.True(check.ExitCode == 4, check.ToString());
         Assert.Contains(file, check.Errors, StringComparison.Ordinal);
         Assert.EndsWith($"[{code}]", check.Errors.TrimEnd(), StringComparison.Ordinal);
     }
@@ -106,7 +106,7 @@ public sealed class DamagedVaultTests(HealthyVault healthy) : IClassFixture<Heal
 
         var backup = await Tools.HoldfastAsync("backup", "--vault", vault, healthy.First);
 
-        Assert.True(exit == backup.Exit, backup.ToString());
+        Assert.True(exit == backup.ExitCode, backup.ToString());
         if (exit != 0) Assert.Contains($"[{code}]", backup.Errors, StringComparison.Ordinal);
     }
 
@@ -118,7 +118,7 @@ public sealed class DamagedVaultTests(HealthyVault healthy) : IClassFixture<Heal
 
         var check = await Tools.HoldfastWithAsync("other", "vault", "check", "--vault", vault);
 
-        Assert.True(check.Exit == 4, check.ToString());
+        Assert.True(check.ExitCode == 4, check.ToString());
         Assert.Contains(check.Output.Split('\n'), line => line.Contains(file, StringComparison.Ordinal) && line.EndsWith("[check.key-damaged]", StringComparison.Ordinal));
     }
 

@@ -12,7 +12,7 @@ namespace Holdfast.Reliability.Tests.Damage;
 /// <summary>A vault with two backups that share nothing, and a lock; each test damages a copy of it.</summary>
 public sealed class HealthyVault : IAsyncLifetime
 {
-    private readonly TempFolder _scratch = new();
+    private readonly TempDirectory _scratch = new();
 
     /// <summary>Gets the folders that were backed up: the first is never damaged, the second is.</summary>
     internal string First => _scratch["first"];

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Holdfast.Reliability.Tests.Programs;
 
 namespace Holdfast.Reliability.Tests.Failures;
@@ -8,7 +7,7 @@ public sealed class FailingVaultTests : IDisposable
 {
     private static readonly TimeProvider Clock = TimeProvider.System;
 
-    private readonly TempFolder _scratch = new();
+    private readonly TempDirectory _scratch = new();
     private readonly SourceTree _source;
     private readonly VaultFolder _vault;
     private bool _isMounted;
@@ -83,12 +82,12 @@ public sealed class FailingVaultTests : IDisposable
         using var program = await StartAndHoldAsync(verb, "--vault", _vault.Path);
 
         Directory.Move(_vault.Path, _scratch["elsewhere"]);
-        program.GoOn();
-        var ended = await program.EndAsync();
+        program.Signal(ProcessSignal.Continue);
+        var ended = await program.WaitForExitAsync();
         Directory.Move(_scratch["elsewhere"], _vault.Path);
 
         if (verb == "backup") Expect(ended, 5, "vault.unreachable");
-        else Assert.True(ended.Exit is 4 or 5 && ended.Errors.Contains("[restore.incomplete]", StringComparison.Ordinal) | ended.Errors.Contains("[vault.unreachable]", StringComparison.Ordinal), ended.ToString());
+        else Assert.True(ended.ExitCode is 4 or 5 && ended.Errors.Contains("[restore.incomplete]", StringComparison.Ordinal) | ended.Errors.Contains("[vault.unreachable]", StringComparison.Ordinal), ended.ToString());
         await Tools.ResticAsync(_vault.Path, "check", "--read-data");
         await Tools.SucceedAsync("backup", "--vault", _vault.Path, _source.Path);
         await Tools.SucceedAsync("vault", "prune", "--vault", _vault.Path);
@@ -108,10 +107,10 @@ public sealed class FailingVaultTests : IDisposable
         using var program = await StartAndHoldAsync(verb, "--vault", server.Url("vault"), "--give-up-after", "2s");
 
         await server.KillAsync();
-        program.GoOn();
-        var ended = await program.EndAsync();
+        program.Signal(ProcessSignal.Continue);
+        var ended = await program.WaitForExitAsync();
 
-        Assert.True(ended.Exit is 4 or 5, ended.ToString());
+        Assert.True(ended.ExitCode is 4 or 5, ended.ToString());
         Assert.Contains("cannot be reached", ended.Errors, StringComparison.Ordinal);
         Assert.Contains("Retrying.", ended.Errors, StringComparison.Ordinal);
         Assert.DoesNotContain("[unexpected]", ended.Errors, StringComparison.Ordinal);
@@ -126,9 +125,9 @@ public sealed class FailingVaultTests : IDisposable
         Expect(await Tools.HoldfastAsync("snapshots", "--vault", nobody.Url("vault"), "--give-up-after", "500ms"), 5, "vault.unreachable");
     }
 
-    private static void Expect(Ended ended, int exit, string code)
+    private static void Expect(ProcessResult ended, int exit, string code)
     {
-        Assert.True(ended.Exit == exit, ended.ToString());
+        Assert.True(ended.ExitCode == exit, ended.ToString());
         Assert.EndsWith($"[{code}]", ended.Errors.TrimEnd(), StringComparison.Ordinal);
     }
 
@@ -142,18 +141,18 @@ public sealed class FailingVaultTests : IDisposable
     }
 
     /// <summary>Starts a command and holds it once it has its lock, with its work before it. One that was faster is started again, with something to do.</summary>
-    private async Task<RunningProgram> StartAndHoldAsync(string verb, params string[] options)
+    private async Task<TestProcess> StartAndHoldAsync(string verb, params string[] options)
     {
         while (true)
         {
             var indexes = FilesIn("index");
             var program = Tools.StartHoldfast([verb, .. options, .. Rest(verb)]);
             while (!program.HasExited && FilesIn("locks") == 0) await Task.Delay(TimeSpan.FromMilliseconds(2), Clock);
-            program.Halt();
+            program.Signal(ProcessSignal.Stop);
             // The lock alone does not tell: it is still there when the work is done. A backup writes an index before its snapshot, a restore makes folders before it reads contents.
             if (!program.HasExited && FilesIn("locks") > 0 && FilesIn("index") == indexes && !Directory.Exists(_scratch["restored"] + _source.Path)) return program;
-            program.GoOn();
-            await program.EndAsync();
+            program.Signal(ProcessSignal.Continue);
+            await program.WaitForExitAsync();
             program.Dispose();
             _source.Change();
             if (Directory.Exists(_scratch["restored"])) Directory.Delete(_scratch["restored"], recursive: true);
@@ -181,10 +180,5 @@ public sealed class FailingVaultTests : IDisposable
         }
     }
 
-    private static void Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(program, arguments);
-        process.WaitForExit();
-        Assert.Equal(0, process.ExitCode);
-    }
+    private static void Run(string program, params string[] arguments) => TestProcess.Run(program, arguments).Succeeded();
 }

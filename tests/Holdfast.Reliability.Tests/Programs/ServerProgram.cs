@@ -6,36 +6,35 @@ namespace Holdfast.Reliability.Tests.Programs;
 /// <summary>Our vault server over a folder of vaults, as a process that can be killed and started again at the same port.</summary>
 internal sealed class ServerProgram(string folder) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly int _port = FreePort();
-    private RunningProgram? _program;
+    private TestProcess? _program;
 
     public string Url(string vault) => $"rest:http://127.0.0.1:{_port}/{vault}/";
 
     public async Task StartAsync()
     {
         _program = Tools.StartHoldfast("vault-server", "--data", folder, "--listen", $"127.0.0.1:{_port}");
-        using var limit = new CancellationTokenSource(Patience);
-        while (true)
-        {
-            using var socket = new TcpClient();
-            try
+        await Wait.UntilAsync(
+            async () =>
             {
-                await socket.ConnectAsync(IPAddress.Loopback, _port, limit.Token);
-                return;
-            }
-            catch (SocketException) when (!_program.HasExited)
-            {
-                await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, limit.Token);
-            }
-        }
+                Assert.False(_program.HasExited, _program.Errors);
+                using var socket = new TcpClient();
+                try
+                {
+                    await socket.ConnectAsync(IPAddress.Loopback, _port);
+                    return true;
+                }
+                catch (SocketException)
+                {
+                    return false;
+                }
+            },
+            "the vault server");
     }
 
     public async Task KillAsync()
     {
-        _program!.Kill();
-        await _program.EndAsync();
+        await _program!.KillAsync();
         _program.Dispose();
         _program = null;
     }

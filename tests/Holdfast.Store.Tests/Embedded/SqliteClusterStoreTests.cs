@@ -9,8 +9,8 @@ namespace Holdfast.Store.Tests.Embedded;
 
 public sealed class SqliteClusterStoreTests : ClusterStoreContract
 {
-    private readonly TempFolder _folder = new();
-    private readonly TempFolder _another = new();
+    private readonly TempDirectory _folder = new();
+    private readonly TempDirectory _another = new();
 
     [Fact]
     public async Task It_is_the_same_store_after_a_restart()
@@ -45,7 +45,7 @@ public sealed class SqliteClusterStoreTests : ClusterStoreContract
     [Fact]
     public async Task Changes_beyond_the_retention_are_forgotten_in_memory_and_on_disk()
     {
-        using var folder = new TempFolder();
+        using var folder = new TempDirectory();
         var retention = new ChangeRetention(MaxRevisions: 20);
         await using (var store = SqliteClusterStore.Open(folder.Path, retention))
         {
@@ -67,7 +67,7 @@ public sealed class SqliteClusterStoreTests : ClusterStoreContract
     [Fact]
     public void Something_that_is_no_store_is_refused_and_left_alone()
     {
-        using var folder = new TempFolder();
+        using var folder = new TempDirectory();
         var path = Path.Combine(folder.Path, "store.db");
         File.WriteAllText(path, new string('x', 8192));
 

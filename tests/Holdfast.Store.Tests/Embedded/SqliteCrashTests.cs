@@ -9,7 +9,7 @@ public sealed class SqliteCrashTests
     [Fact]
     public async Task Killed_at_any_moment_it_loses_nothing_acknowledged_and_keeps_nothing_half_done()
     {
-        using var folder = new TempFolder();
+        using var folder = new TempDirectory();
         var random = new Random(20);
         var (lastNumber, lastRevision) = (0, 1L);
 
@@ -43,39 +43,27 @@ public sealed class SqliteCrashTests
 
     private static async Task<int> KillAfterAsync(string folder, int commits, int microseconds)
     {
-        using var process = Process.Start(new ProcessStartInfo(Environment.ProcessPath!)
+        using var process = TestProcess.Start(Environment.ProcessPath!, "exec", typeof(CommitLoop).Assembly.Location, CommitLoop.Name, folder);
+        var last = 0;
+        for (var i = 0; i < commits; i++)
         {
-            ArgumentList = { "exec", typeof(CommitLoop).Assembly.Location, CommitLoop.Name, folder },
-            RedirectStandardOutput = true,
-        })!;
-        try
-        {
-            var last = 0;
-            for (var i = 0; i < commits; i++)
-            {
-                last = Number(await process.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromSeconds(60)));
-            }
-
-            // Somewhere inside a later commit, not right behind an acknowledgement.
-            var since = Stopwatch.GetTimestamp();
-            while (Stopwatch.GetElapsedTime(since).TotalMicroseconds < microseconds)
-            {
-                Thread.SpinWait(20);
-            }
-
-            process.Kill();
-            while (await process.StandardOutput.ReadLineAsync() is { } line && int.TryParse(line, CultureInfo.InvariantCulture, out var number))
-            {
-                last = number;
-            }
-
-            return last;
+            last = Number(await process.ReadLineAsync());
         }
-        finally
+
+        // Somewhere inside a later commit, not right behind an acknowledgement.
+        var since = Stopwatch.GetTimestamp();
+        while (Stopwatch.GetElapsedTime(since).TotalMicroseconds < microseconds)
         {
-            process.Kill();
-            await process.WaitForExitAsync();
+            Thread.SpinWait(20);
         }
+
+        await process.KillAsync();
+        while (await process.ReadLineAsync() is { } line && int.TryParse(line, CultureInfo.InvariantCulture, out var number))
+        {
+            last = number;
+        }
+
+        return last;
     }
 
     private static int Number(string? line) => int.Parse(line ?? throw new InvalidOperationException("The process ended by itself."), CultureInfo.InvariantCulture);

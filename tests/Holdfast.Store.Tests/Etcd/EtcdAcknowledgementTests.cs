@@ -87,12 +87,5 @@ public sealed class EtcdAcknowledgementTests : IAsyncLifetime
     }
 
     // A heartbeat takes the preferred endpoint back.
-    private async Task UsesProxyAgainAsync()
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while (!_throughProxy.Prefers(_proxy.Address))
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, limit.Token);
-        }
-    }
+    private Task UsesProxyAgainAsync() => Wait.UntilAsync(() => _throughProxy.Prefers(_proxy.Address), limit: TimeSpan.FromSeconds(20));
 }

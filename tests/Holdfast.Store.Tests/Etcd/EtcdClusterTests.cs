@@ -97,7 +97,7 @@ public sealed class EtcdClusterTests
         await using var cluster = await EtcdTestCluster.StartAsync(1, tls: true);
         await using var store = new EtcdClusterStore(cluster.Patient);
         using var etcd = new EtcdCluster(cluster.Options);
-        using var folder = new TempFolder();
+        using var folder = new TempDirectory();
         var path = Path.Combine(folder.Path, "snapshot.db");
         await store.MustCommitAsync(new StoreTransaction([], [new("a", new byte[1_000_000])]));
 

@@ -228,10 +228,7 @@ public sealed class EtcdFailoverTests : IAsyncLifetime
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(20));
         await store.ReadAsync("", limit.Token);
-        while (!store.Prefers(endpoint))
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, limit.Token);
-        }
+        await Wait.UntilAsync(() => store.Prefers(endpoint), $"a preference for {endpoint}", TimeSpan.FromSeconds(20));
     }
 
     // What a caller does: after Unknown it looks, and tries again if it did not happen.

@@ -9,7 +9,7 @@ namespace Holdfast.Store.Tests.Etcd;
 /// <summary>Real etcd members on the loopback, gone with the test.</summary>
 public sealed class EtcdTestCluster : IAsyncDisposable
 {
-    private readonly TempFolder _folder = new();
+    private readonly TempDirectory _folder = new();
     private readonly TestCertificates? _certificates;
     private readonly MemberProcess?[] _members;
     private readonly ImmutableArray<Uri> _peers;
@@ -81,16 +81,17 @@ public sealed class EtcdTestCluster : IAsyncDisposable
     /// <summary>Waits until every member knows a leader and the cluster answers.</summary>
     public async Task ReadyAsync()
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         using var etcd = new EtcdCluster(Options) { Timeout = TimeSpan.FromSeconds(1) };
         foreach (var client in Clients)
         {
-            while (!await HasLeaderAsync(etcd, client, limit.Token))
-            {
-                Assert.All(_members, member => Assert.False(member!.HasExited, member.HasExited ? member.LogTail : null));
-                limit.Token.ThrowIfCancellationRequested();
-                await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, limit.Token);
-            }
+            await Wait.UntilAsync(
+                async () =>
+                {
+                    if (await HasLeaderAsync(etcd, client, CancellationToken.None)) return true;
+                    Assert.All(_members, member => Assert.False(member!.HasExited, member.HasExited ? member.LogTail : null));
+                    return false;
+                },
+                $"a leader at {client}");
         }
     }
 

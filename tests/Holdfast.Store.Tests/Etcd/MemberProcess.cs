@@ -1,16 +1,15 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 
 namespace Holdfast.Store.Tests.Etcd;
 
 /// <summary>A process that ends with the test process, whatever ends that.</summary>
-public sealed partial class MemberProcess : IDisposable
+public sealed class MemberProcess : IDisposable
 {
     // The signal of a parent's death follows the thread that started the child, so that thread must live as long as we do.
     private static readonly BlockingCollection<Action> Starts = [];
 
-    private readonly Process _process;
+    private readonly TestProcess _process;
     private readonly string _log;
 
     static MemberProcess()
@@ -25,7 +24,7 @@ public sealed partial class MemberProcess : IDisposable
         { IsBackground = true, Name = "launcher" }.Start();
     }
 
-    private MemberProcess(Process process, string log) => (_process, _log) = (process, log);
+    private MemberProcess(TestProcess process, string log) => (_process, _log) = (process, log);
 
     public string LogTail => string.Join('\n', File.ReadLines(_log).TakeLast(10));
 
@@ -45,7 +44,7 @@ public sealed partial class MemberProcess : IDisposable
                     start.ArgumentList.Add(argument);
                 }
 
-                started.SetResult(new MemberProcess(Process.Start(start)!, log));
+                started.SetResult(new MemberProcess(TestProcess.Start(start), log));
             }
             catch (Exception e)
             {
@@ -58,8 +57,8 @@ public sealed partial class MemberProcess : IDisposable
     /// <summary>Has it stand still, and returns when it does: on a busy machine it may still answer after the signal.</summary>
     public void Stop()
     {
-        Signal(19);
-        SpinWait.SpinUntil(() => Directory.EnumerateFiles($"/proc/{_process.Id}/task", "stat", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 }).All(IsStopped));
+        Signal(ProcessSignal.Stop);
+        Wait.Until(() => Directory.EnumerateFiles($"/proc/{_process.Id}/task", "stat", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 }).All(IsStopped), "every thread to stop");
     }
 
     private static bool IsStopped(string stat)
@@ -75,29 +74,26 @@ public sealed partial class MemberProcess : IDisposable
         }
     }
 
-    public void Continue() => Signal(18);
+    public void Continue() => Signal(ProcessSignal.Continue);
 
     /// <summary>Asks it to drop everything at once, its children too (SIGQUIT).</summary>
     public void Quit()
     {
-        Signal(3);
+        Signal(ProcessSignal.Quit);
         _process.WaitForExit();
     }
 
     public void Kill()
     {
-        _process.Kill();
+        _process.Signal(ProcessSignal.Kill);
         _process.WaitForExit();
     }
 
-    public void Dispose()
+    public void Dispose() => _process.Dispose();
+
+    private void Signal(ProcessSignal signal)
     {
-        Kill();
-        _process.Dispose();
+        Assert.False(HasExited, "The process has exited.");
+        _process.Signal(signal);
     }
-
-    private void Signal(int signal) => Assert.Equal(0, kill(_process.Id, signal));
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int kill(int pid, int signal);
 }

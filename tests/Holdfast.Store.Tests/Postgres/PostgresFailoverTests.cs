@@ -53,7 +53,7 @@ public sealed class PostgresFailoverTests : IAsyncLifetime
         await store.MustCommitAsync(Transactions.Put("a", "1"));
         var before = await store.ReadAsync("", None);
         var standby = await StandbyAsync("s1");
-        await PostgresServer.UntilAsync(async () => await standby.QueryAsync($"SELECT count(*) FROM {options.Schema}.records") is 1L);
+        await Wait.ForDataAsync(async () => await standby.QueryAsync($"SELECT count(*) FROM {options.Schema}.records") is 1L);
         await standby.PromoteAsync();
         var promoted = standby.Options(options.Schema);
         await using var there = new PostgresClusterStore(promoted);
@@ -90,7 +90,7 @@ public sealed class PostgresFailoverTests : IAsyncLifetime
             await using (var hold = new NpgsqlCommand($"SELECT FROM {_schema}.meta FOR UPDATE", holder)) await hold.ExecuteNonQueryAsync();
             using var caller = new CancellationTokenSource();
             var reading = store.ReadAsync("", caller.Token);
-            await PostgresServer.UntilAsync(async () => await _server.QueryAsync("SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'") is 1L);
+            await Wait.UntilAsync(async () => await _server.QueryAsync("SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'") is 1L);
 
             await caller.CancelAsync();
 
@@ -138,11 +138,11 @@ public sealed class PostgresFailoverTests : IAsyncLifetime
         await using var store = await OpenAsync(options);
         var written = await store.MustCommitAsync(Transactions.Put("a", "1"));
         standby.Kill();
-        await PostgresServer.UntilAsync(async () => await _server.QueryAsync("SELECT count(*) FROM pg_stat_replication") is 0L);
+        await Wait.UntilAsync(async () => await _server.QueryAsync("SELECT count(*) FROM pg_stat_replication") is 0L);
         await using var hasty = new PostgresClusterStore(options with { ReadTimeout = TimeSpan.FromMilliseconds(500), CommitTimeout = TimeSpan.FromMilliseconds(500) });
 
         var pending = store.CommitAsync(Transactions.Put("a", "2"), None);
-        await PostgresServer.UntilAsync(async () => await _server.QueryAsync("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") is 1L);
+        await Wait.UntilAsync(async () => await _server.QueryAsync("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") is 1L);
         Assert.IsType<CommitOutcome.Unknown>(await hasty.CommitAsync(Transactions.Put("a", "3"), None));
         await _server.QueryAsync("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
         var cancelled = Assert.IsType<CommitOutcome.Unknown>(await pending);
@@ -150,7 +150,7 @@ public sealed class PostgresFailoverTests : IAsyncLifetime
         await Assert.ThrowsAsync<StoreUnavailableException>(() => hasty.ReadAsync("", None));
 
         await standby.StartAsync();
-        await PostgresServer.UntilAsync(async () => await _server.QueryAsync("SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'sync'") is 1L);
+        await Wait.UntilAsync(async () => await _server.QueryAsync("SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'sync'") is 1L);
         var after = await store.ReadAsync("a", None);
         Assert.True(after.Revision > written); // Unknown is what it was: it had been written.
         await store.MustCommitAsync(Transactions.Put("a", "4").If("a", after.Records["a"].Revision));
@@ -174,7 +174,7 @@ public sealed class PostgresFailoverTests : IAsyncLifetime
     public async Task A_database_that_does_not_answer_leaves_a_commit_unknown_and_is_used_again_afterwards()
     {
         await using var store = await OpenAsync(_server.Options() with { CommitTimeout = TimeSpan.FromMilliseconds(300), ReadTimeout = TimeSpan.FromMilliseconds(300) });
-        await PostgresServer.UntilAsync(async () => await store.CommitAsync(Transactions.Put("a", "1"), None) is CommitOutcome.Committed);
+        await Wait.UntilAsync(async () => await store.CommitAsync(Transactions.Put("a", "1"), None) is CommitOutcome.Committed);
         await using (var holder = new Npgsql.NpgsqlConnection($"Host=127.0.0.1;Port={_server.Port};Username=postgres;Database=postgres;Pooling=false"))
         {
             await holder.OpenAsync();
@@ -185,7 +185,7 @@ public sealed class PostgresFailoverTests : IAsyncLifetime
             await Assert.ThrowsAsync<StoreUnavailableException>(() => store.ReadAsync("", None));
         }
 
-        await PostgresServer.UntilAsync(async () => await store.CommitAsync(Transactions.Put("a", "3"), None) is CommitOutcome.Committed);
+        await Wait.UntilAsync(async () => await store.CommitAsync(Transactions.Put("a", "3"), None) is CommitOutcome.Committed);
     }
 
     [Fact]
@@ -223,7 +223,7 @@ public sealed class PostgresFailoverTests : IAsyncLifetime
     {
         await _server.QueryAsync($"ALTER SYSTEM SET synchronous_standby_names = '{names}'");
         await _server.QueryAsync("SELECT pg_reload_conf()");
-        await PostgresServer.UntilAsync(async () => (string?)await _server.QueryAsync("SHOW synchronous_standby_names") == names);
-        if (names.Length > 0) await PostgresServer.UntilAsync(async () => await _server.QueryAsync("SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'sync'") is 1L);
+        await Wait.UntilAsync(async () => (string?)await _server.QueryAsync("SHOW synchronous_standby_names") == names);
+        if (names.Length > 0) await Wait.UntilAsync(async () => await _server.QueryAsync("SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'sync'") is 1L);
     }
 }

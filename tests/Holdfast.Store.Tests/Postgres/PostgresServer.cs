@@ -10,7 +10,7 @@ namespace Holdfast.Store.Tests.Postgres;
 /// <summary>A real PostgreSQL on the loopback, gone with the test. It refuses to run as root, so root runs it as <c>postgres</c>.</summary>
 public sealed class PostgresServer : IAsyncLifetime, IDisposable
 {
-    private readonly TempFolder _folder = new();
+    private readonly TempDirectory _folder = new();
     private readonly Dictionary<string, string> _settings = new()
     {
         ["listen_addresses"] = "127.0.0.1", ["unix_socket_directories"] = "", ["max_connections"] = "200", ["shared_buffers"] = "16MB",
@@ -63,23 +63,18 @@ public sealed class PostgresServer : IAsyncLifetime, IDisposable
         foreach (var (name, value) in settings) _settings[name] = value;
         Port = Port == 0 ? FreePort() : Port;
         _process = MemberProcess.Start(AsPostgres[0], [.. AsPostgres[1..], "--pdeathsig", "KILL", "--", $"{Programs}/postgres", "-D", Data, "-p", $"{Port}", .. _settings.SelectMany(setting => (string[])["-c", $"{setting.Key}={setting.Value}"])], Path.Combine(_folder.Path, "log"));
-        var limit = Stopwatch.StartNew();
-        while (true)
+        await Wait.AssertAsync(async () =>
         {
             try
             {
                 await QueryAsync("SELECT 1");
-                return;
-            }
-            catch (NpgsqlException) when (limit.Elapsed < TimeSpan.FromSeconds(60) && !_process.HasExited)
-            {
-                await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System);
             }
             catch (NpgsqlException e)
             {
-                throw new InvalidOperationException($"PostgreSQL does not start: {_process.LogTail}", e);
+                if (_process.HasExited) throw new InvalidOperationException($"PostgreSQL does not start: {_process.LogTail}", e);
+                Assert.Fail($"PostgreSQL is not ready: {e.Message}");
             }
-        }
+        });
     }
 
     /// <summary>Ends it at once, as a crash would: what was not synchronised must be recovered. A killed postmaster would leave its children at work for a moment.</summary>
@@ -97,14 +92,14 @@ public sealed class PostgresServer : IAsyncLifetime, IDisposable
         File.SetUnixFileMode(standby._folder.Path, (UnixFileMode)0b111_111_111);
         await RunAsync("pg_basebackup", "-h", "127.0.0.1", "-p", $"{Port}", "-U", "postgres", "-D", standby.Data, "-R", "-X", "stream", "-c", "fast", "--no-sync");
         await standby.StartAsync(("primary_conninfo", $"host=127.0.0.1 port={Port} user=postgres application_name={name}"));
-        await UntilAsync(async () => await QueryAsync("SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'") is 1L);
+        await Wait.UntilAsync(async () => await QueryAsync("SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'") is 1L);
         return standby;
     }
 
     public async Task PromoteAsync()
     {
         await QueryAsync("SELECT pg_promote()");
-        await UntilAsync(async () => await QueryAsync("SELECT pg_is_in_recovery()") is false);
+        await Wait.UntilAsync(async () => await QueryAsync("SELECT pg_is_in_recovery()") is false);
     }
 
     public async Task<object?> QueryAsync(string sql)
@@ -115,24 +110,11 @@ public sealed class PostgresServer : IAsyncLifetime, IDisposable
         return await command.ExecuteScalarAsync();
     }
 
-    public static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        var limit = Stopwatch.StartNew();
-        while (!await condition())
-        {
-            Assert.True(limit.Elapsed < TimeSpan.FromSeconds(60), "what was waited for did not come");
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
-        }
-    }
-
     private static async Task RunAsync(string program, params string[] arguments)
     {
         var start = new ProcessStartInfo(AsPostgres[0]) { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = "/" };
         foreach (var argument in (string[])[.. AsPostgres[1..], "--", $"{Programs}/{program}", .. arguments]) start.ArgumentList.Add(argument);
-        using var process = Process.Start(start)!;
-        var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
-        Assert.True(process.ExitCode == 0, $"{program}: {await output}{await errors}");
+        (await TestProcess.RunAsync(start)).Succeeded();
     }
 
     private static int FreePort()

@@ -1,4 +1,3 @@
-using Holdfast.Blocks.Tests.Support;
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Index;
@@ -194,7 +193,7 @@ public sealed class EndpointGuardTests : IDisposable
 
         await using var connection = resident.Connect();
         await connection.OpenAsync(Request, default);
-        await Wait.UntilAsync(async () => (await connection.GetAsync("folder/file")).Exists, "the journal");
+        await Wait.ForDataAsync(async () => (await connection.GetAsync("folder/file")).Exists, "the journal");
         disk.Unmount();
 
         await RefusedAsync("sync.root-unavailable", () => connection.WaitForChangesAsync(long.MaxValue, default));

@@ -1,4 +1,4 @@
-using Holdfast.Linux.Processes;
+using System.Diagnostics;
 using Holdfast.Sync.Tests.Support;
 
 namespace Holdfast.Sync.Tests.Endpoints;
@@ -7,8 +7,8 @@ internal static class Shell
 {
     public static async Task<string> RunAsync(string directory, string script)
     {
-        var spec = new ProcessSpec("bash", ["-euo", "pipefail", "-c", script]) { WorkingDirectory = directory };
-        var result = await ProcessRunner.RunAsync(spec, CancellationToken.None);
+        var start = new ProcessStartInfo("bash", ["-euo", "pipefail", "-c", script]) { WorkingDirectory = directory };
+        var result = await TestProcess.RunAsync(start);
         Assert.True(result.ExitCode == 0, $"{script}\n{result.Output}{result.Errors}");
         return result.Output.TrimEnd();
     }

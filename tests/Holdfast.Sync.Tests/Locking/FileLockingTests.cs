@@ -1,4 +1,3 @@
-using Holdfast.Blocks.Tests.Support;
 using Holdfast.Sync.Model;
 
 namespace Holdfast.Sync.Tests.Locking;
@@ -20,7 +19,7 @@ public sealed class FileLockingTests
         sites.Scratch.Run("mkdir alias; mount --bind b alias");
         Assert.Null(await sites.OpenAsync("alias/doc"));
 
-        writer.Kill();
+        writer.Signal(ProcessSignal.Kill);
         await sites.UntilLocksAsync("a/doc Syncing");
         Assert.Null(await sites.OpenAsync("b/doc"));
 
@@ -40,7 +39,7 @@ public sealed class FileLockingTests
         using var retrying = sites.Scratch.Start(
             "exec 2> /dev/null; true >> b/doc || echo; until true >> b/doc; do :; done"
         );
-        await retrying.StandardOutput.ReadLineAsync();
+        await retrying.ReadLineAsync();
 
         sites.Scratch.Run("for _ in {1..10}; do test $(cat b/doc) = old; done");
         Assert.False(retrying.HasExited);
@@ -59,8 +58,8 @@ public sealed class FileLockingTests
         using var b = sites.Scratch.Start(Script("b"));
         for (var i = 0; i < 20; i++)
         {
-            await Task.WhenAll(a.StandardInput.WriteLineAsync($"{i}"), b.StandardInput.WriteLineAsync($"{i}"));
-            var results = (await a.StandardOutput.ReadLineAsync(), await b.StandardOutput.ReadLineAsync());
+            await Task.WhenAll(a.Input.WriteLineAsync($"{i}"), b.Input.WriteLineAsync($"{i}"));
+            var results = (await a.ReadLineAsync(), await b.ReadLineAsync());
             Assert.True(results is ("open", "denied") or ("denied", "open"), $"File {i}: {results}");
         }
 

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using Holdfast.Blocks.Tests.Support;
-using Holdfast.Linux.Processes;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Locking;
 using Holdfast.Sync.Model;
@@ -25,7 +23,7 @@ internal sealed class LockedSites : IAsyncDisposable
     private readonly SkippingClock _clock = new();
     private readonly Dictionary<string, Site> _sites = [];
     private readonly Dictionary<string, ISyncEndpoint> _attached = [];
-    private readonly List<ChildProcess> _writers = [];
+    private readonly List<TestProcess> _writers = [];
 
     public LockedSites()
     {
@@ -86,14 +84,14 @@ internal sealed class LockedSites : IAsyncDisposable
     }
 
     /// <summary>Starts a process that appends a line and keeps the file open. Returns null if it may not.</summary>
-    public async Task<ChildProcess?> OpenAsync(string path)
+    public async Task<TestProcess?> OpenAsync(string path)
     {
         var writer = Scratch.Start($"exec 3>> {path}; echo new >&3; echo; read -r");
         _writers.Add(writer);
-        return await writer.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit) is null ? null : writer;
+        return await writer.ReadLineAsync() is null ? null : writer;
     }
 
-    public Task UntilLocksAsync(string locks) => Wait.UntilAsync(() => Locks == locks, $"the locks '{locks}'");
+    public Task UntilLocksAsync(string locks) => Wait.ForDataAsync(() => Locks == locks, $"the locks '{locks}'");
 
     /// <summary>Waits until an endpoint's guard has been told of the lock on a path.</summary>
     public Task UntilToldAsync(string name, string path) =>

@@ -1,5 +1,4 @@
 using System.Text;
-using Holdfast.Blocks.Tests.Support;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Remote;

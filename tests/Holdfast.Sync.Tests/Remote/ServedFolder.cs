@@ -1,4 +1,3 @@
-using Holdfast.Blocks.Tests.Support;
 using Holdfast.Sync.Remote;
 using Microsoft.Extensions.Time.Testing;
 

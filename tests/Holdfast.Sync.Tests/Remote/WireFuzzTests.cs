@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Holdfast.Blocks.Tests.Support;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Remote;

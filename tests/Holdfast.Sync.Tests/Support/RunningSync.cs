@@ -1,4 +1,3 @@
-using Holdfast.Blocks.Tests.Support;
 using Holdfast.Sync.Sessions;
 
 namespace Holdfast.Sync.Tests.Support;
@@ -19,16 +18,16 @@ internal sealed class RunningSync : IAsyncDisposable
 
     public SyncStatus Status => Session.Status;
 
-    /// <summary>Waits for a condition. Fails at once if the session ends, and shows its status after a timeout.</summary>
+    /// <summary>Waits for a condition. Fails at once if the session ends. A timeout is a safety violation.</summary>
     public async Task UntilAsync(Func<bool> condition, string what)
     {
         try
         {
             await Wait.UntilAsync(() => _running.IsCompleted || condition(), what);
         }
-        catch (Xunit.Sdk.TrueException)
+        catch (TimeoutException)
         {
-            Assert.Fail(
+            throw new SafetyViolationException(
                 $"Timed out waiting for {what}: {Status.State} {Status.WaitReason} {string.Join(' ', Status.Failures)}"
             );
         }

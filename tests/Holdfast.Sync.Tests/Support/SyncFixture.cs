@@ -1,4 +1,3 @@
-using Holdfast.Blocks.Tests.Support;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Sessions;
 
@@ -7,11 +6,11 @@ namespace Holdfast.Sync.Tests.Support;
 /// <summary>Three empty trees in a temporary directory, and real sessions between them (by default A and B).</summary>
 internal sealed class SyncFixture : IDisposable
 {
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("holdfast-sync-");
+    private readonly TempDirectory _directory = new("holdfast-sync-");
 
     public SyncFixture() => (A, B, C) = (AddTree("a"), AddTree("b"), AddTree("c"));
 
-    public string Root => _directory.FullName;
+    public string Root => _directory.Path;
 
     public TestTree A { get; }
 
@@ -49,5 +48,5 @@ internal sealed class SyncFixture : IDisposable
 
     public RunningSync Watch(SyncRule rule, params TestTree[] trees) => new(Options(rule, trees));
 
-    public void Dispose() => _directory.Delete(recursive: true);
+    public void Dispose() => _directory.Dispose();
 }

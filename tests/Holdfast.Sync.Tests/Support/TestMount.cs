@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Holdfast.Sync.Tests.Support;
 
 /// <summary>A small tmpfs that stands for a disk. Needs root.</summary>
@@ -14,12 +12,8 @@ internal sealed class TestMount : IDisposable
         Run("mount", "-t", type, "-o", $"size={size}", "holdfast-test", directory);
     }
 
-    public static void Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(program, arguments);
-        process.WaitForExit();
-        Assert.Equal(0, process.ExitCode);
-    }
+    public static void Run(string program, params string[] arguments) =>
+        TestProcess.Run(program, arguments).Succeeded();
 
     /// <summary>Detaches it, even while it is in use.</summary>
     public void Unmount()

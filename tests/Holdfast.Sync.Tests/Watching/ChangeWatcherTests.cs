@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using Holdfast.Blocks.Tests.Support;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Watching;
 using Holdfast.Testing;
@@ -16,13 +15,11 @@ public sealed class ChangeWatcherTests : IDisposable
 
     public ChangeWatcherTests() => Directory.CreateDirectory(_scratch["root"]);
 
-    public static TheoryData<WatchMethod> Methods =>
-        Environment.IsPrivilegedProcess ? [WatchMethod.Fanotify, WatchMethod.Inotify] : [WatchMethod.Inotify];
-
     public void Dispose() => _scratch.Dispose();
 
     [Theory]
-    [MemberData(nameof(Methods))]
+    [InlineData(WatchMethod.Inotify)]
+    [RootData(WatchMethod.Fanotify)]
     public void Each_kind_of_change_is_reported_and_nothing_else(WatchMethod method)
     {
         _scratch.Run("mkdir -p root/{a/b,.holdfast,skip} out/d/e; echo 1 > root/a/b/f");
@@ -46,7 +43,8 @@ public sealed class ChangeWatcherTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(Methods))]
+    [InlineData(WatchMethod.Inotify)]
+    [RootData(WatchMethod.Fanotify)]
     public async Task None_of_a_thousand_quick_changes_among_moving_directories_is_lost(WatchMethod method)
     {
         using var watcher = Watch(method);
@@ -87,7 +85,8 @@ public sealed class ChangeWatcherTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(Methods))]
+    [InlineData(WatchMethod.Inotify)]
+    [RootData(WatchMethod.Fanotify)]
     public async Task An_open_file_is_held_back_up_to_a_limit_and_a_closed_one_is_not(WatchMethod method)
     {
         using var watcher = Watch(method);
@@ -111,13 +110,14 @@ public sealed class ChangeWatcherTests : IDisposable
 
         async Task AppendAsync()
         {
-            await log.StandardInput.WriteLineAsync();
-            await log.StandardOutput.ReadLineAsync();
+            await log.Input.WriteLineAsync();
+            await log.ReadLineAsync();
         }
     }
 
     [Theory]
-    [MemberData(nameof(Methods))]
+    [InlineData(WatchMethod.Inotify)]
+    [RootData(WatchMethod.Fanotify)]
     public void Each_gap_causes_one_rescan(WatchMethod method)
     {
         using var watcher = Watch(method, maxDirtyBytes: 10_000);
@@ -131,7 +131,8 @@ public sealed class ChangeWatcherTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(Methods))]
+    [InlineData(WatchMethod.Inotify)]
+    [RootData(WatchMethod.Fanotify)]
     public void An_overflow_of_the_kernels_queue_causes_one_rescan(WatchMethod method)
     {
         using var tracker = new ChangeTracker(_scratch["root"], new() { Method = method });
@@ -147,7 +148,8 @@ public sealed class ChangeWatcherTests : IDisposable
     }
 
     [RootTheory]
-    [MemberData(nameof(Methods))]
+    [InlineData(WatchMethod.Inotify)]
+    [RootData(WatchMethod.Fanotify)]
     public void Mounts_are_followed_and_not_kept_busy(WatchMethod method)
     {
         _scratch.Run("mkdir root/{disk,twice} other; truncate -s 4M image; mkfs.ext2 -q image");

@@ -1,4 +1,3 @@
-using Holdfast.Blocks.Tests.Support;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Sessions;
@@ -35,15 +34,15 @@ public sealed class WatchingSessionTests : IAsyncLifetime, IDisposable
         var expected = "";
         for (var i = 0; i < 8; i++)
         {
-            await writer.StandardInput.WriteLineAsync($"line {i}");
+            await writer.Input.WriteLineAsync($"line {i}");
             expected += $"line {i}\n";
             if (i % 3 != 0) // Some lines follow at once, and others after the copy has arrived.
-                await Wait.UntilAsync(() => Read("b/slow") == expected, $"line {i}");
+                await Wait.ForDataAsync(() => Read("b/slow") == expected, $"line {i}");
         }
 
         // Once a later change has come back, any echo would have too.
         _scratch.Run("echo back > b/back");
-        await Wait.UntilAsync(() => Read("a/back") == "back\n", "the change from b");
+        await Wait.ForDataAsync(() => Read("a/back") == "back\n", "the change from b");
         Assert.Equal(expected, Read("a/slow"));
         _scratch.Run($"test a/slow -ef /proc/{writer.Id}/fd/3; test \"$(ls a)\" = $'back\\nslow'");
     }

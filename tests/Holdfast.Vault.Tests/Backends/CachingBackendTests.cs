@@ -5,7 +5,7 @@ namespace Holdfast.Vault.Tests.Backends;
 public sealed class CachingBackendTests : BackendContract
 {
     private const string Vault = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
-    private readonly Scratch _scratch = new();
+    private readonly TempDirectory _scratch = new();
     private readonly ManualTime _time = new();
     private readonly MemoryBackend _memory = new();
     private FaultyBackend? _watched;

@@ -1,11 +1,10 @@
-using System.Diagnostics;
 using Holdfast.Vault.Backends;
 
 namespace Holdfast.Vault.Tests.Backends;
 
 public sealed class DirectoryBackendTests : BackendContract
 {
-    private readonly Scratch _scratch = new();
+    private readonly TempDirectory _scratch = new();
 
     protected override Task<IVaultBackend> OpenAsync() => Task.FromResult<IVaultBackend>(new DirectoryBackend(_scratch["vault"]));
 
@@ -134,53 +133,36 @@ public sealed class DirectoryBackendTests : BackendContract
     [RootFact]
     public async Task A_full_disk_is_said_and_leaves_nothing_half_written()
     {
-        var disk = Directory.CreateDirectory(_scratch["small"]).FullName;
-        await RunAsync("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", disk);
-        try
-        {
-            await using var small = new DirectoryBackend(disk);
-            await small.CreateAsync(Never);
-            var (file, content) = Make(VaultFileKind.Pack, 4 << 20);
+        using var mounts = new MountNamespace();
+        await MountAsync(mounts, "-t", "tmpfs", "-o", "size=2m", "tmpfs");
+        var disk = mounts.Resolve(_scratch.Path);
+        await using var small = new DirectoryBackend(disk);
+        await small.CreateAsync(Never);
+        var (file, content) = Make(VaultFileKind.Pack, 4 << 20);
 
-            var error = await Assert.ThrowsAsync<HoldfastException>(() => small.SaveAsync(file, content, Never));
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => small.SaveAsync(file, content, Never));
 
-            Assert.Equal("vault.full", error.Code);
-            Assert.Empty(Directory.GetFiles(disk, "*", SearchOption.AllDirectories));
-        }
-        finally
-        {
-            await RunAsync("umount", disk);
-        }
+        Assert.Equal("vault.full", error.Code);
+        Assert.Empty(Directory.GetFiles(disk, "*", SearchOption.AllDirectories));
     }
 
     [RootFact]
     public async Task A_disk_mounted_read_only_is_said()
     {
-        var disk = Directory.CreateDirectory(_scratch["small"]).FullName;
-        await RunAsync("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", disk);
-        try
-        {
-            await using var frozen = new DirectoryBackend(disk);
-            await frozen.CreateAsync(Never);
-            var (file, content) = Make(VaultFileKind.Lock, 10);
-            await frozen.SaveAsync(file, content, Never);
-            await RunAsync("mount", "-o", "remount,ro", disk);
+        using var mounts = new MountNamespace();
+        await MountAsync(mounts, "-t", "tmpfs", "-o", "size=2m", "tmpfs");
+        var disk = mounts.Resolve(_scratch.Path);
+        await using var frozen = new DirectoryBackend(disk);
+        await frozen.CreateAsync(Never);
+        var (file, content) = Make(VaultFileKind.Lock, 10);
+        await frozen.SaveAsync(file, content, Never);
+        await MountAsync(mounts, "-o", "remount,ro");
 
-            var save = await Assert.ThrowsAsync<HoldfastException>(() => frozen.SaveAsync(Make(VaultFileKind.Lock, 10).File, content, Never));
-            var remove = await Assert.ThrowsAsync<HoldfastException>(() => frozen.RemoveAsync(file, Never));
+        var save = await Assert.ThrowsAsync<HoldfastException>(() => frozen.SaveAsync(Make(VaultFileKind.Lock, 10).File, content, Never));
+        var remove = await Assert.ThrowsAsync<HoldfastException>(() => frozen.RemoveAsync(file, Never));
 
-            Assert.All([save, remove], error => Assert.Equal((ErrorKind.Forbidden, "vault.read-only"), (error.Kind, error.Code)));
-        }
-        finally
-        {
-            await RunAsync("umount", disk);
-        }
+        Assert.All([save, remove], error => Assert.Equal((ErrorKind.Forbidden, "vault.read-only"), (error.Kind, error.Code)));
     }
 
-    private static async Task RunAsync(string program, params string[] arguments)
-    {
-        using var process = Process.Start(program, arguments);
-        await process.WaitForExitAsync();
-        Assert.Equal(0, process.ExitCode);
-    }
+    private async Task MountAsync(MountNamespace mounts, params string[] options) => (await TestProcess.RunAsync(mounts.Command("mount", [.. options, _scratch.Path]))).Succeeded();
 }

@@ -52,7 +52,7 @@ public sealed class MissingDirectoryTests
         string? code
     )
     {
-        using var scratch = new Scratch();
+        using var scratch = new TempDirectory();
         await using var local = new DirectoryBackend(scratch["vault"]);
         await using var vault = await TestVault.InitAsync(local);
         await TestVault.BackUpAsync(vault, Some.Noon);
@@ -72,7 +72,7 @@ public sealed class MissingDirectoryTests
     [Fact]
     public async Task A_copy_of_an_empty_vault_works_without_its_empty_directories()
     {
-        using var scratch = new Scratch();
+        using var scratch = new TempDirectory();
         await using var backend = new DirectoryBackend(scratch.Path);
         await using var vault = await TestVault.InitAsync(backend);
         foreach (var name in (string[])["data", "index", "locks", "snapshots"])

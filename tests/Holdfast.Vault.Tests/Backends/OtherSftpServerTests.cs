@@ -6,7 +6,7 @@ namespace Holdfast.Vault.Tests.Backends;
 [Trait(Tier.Name, Tier.Long)]
 public sealed class OtherSftpServerTests : BackendContract, IDisposable
 {
-    private readonly Scratch _scratch = new();
+    private readonly TempDirectory _scratch = new();
 
     public void Dispose() => _scratch.Dispose();
 

@@ -1,4 +1,3 @@
-using Holdfast.Linux.Processes;
 using Holdfast.Vault.Backends;
 using Microsoft.Extensions.Time.Testing;
 using static Holdfast.Vault.Tests.Backends.BackendContract;
@@ -45,7 +44,7 @@ public sealed class ProgramFaultTests
         var backend = vault.Open(options: new() { Retry = null, Time = time });
         await backend.LoadAsync(VaultFile.Config, default);
         var stalled = vault.ProcessId;
-        await ProcessRunner.RunAsync(new("sh", ["-c", $"kill -STOP {stalled}"]), default);
+        await TestProcess.RunAsync("sh", "-c", $"kill -STOP {stalled}");
 
         var load = backend.LoadAsync(VaultFile.Config, default);
         await AdvanceUntilAsync(() => load.IsCompleted, TimeSpan.FromMinutes(1));
@@ -60,7 +59,7 @@ public sealed class ProgramFaultTests
         Assert.False(Directory.Exists($"/proc/{vault.ProcessId}"));
 
         Task AdvanceUntilAsync(Func<bool> condition, TimeSpan step) =>
-            ProgramVault.WaitAsync(() =>
+            Wait.UntilAsync(() =>
             {
                 time.Advance(step);
                 return condition();
@@ -162,7 +161,7 @@ public sealed class ProgramFaultTests
     [InlineData("rclone:remote:vault", "package rclone")]
     public async Task A_missing_program_is_named_with_its_package(string location, string package)
     {
-        using var empty = new Scratch();
+        using var empty = new TempDirectory();
         var programs = new ProgramOptions { SftpCommand = [empty["ssh"]], RcloneProgram = [empty["rclone"]] };
         await using var backend = VaultBackends.Open(VaultUrl.Parse(location), new() { Programs = programs });
 

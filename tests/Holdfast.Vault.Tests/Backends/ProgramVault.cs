@@ -6,7 +6,7 @@ namespace Holdfast.Vault.Tests.Backends;
 /// <summary>A directory behind OpenSSH's sftp-server or rclone, started by a script that can inject faults.</summary>
 internal sealed class ProgramVault(string scheme) : IDisposable
 {
-    private readonly Scratch _scratch = new();
+    private readonly TempDirectory _scratch = new();
 
     /// <summary>Gets a script whose server must obey file permissions, even as root.</summary>
     public static string Unprivileged =>
@@ -21,13 +21,6 @@ internal sealed class ProgramVault(string scheme) : IDisposable
     public string this[string name] => _scratch[name];
 
     public string this[VaultFile file] => new VaultLayout(Root).PathOf(file);
-
-    public static async Task WaitAsync(Func<bool> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (!condition())
-            await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, limit.Token);
-    }
 
     /// <summary>Creates the vault's directories, a config and one file of each kind.</summary>
     public async Task<Dictionary<VaultFileKind, VaultFile>> FillAsync()

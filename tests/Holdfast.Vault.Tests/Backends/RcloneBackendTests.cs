@@ -45,7 +45,7 @@ public sealed class RcloneBackendTests : BackendContract, IDisposable
         await using var slow = _vault.Open("exec $SERVER --bwlimit 100k");
         using var cancel = new CancellationTokenSource();
         var save = slow.SaveAsync(file, content, cancel.Token);
-        await ProgramVault.WaitAsync(() => File.Exists(_vault[file]));
+        await Wait.ForDataAsync(() => File.Exists(_vault[file]));
 
         await cancel.CancelAsync();
 

@@ -6,7 +6,7 @@ namespace Holdfast.Vault.Tests.Backends;
 
 public sealed class RestBackendTests : BackendContract
 {
-    private readonly Scratch _scratch = new();
+    private readonly TempDirectory _scratch = new();
     private VaultServer? _server;
 
     protected override async Task<IVaultBackend> OpenAsync()

@@ -4,7 +4,7 @@ namespace Holdfast.Vault.Tests.Backends;
 
 public sealed class SftpBackendTests(SshServer server) : BackendContract, IClassFixture<SshServer>, IDisposable
 {
-    private readonly Scratch _scratch = new();
+    private readonly TempDirectory _scratch = new();
 
     public void Dispose() => _scratch.Dispose();
 

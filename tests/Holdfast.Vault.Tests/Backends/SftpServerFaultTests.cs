@@ -56,7 +56,7 @@ public sealed class SftpServerFaultTests : IDisposable
         await using (var mute = _vault.Open("$SERVER | { stdbuf -o0 head -c 600; cat >/dev/null; }"))
         {
             _ = mute.SaveAsync(file, content, default);
-            await ProgramVault.WaitAsync(() => Partials().Any(partial => partial.Length >= 2 << 20));
+            await Wait.UntilAsync(() => Partials().Any(partial => partial.Length >= 2 << 20));
         }
 
         await using var backend = _vault.Open();

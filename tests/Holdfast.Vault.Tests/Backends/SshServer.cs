@@ -7,13 +7,13 @@ namespace Holdfast.Vault.Tests.Backends;
 /// <summary>OpenSSH's sshd on loopback. Neither it nor its clients use any key or setting of the account.</summary>
 public sealed class SshServer : IAsyncLifetime
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-sshd-").FullName;
+    private readonly TempDirectory _folder = new("holdfast-sshd-");
     private ChildProcess? _sshd;
 
     public int Port { get; private set; }
 
     /// <summary>Gets the path of a key or configuration file, such as <c>config</c>.</summary>
-    public string this[string name] => Path.Join(_folder, name);
+    public string this[string name] => Path.Join(_folder.Path, name);
 
     public string Location(string path) => $"sftp://{Environment.UserName}@127.0.0.1:{Port}/{path}";
 
@@ -51,7 +51,7 @@ public sealed class SshServer : IAsyncLifetime
             test $(id -u) != 0 || mkdir -p /run/sshd
             exec /usr/sbin/sshd -D -e -f sshd_config
             """;
-        _sshd = ChildProcess.StartTethered(new("sh", ["-ec", script]) { WorkingDirectory = _folder });
+        _sshd = ChildProcess.StartTethered(new("sh", ["-ec", script]) { WorkingDirectory = _folder.Path });
         Assert.StartsWith("Server listening", await _sshd.StandardError.ReadLineAsync(), StringComparison.Ordinal);
         _ = _sshd.ReadLinesAsync(_ => { });
     }
@@ -59,7 +59,7 @@ public sealed class SshServer : IAsyncLifetime
     public Task DisposeAsync()
     {
         _sshd?.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
         return Task.CompletedTask;
     }
 }

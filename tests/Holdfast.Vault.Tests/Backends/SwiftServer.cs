@@ -66,8 +66,8 @@ public sealed class SwiftServer : IAsyncLifetime
         exec swift-proxy-server proxy-server.conf
         """;
 
-    private readonly Scratch _scratch = new();
-    private Process? _process;
+    private readonly TempDirectory _scratch = new();
+    private TestProcess? _process;
     private int _port;
 
     // Every S3 test takes its credentials from here. Even after a regression, the SDK must not query instance metadata.
@@ -83,47 +83,32 @@ public sealed class SwiftServer : IAsyncLifetime
     {
         if (WhyNot is not null) return;
         _port = FreePorts();
-        var start = new ProcessStartInfo("unshare", ["--mount", "--pid", "--fork", "--kill-child", "--", "bash", "-c", Start, "swift", _scratch.Path, $"{_port}"])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            RedirectStandardInput = true,
-        };
-        _process = Process.Start(start)!;
-        _process.OutputDataReceived += (_, _) => { };
-        var said = new System.Text.StringBuilder();
-        _process.ErrorDataReceived += (_, line) => { lock (said) said.AppendLine(line.Data); };
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        _process = TestProcess.Start(new ProcessStartInfo("unshare", ["--mount", "--pid", "--fork", "--kill-child", "--", "bash", "-c", Start, "swift", _scratch.Path, $"{_port}"]) { RedirectStandardInput = true });
 
         // It is up when a bucket can be made: all four servers take part in that.
-        var began = TimeProvider.System.GetTimestamp();
-        while (true)
-        {
-            await using var backend = new S3Backend(NewVault(), Options(Secret));
-            try
+        await Wait.AssertAsync(
+            async () =>
             {
-                await backend.CreateAsync(CancellationToken.None);
-                return;
-            }
-            catch (HoldfastException notYet) when (notYet.Code == "vault.unreachable")
-            {
-                if (_process.HasExited || TimeProvider.System.GetElapsedTime(began) > StartLimit) throw new InvalidOperationException($"Swift does not start: {notYet.Message}\n{said}");
-                await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System);
-            }
-        }
+                await using var backend = new S3Backend(NewVault(), Options(Secret));
+                try
+                {
+                    await backend.CreateAsync(CancellationToken.None);
+                }
+                catch (HoldfastException notYet) when (notYet.Code == "vault.unreachable")
+                {
+                    var problem = $"Swift does not start: {notYet.Message}\n{_process.Errors}";
+                    if (_process.HasExited) throw new InvalidOperationException(problem);
+                    Assert.Fail(problem);
+                }
+            },
+            StartLimit);
     }
 
-    public async Task DisposeAsync()
+    public Task DisposeAsync()
     {
-        if (_process is not null)
-        {
-            _process.Kill(); // The first process of the namespace ends with it, and all others with that.
-            await _process.WaitForExitAsync();
-            _process.Dispose();
-        }
-
+        _process?.Dispose();
         _scratch.Dispose();
+        return Task.CompletedTask;
     }
 
     public static VaultConnectOptions Options(string secret, string? region = null) => new()

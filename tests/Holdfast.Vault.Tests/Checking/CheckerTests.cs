@@ -149,7 +149,7 @@ public sealed class CheckerTests : IAsyncLifetime
     [Fact]
     public async Task What_was_read_lately_is_not_read_again_and_what_was_damaged_is()
     {
-        using var scratch = new Scratch();
+        using var scratch = new TempDirectory();
         var pack = (await TestVault.FilesAsync(_backend, VaultFileKind.Pack))[0];
         var content = await _backend.LoadAsync(pack, default);
         var damaged = content.ToArray();
@@ -169,7 +169,7 @@ public sealed class CheckerTests : IAsyncLifetime
     [Fact]
     public void A_history_that_is_damaged_or_anothers_is_as_good_as_none()
     {
-        using var scratch = new Scratch();
+        using var scratch = new TempDirectory();
         var history = ReadHistory.Open(scratch["history"], "vault");
         history.Note(Some.Id(1), whole: true, Some.Noon);
         history.Save(new Dictionary<BlobId, long> { [Some.Id(1)] = 1 });
@@ -214,7 +214,7 @@ public sealed class CheckerTests : IAsyncLifetime
     [InlineData("some")]
     public void What_is_no_subset_is_refused(string text) => Assert.Equal("check.bad-subset", Assert.Throws<HoldfastException>(() => ReadSubset.Parse(text)).Code);
 
-    private CheckOptions Remembering(Scratch scratch) => ReadAll with { History = ReadHistory.Open(scratch["history"], _vault.Config.Id), Trust = TimeSpan.FromDays(30) };
+    private CheckOptions Remembering(TempDirectory scratch) => ReadAll with { History = ReadHistory.Open(scratch["history"], _vault.Config.Id), Trust = TimeSpan.FromDays(30) };
 
     private Task<CheckReport> CheckAsync(CheckOptions options) => new Checker(_vault, _clock).CheckAsync(options, default);
 

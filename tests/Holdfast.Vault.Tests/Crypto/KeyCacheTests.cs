@@ -9,7 +9,7 @@ namespace Holdfast.Vault.Tests.Crypto;
 
 public sealed class KeyCacheTests : IDisposable
 {
-    private readonly Scratch _scratch = new();
+    private readonly TempDirectory _scratch = new();
     private readonly MemoryBackend _backend = new();
     private readonly MemoryKeyring _keyring = new();
 

@@ -36,7 +36,7 @@ public sealed class PasswordFileTests
     [InlineData("c2a0", "c2a0")] // Empty in restic's decoding.
     public async Task A_key_created_with_the_legacy_decoding_opens_with_the_same_file(string content, string legacy)
     {
-        using var scratch = new Scratch();
+        using var scratch = new TempDirectory();
         await File.WriteAllBytesAsync(scratch["password"], Convert.FromHexString(content));
         using var password = VaultPassword.FromFile(scratch["password"]);
         Assert.Equal(legacy, Convert.ToHexStringLower(password.Legacy!.Bytes));

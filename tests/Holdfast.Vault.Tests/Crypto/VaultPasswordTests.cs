@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.IO.Pipes;
 using System.Text;
 using Holdfast.Vault.Crypto;
@@ -15,7 +14,7 @@ public sealed class VaultPasswordTests
     [InlineData("  secret \t\n\n")]
     public void White_space_around_it_in_a_file_is_not_part_of_it(string content)
     {
-        using var scratch = new Scratch();
+        using var scratch = new TempDirectory();
         File.WriteAllText(scratch["pw"], content, new UTF8Encoding(false));
 
         using var password = VaultPassword.FromFile(scratch["pw"]);
@@ -26,7 +25,7 @@ public sealed class VaultPasswordTests
     [Fact]
     public void A_file_that_is_missing_empty_or_huge_is_refused_by_name()
     {
-        using var scratch = new Scratch();
+        using var scratch = new TempDirectory();
         File.WriteAllText(scratch["empty"], " \n");
         File.WriteAllBytes(scratch["huge"], new byte[100_000]);
 
@@ -41,7 +40,7 @@ public sealed class VaultPasswordTests
     [Fact]
     public void Only_a_file_of_this_account_is_where_it_can_be_read_at_any_time()
     {
-        using var scratch = new Scratch();
+        using var scratch = new TempDirectory();
         File.WriteAllText(scratch["pw"], "secret");
         using (var password = VaultPassword.FromFile(scratch["pw"])) Assert.True(password.IsInOwnFile);
         using (var typed = new VaultPassword("secret")) Assert.False(typed.IsInOwnFile);
@@ -56,11 +55,18 @@ public sealed class VaultPasswordTests
             using var passed = VaultPassword.FromFile($"/proc/self/fd/{end.DangerousGetHandle()}");
             Assert.False(passed.IsInOwnFile);
         }
+    }
 
-        if (!Environment.IsPrivilegedProcess) return;
-        using (var chown = Process.Start("chown", ["12345", scratch["pw"]])) chown.WaitForExit();
-        using var of = VaultPassword.FromFile(scratch["pw"]);
-        Assert.False(of.IsInOwnFile);
+    [RootFact]
+    public void A_file_of_another_account_is_not_its_own_file()
+    {
+        using var scratch = new TempDirectory();
+        File.WriteAllText(scratch["pw"], "secret");
+        TestProcess.Run("chown", "12345", scratch["pw"]).Succeeded();
+
+        using var password = VaultPassword.FromFile(scratch["pw"]);
+
+        Assert.False(password.IsInOwnFile);
     }
 
     [Fact]

@@ -27,7 +27,7 @@ public sealed class ServerFuzzTests
     [Fact]
     public async Task The_server_answers_whatever_comes()
     {
-        using var scratch = new Scratch();
+        using var scratch = new TempDirectory();
         var seed = Random.Shared.Next();
         var random = new Random(seed);
         await using var server = await VaultServer.StartAsync(new() { Listen = [new(IPAddress.Loopback, 0)], DataDirectory = scratch.Path, QuotaBytes = 1 << 20 }, default);

@@ -112,7 +112,7 @@ public sealed class VaultLockTests : IAsyncLifetime
         _clock.Advance(TimeSpan.FromMinutes(5));
         await held.EnsureHeldAsync(default); // Waits for the refresh that is under way.
 
-        await UntilAsync(async () => await TestVault.FilesAsync(_backend, VaultFileKind.Lock) is [var file] && file != first);
+        await Wait.UntilAsync(async () => await TestVault.FilesAsync(_backend, VaultFileKind.Lock) is [var file] && file != first);
         var (_, record) = Assert.Single(await LockFiles.ListAsync(_vault, default));
         Assert.Equal(Some.Noon.AddMinutes(5), record.Time);
     }
@@ -125,7 +125,7 @@ public sealed class VaultLockTests : IAsyncLifetime
 
         _clock.Advance(TimeSpan.FromMinutes(5));
 
-        await UntilAsync(() => Task.FromResult(held.Lost.IsCancellationRequested));
+        await Wait.ForDataAsync(() => held.Lost.IsCancellationRequested);
         Assert.Equal("lock.lost", (await Assert.ThrowsAsync<HoldfastException>(() => held.EnsureHeldAsync(default))).Code);
         Assert.Empty(await TestVault.FilesAsync(_backend, VaultFileKind.Lock)); // A lost lock must not come back.
     }
@@ -170,15 +170,5 @@ public sealed class VaultLockTests : IAsyncLifetime
         Assert.True(LockOwner.IsRunning(1));
         Assert.False(LockOwner.IsRunning(NoProcess));
         Assert.False(LockOwner.IsRunning(-1));
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while (!await condition())
-        {
-            limit.Token.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
     }
 }

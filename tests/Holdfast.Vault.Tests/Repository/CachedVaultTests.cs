@@ -11,7 +11,7 @@ public sealed class CachedVaultTests
     [Fact]
     public async Task Trees_are_kept_when_they_are_written_and_data_never()
     {
-        using var scratch = new Scratch();
+        using var scratch = new TempDirectory();
         await using var cache = new CachingBackend(new MemoryBackend(), scratch["cache"], 1 << 30, TimeProvider.System);
         await using var vault = await TestVault.InitAsync(cache);
         cache.IsTreePack = file => BlobId.TryParse(file.Name, out var pack) && vault.Index.HoldsTrees(pack);

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Text;
 using Holdfast.Vault.Serving;
 using Holdfast.Vault.Tests.Backends;
 
@@ -9,12 +8,10 @@ namespace Holdfast.Vault.Tests.Serving;
 /// <summary>restic itself as the client of our server.</summary>
 public sealed class ResticClientTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-
     [Fact]
     public async Task Restic_backs_up_checks_restores_and_may_not_forget_where_nothing_may_be_removed()
     {
-        using var scratch = new Scratch();
+        using var scratch = new TempDirectory();
         var (data, source, users) = (scratch["data"], scratch["source"], scratch["users"]);
         Directory.CreateDirectory(data);
         Directory.CreateDirectory(source);
@@ -41,7 +38,7 @@ public sealed class ResticClientTests
             await SucceedAsync(scratch, vault, "backup", source, "--tag", "second");
             var before = Directory.GetFiles(scratch["data/anna/files/snapshots"]).Order().ToList();
             // restic 0.14 tries again for a quarter of an hour when it is refused: once it has said so, it is ended.
-            var said = await RunAsync(scratch, vault, line => line.Contains("403", StringComparison.Ordinal), "forget", "--keep-last", "1", "--group-by", "host");
+            var said = await RunAsync(scratch, vault, output => output.Contains("403", StringComparison.Ordinal), "forget", "--keep-last", "1", "--group-by", "host");
             Assert.Contains("403", said.Output, StringComparison.Ordinal);
             Assert.Equal(before, Directory.GetFiles(scratch["data/anna/files/snapshots"]).Order().ToList());
         }
@@ -56,39 +53,21 @@ public sealed class ResticClientTests
         }
     }
 
-    private static async Task SucceedAsync(Scratch scratch, string vault, params string[] arguments)
+    private static async Task SucceedAsync(TempDirectory scratch, string vault, params string[] arguments)
     {
         var (status, output) = await RunAsync(scratch, vault, _ => false, arguments);
         Assert.True(status == 0, $"restic {string.Join(' ', arguments)}: {status}\n{output}");
     }
 
-    private static async Task<(int Status, string Output)> RunAsync(Scratch scratch, string vault, Func<string, bool> isEnough, params string[] arguments)
+    private static async Task<(int Status, string Output)> RunAsync(TempDirectory scratch, string vault, Func<string, bool> isEnough, params string[] arguments)
     {
-        var start = new ProcessStartInfo("/usr/bin/restic", ["--no-cache", "-r", vault, .. arguments]) { RedirectStandardError = true, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("/usr/bin/restic", ["--no-cache", "-r", vault, .. arguments]);
         start.Environment["RESTIC_PASSWORD"] = "vault";
         start.Environment["TMPDIR"] = scratch.Path;
-        using var process = Process.Start(start)!;
-        using var limit = new CancellationTokenSource(Patience);
-        var output = new StringBuilder();
-        async Task FollowAsync(StreamReader reader)
-        {
-            while (await reader.ReadLineAsync(limit.Token) is { } line)
-            {
-                lock (output) output.AppendLine(line);
-                if (isEnough(line)) process.Kill();
-            }
-        }
-
-        try
-        {
-            await Task.WhenAll(FollowAsync(process.StandardOutput), FollowAsync(process.StandardError));
-            await process.WaitForExitAsync(limit.Token);
-        }
-        finally
-        {
-            if (!process.HasExited) process.Kill();
-        }
-
-        return (process.ExitCode, output.ToString());
+        using var process = TestProcess.Start(start);
+        await Wait.UntilAsync(() => process.HasExited || isEnough(process.Output + process.Errors), $"restic {arguments[0]}");
+        process.Signal(ProcessSignal.Kill);
+        var result = await process.WaitForExitAsync();
+        return (result.ExitCode, result.Output + result.Errors);
     }
 }

@@ -12,7 +12,7 @@ namespace Holdfast.Vault.Tests.Serving;
 
 public sealed class VaultServerTests : IAsyncLifetime
 {
-    private readonly Scratch _scratch = new();
+    private readonly TempDirectory _scratch = new();
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false });
     private VaultServer? _server;
 

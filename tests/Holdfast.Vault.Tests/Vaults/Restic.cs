@@ -8,9 +8,7 @@ namespace Holdfast.Vault.Tests.Vaults;
 /// <summary>restic itself, and a vault in a folder that it and we share. Its key is quick to open.</summary>
 internal sealed class Restic : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-
-    private readonly Scratch _scratch = new();
+    private readonly TempDirectory _scratch = new();
 
     private Restic() => Backend = new DirectoryBackend(_scratch["vault"]);
 
@@ -48,37 +46,21 @@ internal sealed class Restic : IAsyncDisposable
         return output;
     }
 
-    public async Task<(int Status, string Output, string Errors)> TryAsync(params string[] arguments)
+    public async Task<ProcessResult> TryAsync(params string[] arguments)
     {
         using var process = Start(arguments);
-        process.StandardInput.Close();
-        return await EndAsync(process);
+        process.Input.Close();
+        return await process.WaitForExitAsync();
     }
 
     /// <summary>Starts it with its standard input open.</summary>
-    public Process Start(params string[] arguments)
+    public TestProcess Start(params string[] arguments)
     {
-        var start = new ProcessStartInfo(Program, ["--no-cache", "-r", _scratch["vault"], .. arguments]) { RedirectStandardError = true, RedirectStandardOutput = true, RedirectStandardInput = true };
+        var start = new ProcessStartInfo(Program, ["--no-cache", "-r", _scratch["vault"], .. arguments]) { RedirectStandardInput = true };
         start.Environment["RESTIC_PASSWORD"] = "secret";
         start.Environment["TMPDIR"] = _scratch.Path;
         start.Environment["TZ"] = "UTC";
-        return Process.Start(start)!;
-    }
-
-    public static async Task<(int Status, string Output, string Errors)> EndAsync(Process process)
-    {
-        using var limit = new CancellationTokenSource(Patience);
-        try
-        {
-            var errors = process.StandardError.ReadToEndAsync(limit.Token);
-            var output = await process.StandardOutput.ReadToEndAsync(limit.Token);
-            await process.WaitForExitAsync(limit.Token);
-            return (process.ExitCode, output, await errors);
-        }
-        finally
-        {
-            if (!process.HasExited) process.Kill();
-        }
+        return TestProcess.Start(start);
     }
 
     /// <summary>Writes files to back up: their contents from the numbers.</summary>

@@ -65,15 +65,15 @@ public class ResticSideBySideTests
         using var backup = restic.Start("backup", "--stdin");
         try
         {
-            while ((await LockFiles.ListAsync(restic.Vault, default)).Count == 0) Assert.False(backup.HasExited);
+            await Wait.UntilAsync(async () => backup.HasExited || (await LockFiles.ListAsync(restic.Vault, default)).Count > 0, "restic's lock");
+            Assert.False(backup.HasExited, backup.Errors);
             var refused = await Assert.ThrowsAsync<HoldfastException>(() => VaultLock.ExcludeAsync(restic.Vault, TimeProvider.System, default));
             Assert.Contains($"process {backup.Id} on {HostName.Current}", refused.Message, StringComparison.Ordinal);
             await using var shared = await VaultLock.ShareAsync(restic.Vault, TimeProvider.System, default);
         }
         finally
         {
-            backup.Kill();
-            await backup.WaitForExitAsync();
+            await backup.KillAsync();
         }
 
         Assert.Single(await TestVault.FilesAsync(restic.Backend, VaultFileKind.Lock));

@@ -1,4 +1,4 @@
-using Holdfast.Linux.Processes;
+using System.Diagnostics;
 
 namespace Holdfast.Volumes.Tests.Support;
 
@@ -6,17 +6,19 @@ internal static class Shell
 {
     public static async Task<string> RunAsync(string directory, string script)
     {
-        using var limit = new CancellationTokenSource(Tier.IsLong ? TimeSpan.FromMinutes(40) : Wait.Limit);
-        var result = await ProcessRunner.RunAsync(Of(directory, script), limit.Token);
+        var result = await TestProcess.RunAsync(
+            Of(directory, script),
+            Tier.IsLong ? TimeSpan.FromMinutes(40) : Wait.Limit
+        );
         Assert.True(result.ExitCode == 0, $"{script}\nended with {result.ExitCode}:\n{result.Output}{result.Errors}");
         return result.Output.Trim();
     }
 
-    public static ProcessSpec Of(string directory, string script) =>
+    public static ProcessStartInfo Of(string directory, string script) =>
         new("bash", ["-euo", "pipefail", "-c", script])
         {
             WorkingDirectory = directory,
-            Environment = new Dictionary<string, string?> { ["LC_ALL"] = "C" },
+            Environment = { ["LC_ALL"] = "C" },
         };
 
     /// <summary>Runs system calls that may wait for the server, which needs the thread pool.</summary>

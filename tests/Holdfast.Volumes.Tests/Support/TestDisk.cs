@@ -5,11 +5,12 @@ namespace Holdfast.Volumes.Tests.Support;
 /// <summary>A file system on a loop device, in a temporary directory.</summary>
 internal sealed class TestDisk : IAsyncDisposable
 {
+    private readonly TempDirectory _directory = new("hf-volume-");
     private readonly string _options;
 
     private TestDisk(string fileSystem) => _options = fileSystem == "ext4" ? "loop,noinit_itable,commit=600" : "loop";
 
-    public string Workspace { get; } = Directory.CreateTempSubdirectory("hf-volume-").FullName;
+    public string Workspace => _directory.Path;
 
     public string Path => $"{Workspace}/disk";
 
@@ -35,6 +36,9 @@ internal sealed class TestDisk : IAsyncDisposable
         Assert.Equal(0, LibC.ioctl(root, Shutdown, &withoutLogFlush));
     }
 
-    public async ValueTask DisposeAsync() =>
-        await Shell.RunAsync("/", $"umount --lazy {Path} || true; rm -rf --one-file-system {Workspace}");
+    public ValueTask DisposeAsync()
+    {
+        _directory.Dispose();
+        return ValueTask.CompletedTask;
+    }
 }

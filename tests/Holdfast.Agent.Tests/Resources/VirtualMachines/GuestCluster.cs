@@ -24,6 +24,7 @@ internal sealed class GuestCluster : IClusterStore
 {
     private static readonly TimeProvider Time = TimeProvider.System;
 
+    private readonly TempDirectory _directory = new("hfvm");
     private readonly MemoryClusterStore _store = new();
     private readonly CancellationTokenSource _end = new(TimeSpan.FromMinutes(2));
     private readonly ClusterFeed _feed;
@@ -42,7 +43,7 @@ internal sealed class GuestCluster : IClusterStore
         (A, B) = (new(this, "a"), new(this, "b"));
     }
 
-    public string Root { get; } = Directory.CreateTempSubdirectory("hfvm").FullName;
+    public string Root => _directory.Path;
 
     public ClusterAuthority Authority { get; } = ClusterAuthority.Create("test", Time.GetUtcNow());
 
@@ -125,7 +126,7 @@ internal sealed class GuestCluster : IClusterStore
 
     public async Task ReachesAsync(MigrationStage stage)
     {
-        await UntilAsync(() => Placement.Migration!.Stage == stage || !Placement.Migration.IsPending());
+        await Wait.UntilAsync(() => Placement.Migration!.Stage == stage || !Placement.Migration.IsPending());
         Assert.True(Placement.Migration!.Stage == stage, $"{Placement.Migration}");
     }
 
@@ -135,18 +136,13 @@ internal sealed class GuestCluster : IClusterStore
 
     /// <summary>Waits for many tries of a commit that is held back, to show that nothing else happens.</summary>
     /// <remarks>They take longer than the second for which a source waits before it takes its guest back.</remarks>
-    public Task RetriesAsync(MigrationStage stage) => UntilAsync(() => _tried.Count(tried => tried == stage) >= 15);
+    public Task RetriesAsync(MigrationStage stage) =>
+        Wait.UntilAsync(() => _tried.Count(tried => tried == stage) >= 15);
 
     public Task CountsAsync()
     {
         var before = Guest.Count;
-        return UntilAsync(() => Guest.Count >= before + 3);
-    }
-
-    public async Task UntilAsync(Func<bool> condition)
-    {
-        while (!condition())
-            await Task.Delay(TimeSpan.FromMilliseconds(10), Time, Token);
+        return Wait.ForDataAsync(() => Guest.Count >= before + 3, "the guest to keep counting");
     }
 
     public Task<StoreView> ReadAsync(string prefix, CancellationToken cancellationToken) =>
@@ -177,7 +173,7 @@ internal sealed class GuestCluster : IClusterStore
         await Journal.DisposeAsync();
         await _store.DisposeAsync();
         _end.Dispose();
-        Directory.Delete(Root, recursive: true);
+        _directory.Dispose();
     }
 
     private static StoreWrite Write(Placement placement) =>

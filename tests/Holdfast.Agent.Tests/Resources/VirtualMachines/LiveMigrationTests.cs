@@ -184,7 +184,7 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
         _cluster.HeldBackStages = [MigrationStage.HandedOver];
         await booting;
         await _cluster.CountsAsync();
-        await _cluster.UntilAsync(() => B.Leash.Held is null);
+        await Wait.ForDataAsync(() => B.Leash.Held is null);
         Assert.Equal((2, 0), (_cluster.Guest.Boots, _cluster.Guest.Conflicts));
     }
 
@@ -253,7 +253,7 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
         await _cluster.PlaceAsync(_cluster.Placement with { Phase = PlacementPhase.Releasing, Migration = null });
         await A.Resource().OfflineAsync(_cluster.Token);
 
-        await _cluster.UntilAsync(() => B.Leash.Held is null);
+        await Wait.ForDataAsync(() => B.Leash.Held is null);
         Assert.Equal((1, 0, 1), (_cluster.Guest.Boots, _cluster.Guest.Conflicts, _cluster.Guest.Shutdowns));
     }
 
@@ -353,7 +353,7 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
     {
         await _cluster.ReachesAsync(MigrationStage.Failed);
         Assert.Contains(error, _cluster.Placement.Migration!.Error, StringComparison.Ordinal);
-        await _cluster.UntilAsync(() =>
+        await Wait.UntilAsync(() =>
             B.Leash.Held is null && _cluster.Journal.Last(10).Any(item => item.Kind == "role.migration-failed")
         );
         await RunsUndisturbedAsync();

@@ -95,7 +95,9 @@ public sealed class FailoverTests
         // Replication rule 14. The former primary and the third member follow without a rewind.
         await a.KeepSlotsAsync(b, c);
         var shutdown = (await b.Server.StopAsync(TestMember.Patience, default))!.Value;
-        await a.UntilAsync(seen => seen.Position.Timeline == shutdown.Timeline && seen.Position.Lsn > shutdown.Lsn);
+        await Safety.CheckAsync(() =>
+            a.UntilAsync(seen => seen.Position.Timeline == shutdown.Timeline && seen.Position.Lsn > shutdown.Lsn)
+        );
         await a.PromoteAsync(8);
         await a.SqlAsync("INSERT INTO t VALUES ('3')");
         Assert.Equal(Lineage.Follows, await b.Server.CompareAsync(await a.AsSourceAsync(), default));
@@ -164,7 +166,7 @@ public sealed class FailoverTests
 
         // Replication rule 10.
         var rejoin = a.Server.RejoinAsync(source, default);
-        await MemberLab.UntilAsync(() => Task.FromResult(File.Exists($"{a.Data}/rewinding") || rejoin.IsCompleted));
+        await Wait.UntilAsync(() => File.Exists($"{a.Data}/rewinding") || rejoin.IsCompleted);
         await a.CrashAsync();
         await Assert.ThrowsAsync<HoldfastException>(() => rejoin);
         await a.ReplaceAgentAsync();

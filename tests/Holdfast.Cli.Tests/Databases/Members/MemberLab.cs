@@ -6,7 +6,6 @@ using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Naming;
 using Holdfast.Leash.Protocol;
-using Holdfast.Linux.Processes;
 
 namespace Holdfast.Cli.Tests.Databases.Members;
 
@@ -16,8 +15,9 @@ namespace Holdfast.Cli.Tests.Databases.Members;
 /// </summary>
 internal sealed class MemberLab : IAsyncDisposable
 {
+    private readonly TempDirectory _directory = new("hf-member-");
     private readonly List<TestMember> _members = [];
-    private Process? _process;
+    private TestProcess? _process;
     private long _incarnation;
 
     private MemberLab()
@@ -32,7 +32,7 @@ internal sealed class MemberLab : IAsyncDisposable
         Environment.GetEnvironmentVariable("HOLDFAST_POSTGRES_BIN")
         ?? Directory.EnumerateDirectories("/usr/lib/postgresql").Max(StringComparer.Ordinal) + "/bin";
 
-    public string Root { get; } = Directory.CreateTempSubdirectory("hf-member-").FullName;
+    public string Root => _directory.Path;
 
     public int Port { get; }
 
@@ -64,30 +64,17 @@ internal sealed class MemberLab : IAsyncDisposable
         }
     }
 
-    public static async Task UntilAsync(Func<Task<bool>> condition, Func<string>? explain = null)
-    {
-        var waited = Stopwatch.StartNew();
-        while (!await condition())
-        {
-            if (waited.Elapsed > TimeSpan.FromSeconds(60))
-                Assert.Fail($"The condition was not met. {explain?.Invoke()}");
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
-        }
-    }
-
     /// <summary>Runs a shell script as <c>postgres</c>, with PostgreSQL's programs in the path.</summary>
     public static async Task<string> ShellAsync(string script, string user = "postgres")
     {
-        var spec = new ProcessSpec(
+        var start = new ProcessStartInfo(
             "setpriv",
             [$"--reuid={user}", $"--regid={user}", "--init-groups", "sh", "-ec", $"PATH={Bin}:$PATH; {script}"]
         )
         {
             WorkingDirectory = "/",
         };
-        var result = await ProcessRunner.RunAsync(spec, CancellationToken.None);
-        Assert.True(result.ExitCode == 0, result.Errors + result.Output);
-        return result.Output.Trim();
+        return (await TestProcess.RunAsync(start)).Succeeded().Trim();
     }
 
     public Warrant Warrant(string role) => new(role, _incarnation, new(1, 1));
@@ -138,29 +125,18 @@ internal sealed class MemberLab : IAsyncDisposable
             await Leash.DisposeAsync();
         if (_process is not null)
         {
-            _process.Kill();
-            await _process.WaitForExitAsync();
+            await _process.KillAsync();
             _process.Dispose();
-            await ProcessRunner.RunAsync(
-                new(Environment.ProcessPath!, [.. LeashCommand, "--sweep"]),
-                CancellationToken.None
-            );
+            await TestProcess.RunAsync(Environment.ProcessPath!, [.. LeashCommand, "--sweep"]);
         }
 
-        Directory.Delete(Root, recursive: true);
+        _directory.Dispose();
     }
 
     private async Task StartLeashAsync()
     {
-        _process = Process.Start(
-            new ProcessStartInfo(Environment.ProcessPath!, LeashCommand) { RedirectStandardError = true }
-        )!;
-        while (
-            await _process.StandardError.ReadLineAsync() is { } line
-            && !line.Contains("ready:", StringComparison.Ordinal)
-        ) { }
-
-        _ = _process.StandardError.ReadToEndAsync();
+        _process = TestProcess.Start(Environment.ProcessPath!, LeashCommand);
+        await _process.WaitForOutputAsync("ready:");
         Leash = await LeashClient.ConnectAsync($"{Root}/run");
         _incarnation = await Leash.MintAsync(0, default);
         var uptime = double.Parse(File.ReadAllText("/proc/uptime").Split(' ')[0], CultureInfo.InvariantCulture);

@@ -49,7 +49,7 @@ public sealed class RepairTests
         await a.StartAsync();
         await a.PromoteAsync(3);
         if (paused.Version.StartsWith("13.", StringComparison.Ordinal))
-            await MemberLab.UntilAsync(async () => !await b.Server.IsRunningAsync(default));
+            await Wait.UntilAsync(async () => !await b.Server.IsRunningAsync(default));
         else
             await b.UntilAsync(sample => sample.NeedsHigherLimits);
         await b.Server.StopAsync(TestMember.Patience, default);

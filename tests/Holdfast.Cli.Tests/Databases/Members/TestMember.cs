@@ -51,7 +51,7 @@ internal sealed class TestMember : IAsyncDisposable
     public async Task FailStartAsync()
     {
         await Server.StartAsync(Configuration, default);
-        await MemberLab.UntilAsync(async () => !await Server.IsRunningAsync(default));
+        await Wait.UntilAsync(async () => !await Server.IsRunningAsync(default));
     }
 
     public async Task<SourceServer> AsSourceAsync()
@@ -62,12 +62,22 @@ internal sealed class TestMember : IAsyncDisposable
 
     public async Task<ServerSample> UntilAsync(Func<ServerSample, bool> condition)
     {
-        ServerSample? sample = null;
-        await MemberLab.UntilAsync(
-            async () => (sample = await Server.SampleAsync(default)) is not null && condition(sample),
-            () => $"{sample}\n{string.Join('\n', File.ReadLines(Options.LogFile).TakeLast(15))}"
-        );
-        return sample!;
+        try
+        {
+            return (
+                await Wait.ForValueAsync(
+                    () => Server.SampleAsync(default),
+                    sample => sample is not null && condition(sample),
+                    $"a state of {Options.Node}"
+                )
+            )!;
+        }
+        catch (TimeoutException timeout)
+        {
+            throw new TimeoutException(
+                $"{timeout.Message}\n{string.Join('\n', File.ReadLines(Options.LogFile).TakeLast(15))}"
+            );
+        }
     }
 
     public async Task StartAsync(TestMember? upstream = null)
@@ -110,10 +120,12 @@ internal sealed class TestMember : IAsyncDisposable
     public async Task CatchUpAsync(TestMember primary)
     {
         var target = (await primary.UntilAsync(_ => true)).Position;
-        await UntilAsync(sample =>
-            sample.StreamingFrom == primary.Options.ListenAddresses
-            && sample.Position.Timeline == target.Timeline
-            && sample.ReplayLsn >= target.Lsn
+        await Safety.CheckAsync(() =>
+            UntilAsync(sample =>
+                sample.StreamingFrom == primary.Options.ListenAddresses
+                && sample.Position.Timeline == target.Timeline
+                && sample.ReplayLsn >= target.Lsn
+            )
         );
     }
 

@@ -112,18 +112,11 @@ internal sealed class MemberCluster : IClusterStore
     public static StandbyLink Link(NodeName node, long lsn = FakePostgresServer.Lsn) =>
         new(node, lsn, lsn, true, false);
 
-    public static async Task UntilAsync(Func<bool> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while (!condition())
-            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, limit.Token);
-    }
-
     /// <summary>Waits for several passes of the keeper, to show that it does nothing.</summary>
     public Task IdleAsync()
     {
         var enough = Server.Samples + 5;
-        return UntilAsync(() => Server.Samples >= enough);
+        return Wait.UntilAsync(() => Server.Samples >= enough);
     }
 
     /// <summary>Lets the first delayed write arrive.</summary>
@@ -138,7 +131,7 @@ internal sealed class MemberCluster : IClusterStore
         await SeeAllAsync();
         return _feed.Current!.News != before;
 
-        Task SeeAllAsync() => UntilAsync(() => _feed.Trouble is null && _feed.Position == Read().Revision);
+        Task SeeAllAsync() => Wait.UntilAsync(() => _feed.Trouble is null && _feed.Position == Read().Revision);
     }
 
     public void Declare(RoleSpec spec) => Put(RegistryKeys.Role(Role), spec, RegistryJson.Default.RoleSpec);

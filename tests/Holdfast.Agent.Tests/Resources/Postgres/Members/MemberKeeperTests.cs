@@ -24,7 +24,7 @@ public sealed class MemberKeeperTests
             atPromotion ??= call == "promote" ? (cluster.Record, cluster.Server.Configuration) : null;
 
         var ready = (await cluster.FailOverAsync()).UntilReadyAsync(default);
-        await UntilAsync(() => cluster.Server.Calls.Contains("checkpoint"));
+        await Wait.UntilAsync(() => cluster.Server.Calls.Contains("checkpoint"));
         await cluster.IdleAsync();
 
         var (claim, configuration) = atPromotion!.Value;
@@ -42,7 +42,7 @@ public sealed class MemberKeeperTests
     {
         await using var cluster = new MemberCluster { DelaysRecords = true };
         var primary = await cluster.FailOverAsync();
-        await UntilAsync(() => cluster.Delayed.Count > 2);
+        await Wait.UntilAsync(() => cluster.Delayed.Count > 2);
         Assert.DoesNotContain("promote", cluster.Server.Calls);
 
         await cluster.CommitDelayedAsync();
@@ -88,14 +88,14 @@ public sealed class MemberKeeperTests
         cluster.DelaysRecords = true;
         cluster.Report(C, MemberState.Standby, timeline: 3);
         cluster.Server.Links = [Link(C)];
-        await UntilAsync(() => !cluster.Delayed.IsEmpty);
+        await Wait.UntilAsync(() => !cluster.Delayed.IsEmpty);
 
         cluster.Server.Links = [];
         await cluster.IdleAsync();
         Assert.Equal<NodeName>([C], cluster.Server.Configuration.SynchronousStandbys);
 
         cluster.DelaysRecords = false;
-        await UntilAsync(() => cluster.Server.Configuration.SynchronousStandbys.IsEmpty);
+        await Wait.UntilAsync(() => cluster.Server.Configuration.SynchronousStandbys.IsEmpty);
         Assert.IsType<CommitOutcome.Conflict>(await cluster.CommitDelayedAsync());
         Assert.Empty(cluster.Record.Synchronous);
     }
@@ -110,13 +110,13 @@ public sealed class MemberKeeperTests
         cluster.Server.Checkpoint = checkpoint.Task;
         cluster.Report(C, MemberState.Standby, timeline: 3);
         cluster.Server.Links = [Link(C)];
-        await UntilAsync(() => !cluster.Server.Configuration.SynchronousStandbys.IsEmpty);
+        await Wait.UntilAsync(() => !cluster.Server.Configuration.SynchronousStandbys.IsEmpty);
         await cluster.IdleAsync();
         Assert.Empty(cluster.Record.Synchronous);
 
         checkpoint.SetResult();
 
-        await UntilAsync(() => cluster.Record.Synchronous.Contains(CopyOf(C)));
+        await Wait.UntilAsync(() => cluster.Record.Synchronous.Contains(CopyOf(C)));
     }
 
     // Replication rules 13 and 14.
@@ -219,7 +219,7 @@ public sealed class MemberKeeperTests
 
         await cluster.StartMemberAsync();
 
-        await UntilAsync(() => cluster.View.Cluster.ReportOf(Role, B)?.Problem == "port closed");
+        await Wait.UntilAsync(() => cluster.View.Cluster.ReportOf(Role, B)?.Problem == "port closed");
     }
 
     [Fact]
@@ -230,7 +230,7 @@ public sealed class MemberKeeperTests
         await (await cluster.FailOverAsync()).UntilReadyAsync(default);
         cluster.Report(C, MemberState.Standby, timeline: 3);
 
-        await UntilAsync(() => !cluster.Record.Synchronous.IsEmpty);
+        await Wait.UntilAsync(() => !cluster.Record.Synchronous.IsEmpty);
 
         Assert.Equal(Lsn - 10, cluster.Record.FloorLsn);
     }
@@ -243,7 +243,7 @@ public sealed class MemberKeeperTests
 
         await cluster.StartMemberAsync();
 
-        await UntilAsync(() => cluster.Server.Calls.Contains("start"));
+        await Wait.UntilAsync(() => cluster.Server.Calls.Contains("start"));
         Assert.Equal(["stop", "start"], cluster.Server.Calls);
         Assert.Empty(cluster.Record.Discarded);
     }
@@ -258,7 +258,7 @@ public sealed class MemberKeeperTests
 
         cluster.Server.IsPrimary = true;
 
-        await UntilAsync(() => cluster.Server.Calls.Contains("start"));
+        await Wait.UntilAsync(() => cluster.Server.Calls.Contains("start"));
         Assert.Equal(["stop", "clone", "start"], cluster.Server.Calls);
         Assert.True(cluster.Record.WasPromotedByHand(CopyOf(B)));
     }
@@ -272,7 +272,9 @@ public sealed class MemberKeeperTests
 
         cluster.Server.DeleteDirectory();
 
-        await UntilAsync(() => cluster.View.Cluster.ReportOf(Role, B) is { CopyId: "new", State: MemberState.Standby });
+        await Wait.UntilAsync(() =>
+            cluster.View.Cluster.ReportOf(Role, B) is { CopyId: "new", State: MemberState.Standby }
+        );
         Assert.Equal(["clone", "start"], cluster.Server.Calls);
     }
 
@@ -285,7 +287,7 @@ public sealed class MemberKeeperTests
 
         await cluster.FailOverAsync();
 
-        await UntilAsync(() => cluster.Server.ChangedPasswords.IsEmpty);
+        await Wait.UntilAsync(() => cluster.Server.ChangedPasswords.IsEmpty);
         Assert.False(cluster.Server.Configuration.AdmitsClients);
     }
 
@@ -302,7 +304,7 @@ public sealed class MemberKeeperTests
                     : before;
 
         await cluster.StartMemberAsync();
-        await UntilAsync(() => cluster.View.Cluster.ReportOf(Role, B)?.CopyId == "new");
+        await Wait.UntilAsync(() => cluster.View.Cluster.ReportOf(Role, B)?.CopyId == "new");
 
         Assert.Equal((MemberState.Rewinding, null, false), (before.Report!.State, before.Report.CopyId, before.Admits));
     }
@@ -312,7 +314,7 @@ public sealed class MemberKeeperTests
     {
         await using var cluster = new MemberCluster();
         await cluster.StartMemberAsync();
-        await UntilAsync(() =>
+        await Wait.UntilAsync(() =>
             cluster.View.Cluster.ReportOf(Role, B) is { State: MemberState.Standby, SpecRevision: > 0 }
         );
         var revision = cluster.View.Cluster.Revision;
