@@ -29,8 +29,9 @@ pack first "$version"
 pack newer "9${version:1}"
 cp "$here/package-lifecycle.sh" "$checkout/docs/guides/install.md" "$work/test/"
 mkdir -p "$work/test/released/packaging/systemd"
+first_release=$(head -n 1 "$checkout/packaging/releases") # It had no package, only the script.
 for file in install packaging/systemd/holdfast.service; do
-  git -C "$checkout" show "$(<"$checkout/packaging/released-commit"):$file" >"$work/test/released/$file"
+  git -C "$checkout" show "$first_release:$file" >"$work/test/released/$file"
 done
 
 # The container has no network, so what it will install is downloaded here, but not installed.
