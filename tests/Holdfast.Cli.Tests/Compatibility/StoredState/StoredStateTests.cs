@@ -4,7 +4,7 @@ using Holdfast.Cli.Tests.Files;
 
 namespace Holdfast.Cli.Tests.Compatibility.StoredState;
 
-/// <summary>Opens what the released build stored. README.md describes the fixture.</summary>
+/// <summary>Opens what the build of fe3fad6b stored. README.md describes the fixture.</summary>
 public sealed partial class StoredStateTests : IDisposable
 {
     /// <summary>The log job for a policy's second vault, which is deleted on purpose.</summary>
@@ -106,33 +106,11 @@ public sealed partial class StoredStateTests : IDisposable
 
     private JsonNode Read(string file) => JsonNode.Parse(File.ReadAllText(Path.Combine(_results, file)))!;
 
-    private void AssertNothingIsLost()
-    {
-        var files = new DirectoryInfo(Path.Combine(_results, "expected")).GetFiles();
-        var lost = files
-            .SelectMany(file => Lost(file.Name, Read($"expected/{file.Name}"), Read($"actual/{file.Name}")))
-            .ToList();
-
-        Assert.NotEmpty(files);
-        Assert.True(lost.Count == 0, $"Differences from the released build:\n{string.Join('\n', lost)}");
-    }
-
-    /// <summary>Lists the expected values that are missing or different. New fields and items are allowed.</summary>
-    private static IEnumerable<string> Lost(string path, JsonNode? expected, JsonNode? actual) =>
-        (expected, actual) switch
-        {
-            _ when expected is null || LiveField().IsMatch(path) => [],
-            (JsonObject old, _) when old["name"]?.ToString() == SurplusJob => [],
-            (JsonObject old, JsonObject current) => old.SelectMany(member =>
-                Lost($"{path}.{member.Key}", member.Value, current[member.Key])
-            ),
-            (JsonArray old, JsonArray { Count: > 0 } current) => old.SelectMany(
-                (item, index) =>
-                    current.Select(other => Lost($"{path}[{index}]", item, other).ToList()).MinBy(lost => lost.Count)!
-            ),
-            _ when JsonNode.DeepEquals(expected, actual) => [],
-            _ => [$"{path}: was {expected.ToJsonString()}, is {actual?.ToJsonString()}"],
-        };
+    private void AssertNothingIsLost() =>
+        new ReportComparer(
+            (path, expected) =>
+                LiveField().IsMatch(path) || (expected is JsonObject old && old["name"]?.ToString() == SurplusJob)
+        ).AssertNothingIsLost(Path.Combine(_results, "expected"), Path.Combine(_results, "actual"));
 
     /// <summary>Matches fields that the running node computes: its status, explanations and the next due time.</summary>
     [GeneratedRegex(
@@ -147,13 +125,4 @@ public sealed partial class StoredStateTests : IDisposable
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture
     )]
     private static partial Regex LiveField();
-
-    private sealed class Postgres15FactAttribute : FactAttribute
-    {
-        public Postgres15FactAttribute() =>
-            Skip =
-                Environment.IsPrivilegedProcess && File.Exists("/usr/lib/postgresql/15/bin/postgres")
-                    ? null
-                    : "Needs root and PostgreSQL 15, the version that wrote the backup.";
-    }
 }

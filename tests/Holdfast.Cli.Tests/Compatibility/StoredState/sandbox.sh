@@ -22,7 +22,7 @@ eventually() {
   local deadline=$((SECONDS + 180))
   until "$@" >/dev/null 2>&1; do
     if ((SECONDS > deadline)); then
-      tail -n 30 /run/scratch/*.log node/dev.log >&2
+      tail -n 30 /run/scratch/*.log node/dev.log >&2 || true
       "$@"
       return
     fi
