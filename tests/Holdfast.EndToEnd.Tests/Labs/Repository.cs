@@ -14,12 +14,13 @@ internal static class Repository
     /// <exception cref="InvalidOperationException">There is none yet.</exception>
     public static string NextProduct => Find("artifacts/next", "./build --next");
 
-    /// <summary>Gets the folder with the last release.</summary>
-    /// <exception cref="InvalidOperationException">There is none yet.</exception>
-    public static string ReleasedProduct => Find("artifacts/released", "./build --released");
+    /// <summary>Gets the releases, oldest first, each as the first 8 characters of its commit.</summary>
+    public static IEnumerable<string> Releases =>
+        File.ReadLines(Path.Combine(Root, "packaging", "releases")).Select(commit => commit[..8]);
 
-    /// <summary>Gets the commit of the last release.</summary>
-    public static string ReleasedCommit => File.ReadAllText(Path.Combine(Root, "packaging", "released-commit")).Trim();
+    /// <summary>Returns the folder with the build of a release.</summary>
+    /// <exception cref="InvalidOperationException">There is none yet.</exception>
+    public static string ReleasedProduct(string release) => Find($"artifacts/released/{release}", "./build --released");
 
     private static string Find(string folder, string command) =>
         Path.Combine(Root, folder) is var path && File.Exists(Path.Combine(path, "holdfast")) && File.Exists(Path.Combine(path, "holdfast-leash")) ? path

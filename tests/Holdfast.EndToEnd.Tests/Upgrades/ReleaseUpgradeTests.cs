@@ -1,69 +1,106 @@
 using Holdfast.EndToEnd.Tests.Labs;
-using Holdfast.Lab.Clusters;
-using Holdfast.Lab.Linux;
 using Xunit;
 using static Holdfast.EndToEnd.Tests.Labs.UpgradeSteps;
 
 namespace Holdfast.EndToEnd.Tests.Upgrades;
 
-/// <summary>The upgrade guide's steps, on a cluster that the last release created.</summary>
+/// <summary>The upgrade guide's steps, on a cluster that a release created.</summary>
 [Collection(Alone.Name)]
 [Trait(Tier.Name, Tier.Long)]
-public sealed class ReleaseUpgradeTests(ReleasedCluster lab) : IClassFixture<ReleasedCluster>
+public sealed class ReleaseUpgradeTests
 {
-    private LabCluster Cluster => lab.Cluster;
+    private const int Released = 1;
+    private const int Current = 2;
 
-    [ClusterFact]
-    public async Task A_released_cluster_upgrades_downgrades_and_upgrades_again_without_losing_a_write()
+    public static TheoryData<string> Releases => [.. Repository.Releases];
+
+    [ClusterTheory]
+    [MemberData(nameof(Releases))]
+    public async Task A_released_cluster_upgrades_downgrades_and_upgrades_again_without_losing_a_write(string release)
     {
-        var a = lab["a"];
-        var release = $"+{Repository.ReleasedCommit}";
-        await Cluster.ApplyAsync(a, Ledger);
-        await Cluster.ApplyAsync(a, Declarations.Beating("beat", "10.77.0.181", 7181));
-        await lab.OnlineAsync("ledger");
-        await lab.OnlineAsync("beat");
-        var writer = lab.Lab.Client.Start([
-            "perl",
-            "/opt/services/writer.pl",
-            "10.77.0.180",
-            "7180",
-            "/opt/beats/acknowledged",
-        ]);
-
-        foreach (var build in (int[])[2, 1, 2])
+        var lab = new ReleasedCluster(release);
+        try
         {
-            await WriterProgressesAsync();
-            await InstallAsync(build, [.. Cluster.Hosts]);
-            await WalkAsync(a, "cluster", "upgrade");
-            var status = await Cluster.QueryAsync(a, "cluster", "upgrade", "--check");
-            Assert.Equal(1, status.Number("format"));
-            Assert.All(status.GetProperty("nodes").EnumerateArray(), node =>
-                Assert.Equal(build == 1, node.Text("agent").EndsWith(release, StringComparison.Ordinal))
-            );
+            await lab.InitializeAsync();
+            await UpgradeUnderLoadAsync(lab, release);
         }
-
-        await Cluster.RefusedAsync(a, 4, "format.not-yet", "cluster", "profile", "standard");
-        await WalkAsync(a, "cluster", "upgrade", "--finish");
-        await WalkAsync(a, "cluster", "profile", "standard");
-        await WriterProgressesAsync();
-
-        lab.Lab.Client.Send(writer.Id!.Value, Signal.Kill);
-        var stored = await (await lab.OnlineAsync("ledger")).ShellAsync($"cat {Data}");
-        Assert.Empty(lab.Lines("acknowledged").Except(stored.Split('\n')));
-        lab.Beats("beat").RequireOneAtATime();
-        Assert.All(Cluster.Hosts, host => Assert.Equal(0, host.Resets));
-        foreach (var role in (string[])["ledger", "beat"])
+        finally
         {
-            var history = (await Cluster.QueryAsync(a, "role", "show", role)).GetProperty("history");
-            Assert.Empty(
-                history.EnumerateArray().Select(entry => entry.Text("kind")).Except(["firstStart", "drain", "failback"])
-            );
+            await lab.DisposeAsync();
         }
     }
 
-    private Task WriterProgressesAsync()
+    private static async Task UpgradeUnderLoadAsync(ReleasedCluster lab, string release)
     {
-        var before = lab.Lines("acknowledged").Count;
-        return lab.UntilAsync(() => lab.Lines("acknowledged").Count > before + 20, "the writer writes");
+        var (cluster, a) = (lab.Cluster, lab["a"]);
+        var format = (await cluster.QueryAsync(a, "cluster", "upgrade", "--check")).Number("format");
+        List<Workload> workloads = [new LedgerWorkload(lab)];
+        if (format >= 2)
+            workloads.AddRange(new DatabaseWorkload(lab), new SyncWorkload(lab), new VolumeWorkload(lab));
+        foreach (var workload in workloads)
+            await workload.StartAsync();
+        await cluster.ApplyAsync(a, Declarations.Beating("beat", "10.77.0.181", 7181));
+        await lab.OnlineAsync("beat");
+
+        foreach (var build in (int[])[Current, Released, Current])
+        {
+            await ProgressAsync(workloads);
+            await InstallAsync(build, [.. cluster.Hosts]);
+            await WalkAsync(a, "cluster", "upgrade");
+            var status = await cluster.QueryAsync(a, "cluster", "upgrade", "--check");
+            Assert.Equal(format, status.Number("format"));
+            Assert.All(status.GetProperty("nodes").EnumerateArray(), node =>
+                Assert.True(
+                    node.Text("agent").Contains($"+{release}", StringComparison.Ordinal) == (build == Released),
+                    $"After the switch to build {build}, a node runs {node.Text("agent")}."
+                )
+            );
+        }
+
+        await FinishAsync(lab, format);
+        await ProgressAsync(workloads);
+        var unplanned = await FindUnplannedMovesAsync(lab); // Before the checks stop a role.
+        foreach (var workload in workloads)
+            await workload.VerifyAsync();
+        await Safety.CheckAsync(() => Task.FromResult(lab.Beats("beat").RequireOneAtATime()));
+        Assert.All(cluster.Hosts, host => Assert.Equal(0, host.Resets));
+        Assert.True(unplanned.Count == 0, $"Unplanned moves:\n{string.Join('\n', unplanned)}");
+    }
+
+    private static async Task ProgressAsync(List<Workload> workloads)
+    {
+        foreach (var workload in workloads)
+            await workload.ProgressAsync();
+    }
+
+    private static async Task FinishAsync(ReleasedCluster lab, long format)
+    {
+        string[] needsFormat2 = ["cluster", "profile", "standard"];
+        if (format == 1)
+            await lab.Cluster.RefusedAsync(lab["a"], 4, "format.not-yet", needsFormat2);
+        await WalkAsync(lab["a"], "cluster", "upgrade", "--finish");
+        if (format == 1)
+            await WalkAsync(lab["a"], needsFormat2);
+    }
+
+    private static async Task<List<string>> FindUnplannedMovesAsync(ReleasedCluster lab)
+    {
+        List<string> unplanned = [];
+        foreach (var role in (await lab.Cluster.RolesAsync(lab["a"])).Select(role => role.Text("name")))
+        {
+            var history = (await lab.Cluster.QueryAsync(lab["a"], "role", "show", role)).GetProperty("history");
+            unplanned.AddRange(
+                from entry in history.EnumerateArray()
+                where entry.Text("kind") is not ("firstStart" or "drain" or "failback")
+                select $"{role}: {entry}"
+            );
+        }
+
+        return unplanned;
+    }
+
+    private sealed class ClusterTheoryAttribute : TheoryAttribute
+    {
+        public ClusterTheoryAttribute() => Skip = ClusterFactAttribute.Problem;
     }
 }

@@ -2,12 +2,17 @@ using Holdfast.EndToEnd.Tests.Labs;
 
 namespace Holdfast.EndToEnd.Tests.Upgrades;
 
-/// <summary>Three members that run the last release and can upgrade to this build, with a shared disk.</summary>
-public sealed class ReleasedCluster() : ClusterFixture(["a", "b", "c"], profile: "wan", standbyAgents: true)
+/// <summary>Three members that run a release and can upgrade to this build, with two shared disks.</summary>
+internal sealed class ReleasedCluster(string release)
+    : ClusterFixture(["a", "b", "c"], profile: "wan", standbyAgents: true)
 {
-    protected override string Product => Repository.ReleasedProduct;
+    protected override string Product => Repository.ReleasedProduct(release);
 
     protected override string NextProduct => Repository.Product;
 
-    protected override async Task PrepareAsync() => await Lab.AddSharedDiskAsync("ledger", 128 << 20);
+    protected override async Task PrepareAsync()
+    {
+        await Lab.AddSharedDiskAsync("ledger", 128 << 20);
+        await Lab.AddSharedDiskAsync("orders", 64 << 20);
+    }
 }
