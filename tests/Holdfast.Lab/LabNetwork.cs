@@ -38,6 +38,9 @@ public sealed class LabNetwork : IAsyncDisposable
     /// <summary>Gets the folder of the logs; deleted with the lab unless HOLDFAST_LAB_KEEP is 1.</summary>
     public string LogFolder => Path.Combine(Folder, "logs");
 
+    /// <summary>Gets or sets whether a fault was injected. The lab's own faults set it; a test sets it for one that it injects with a command.</summary>
+    public bool HasFault { get; set; }
+
     internal LabOptions Options { get; }
 
     internal string Folder { get; }
@@ -151,8 +154,11 @@ public sealed class LabNetwork : IAsyncDisposable
         return BootClock.Now;
     }
 
-    private Task ReplaceRulesAsync(string table, string[] rules) =>
-        InNamespaceAsync(_switch, ["nft", "-f", "-"], [$"table bridge {table}", $"delete table bridge {table}", $"table bridge {table} {{", "chain loss {", "type filter hook forward priority 0", .. rules, "}", "}"]);
+    private Task ReplaceRulesAsync(string table, string[] rules)
+    {
+        HasFault |= rules.Length > 0;
+        return InNamespaceAsync(_switch, ["nft", "-f", "-"], [$"table bridge {table}", $"delete table bridge {table}", $"table bridge {table} {{", "chain loss {", "type filter hook forward priority 0", .. rules, "}", "}"]);
+    }
 
     private static async Task InNamespaceAsync(NetNamespace network, string[] tool, string[] lines)
     {

@@ -22,6 +22,9 @@ public sealed class LabCluster
     /// <summary>Gets the hosts in the order in which they joined.</summary>
     public IReadOnlyList<LabHost> Hosts { get; }
 
+    /// <summary>Gets the commands that were retried.</summary>
+    public RetryLog Retries { get; } = new(Environment.GetEnvironmentVariable("HOLDFAST_LAB_RETRIES"));
+
     /// <summary>Powers the hosts on, creates a cluster on the first and joins the others; the last one as a witness when asked, on a shared database when one is given, with the management service at an address when that is given.</summary>
     public static async Task<LabCluster> CreateAsync(LabNetwork lab, IReadOnlyList<LabHost> hosts, string profile = "lan", bool lastIsWitness = false, string? store = null, string? management = null)
     {
@@ -52,7 +55,12 @@ public sealed class LabCluster
     {
         var result = await TryCommandAsync(host, arguments);
         var begun = Stopwatch.StartNew();
-        while (IsNothingDone(result) && begun.Elapsed < StoreLimit) result = await TryCommandAsync(host, arguments);
+        while (IsNothingDone(result) && begun.Elapsed < StoreLimit)
+        {
+            Retries.Add("store.unavailable", arguments, result, Lab.HasFault);
+            result = await TryCommandAsync(host, arguments);
+        }
+
         return result.ExitCode == 0 ? result.Output
             : throw new InvalidOperationException($"'holdfast {string.Join(' ', arguments)}' on {host.Name} exited with {result.ExitCode}: {result.Output}");
     }
@@ -60,10 +68,14 @@ public sealed class LabCluster
     /// <summary>Moves a role and waits until it is there; again, while it went elsewhere because the lease of where it should go had just run out, as short ones do on a busy machine.</summary>
     public Task MoveAsync(LabHost asked, string role, string to) => Waiting.UntilAsync(async () =>
     {
-        var result = await TryCommandAsync(asked, "role", "move", role, "--to", to, "--wait");
+        string[] arguments = ["role", "move", role, "--to", to, "--wait"];
+        var result = await TryCommandAsync(asked, arguments);
         if (result.ExitCode == 0) return true;
-        if (IsNothingDone(result) || result.Output.TrimEnd().EndsWith("[role.elsewhere]", StringComparison.Ordinal)) return false;
-        throw new InvalidOperationException($"Role {role} could not be moved to {to}: {result.Output}");
+        var code = IsNothingDone(result) ? "store.unavailable"
+            : result.Output.TrimEnd().EndsWith("[role.elsewhere]", StringComparison.Ordinal) ? "role.elsewhere"
+            : throw new InvalidOperationException($"Role {role} could not be moved to {to}: {result.Output}");
+        Retries.Add(code, arguments, result, Lab.HasFault);
+        return false;
     }, CommandLimit, $"role {role} to be moved to {to}", Look);
 
     /// <summary>Runs a command of the product on a host, whatever comes of it.</summary>

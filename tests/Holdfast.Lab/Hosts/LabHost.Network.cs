@@ -13,11 +13,16 @@ public sealed partial class LabHost
     private string[] Ports => SecondAddress is null ? [Port] : [Port, SecondPort];
 
     /// <summary>Switches the carrier of <c>eth1</c> off or on, as a restarting switch does.</summary>
-    public Task SetSecondCarrierAsync(bool on) => _lab.SwitchAsync($"link set {SecondPort} {(on ? "up" : "down")}");
+    public Task SetSecondCarrierAsync(bool on)
+    {
+        _lab.HasFault |= !on;
+        return _lab.SwitchAsync($"link set {SecondPort} {(on ? "up" : "down")}");
+    }
 
     /// <summary>Pulls the cable at the switch. The host's side keeps its carrier, so only silence tells. Returns when it took effect.</summary>
     public async Task<TimeSpan> PullCableAsync()
     {
+        _lab.HasFault = true;
         await _lab.SwitchAsync($"link set {Port} nomaster");
         IsPlugged = false;
         return BootClock.Now;

@@ -38,6 +38,7 @@ public sealed partial class LabHost
     /// </summary>
     public async Task<PowerOff> PowerOffAsync()
     {
+        _lab.HasFault = true;
         await _power.WaitAsync();
         try
         {
@@ -52,6 +53,7 @@ public sealed partial class LabHost
     /// <summary>Freezes the product and its roles until the power is cut, which then meets them exactly as they are now.</summary>
     public void FreezeUntilPowerOff()
     {
+        _lab.HasFault = true;
         _isFrozen = true;
         File.WriteAllText(ProductFreezer, "1");
     }

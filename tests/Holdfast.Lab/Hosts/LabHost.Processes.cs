@@ -44,6 +44,7 @@ public sealed partial class LabHost
     /// <summary>Stops the product as systemd would: SIGTERM to the leash, then a sweep.</summary>
     public async Task StopProductAsync()
     {
+        _lab.HasFault = true;
         _productWanted = false;
         if (_product is { HasExited: false } product)
         {
@@ -99,6 +100,7 @@ public sealed partial class LabHost
             return false;
         }
 
+        _lab.HasFault = true;
         if (Libc.kill(processId, (int)signal) < 0)
         {
             return Marshal.GetLastPInvokeError() == Libc.NoProcess ? false : throw Libc.Failure($"Cannot signal process {processId}");

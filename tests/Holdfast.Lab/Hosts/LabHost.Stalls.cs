@@ -48,7 +48,11 @@ public sealed partial class LabHost
     public void ResumeStore() => SignalStore(Signal.Continue);
 
     /// <summary>Makes all I/O to the disk at <c>/var/lib/holdfast</c> wait.</summary>
-    public void StallStateDisk() => _doors[0].Halt();
+    public void StallStateDisk()
+    {
+        _lab.HasFault = true;
+        _doors[0].Halt();
+    }
 
     /// <summary>Lets I/O to the state disk continue.</summary>
     public void ResumeStateDisk() => _doors[0].GoOn();
@@ -56,6 +60,7 @@ public sealed partial class LabHost
     /// <summary>Makes all I/O to the shared disks wait, until the host resets or loses power.</summary>
     public void StallSharedDisks()
     {
+        _lab.HasFault = true;
         _doors[1..].ForEach(door => door.Halt());
         _ = CutDisksOnResetAsync(InitId, [.. _doors]);
     }
